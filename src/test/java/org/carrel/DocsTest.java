@@ -15,23 +15,23 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Every link of a page leads somewhere. That commands exist is held by `GuideCommandsTest`, that settings do by
-/// `GuideTest`.
+/// Checks that every link in the documentation has a target. `GuideCommandsTest` checks that the documented commands
+/// exist, and `GuideTest` does the same for settings.
 class DocsTest {
     private static final Path ROOT = Path.of("").toAbsolutePath();
     private static final Pattern LINK = Pattern.compile("]\\(([^) ]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#{1,6} +(.+)$");
     private static final Pattern FENCE = Pattern.compile("(?m)^ *```.*$");
-    /// in program texts, which name pages in comments and messages
+    /// Matches a reference to a documentation page in the comments and messages of a source file.
     private static final Pattern PAGE = Pattern.compile("\\bdocs/(?:[a-z-]+/)?[a-z0-9-]+\\.md\\b");
 
     @Test
-    void links_of_pages_lead_to_files_and_headings_that_exist() throws IOException {
+    void links_point_to_existing_files_and_headings() throws IOException {
         List<String> broken = new ArrayList<>();
         List<Path> pages = files("**.md");
         for (Path page : pages)
-            for (String link : found(LINK, prose(page), 1))
-                if (!link.matches("[a-z]+:.*") && !leadsSomewhere(page, link))
+            for (String link : findAll(LINK, prose(page), 1))
+                if (!link.matches("[a-z]+:.*") && !targetExists(page, link))
                     broken.add(ROOT.relativize(page) + " -> " + link);
         assertThat(pages).hasSizeGreaterThan(50);
         assertThat(broken).isEmpty();
@@ -39,7 +39,7 @@ class DocsTest {
 
     @Test
     void the_readme_lists_every_page_of_the_guide() throws IOException {
-        List<String> listed = found(LINK, Files.readString(ROOT.resolve("README.md")), 1);
+        List<String> listed = findAll(LINK, Files.readString(ROOT.resolve("README.md")), 1);
         assertThat(files("docs/guide/*.md"))
                 .extracting(page -> ROOT.relativize(page).toString())
                 .isSubsetOf(listed);
@@ -48,29 +48,30 @@ class DocsTest {
     /// `src/test/package/tutorial` runs the `sh` blocks and installs the `ini` block. It would skip any other block.
     @Test
     void the_tutorial_has_only_code_blocks_that_its_script_uses() throws IOException {
-        List<String> fences = found(FENCE, Files.readString(ROOT.resolve("docs/guide/tutorial.md")), 0);
+        List<String> fences = findAll(FENCE, Files.readString(ROOT.resolve("docs/guide/tutorial.md")), 0);
         assertThat(String.join(" ", fences) + " ").matches("(```(sh|ini) ``` )+");
     }
 
     @Test
-    void pages_that_program_texts_name_exist() throws IOException {
+    void pages_referenced_in_source_files_exist() throws IOException {
         List<String> broken = new ArrayList<>();
         for (Path file : files("{src/**.java,src/**.R,src/**.js,examples/**,images/**,bench/**,carrel}"))
-            for (String page : found(PAGE, Files.readString(file), 0))
+            for (String page : findAll(PAGE, Files.readString(file), 0))
                 if (!Files.exists(ROOT.resolve(page))) broken.add(ROOT.relativize(file) + " names " + page);
         assertThat(broken).isEmpty();
     }
 
-    private static boolean leadsSomewhere(Path page, String link) throws IOException {
+    private static boolean targetExists(Path page, String link) throws IOException {
         String[] parts = link.split("#", 2);
         Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]).normalize();
         return Files.exists(target) && (parts.length == 1 || anchors(target).contains(parts[1]));
     }
 
-    /// as GitHub names headings: lower case, no punctuation, hyphens for spaces, a number for the second of one name
+    /// Returns the anchors that GitHub generates for the page's headings. An anchor is in lower case, without
+    /// punctuation and with hyphens for spaces. Duplicates get a numeric suffix.
     private static List<String> anchors(Path page) throws IOException {
         Map<String, Integer> seen = new HashMap<>();
-        return found(HEADING, prose(page), 1).stream()
+        return findAll(HEADING, prose(page), 1).stream()
                 .map(heading -> heading.strip()
                         .toLowerCase(Locale.ROOT)
                         .replaceAll("[^\\p{L}\\p{N} _-]", "")
@@ -83,7 +84,7 @@ class DocsTest {
         return Files.readString(page).replaceAll("(?ms)^ *```.*?^ *```$", "");
     }
 
-    private static List<String> found(Pattern what, String text, int group) {
+    private static List<String> findAll(Pattern what, String text, int group) {
         return what.matcher(text)
                 .results()
                 .map((MatchResult result) -> result.group(group))

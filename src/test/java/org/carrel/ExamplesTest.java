@@ -17,39 +17,39 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The scripts in `examples/` do what they say.
+/// Checks that the scripts in `examples/` behave as documented.
 class ExamplesTest {
     private static final Path CARD = Path.of("examples/raspberry-pi/prepare-card");
     private static final Path BALANCER = Path.of("examples/nginx/balancer");
 
     @TempDir
-    private Path box;
+    private Path tempDir;
 
     private Path root;
     private Path release;
 
-    private record Said(int status, String text) {}
+    private record CommandResult(int status, String text) {}
 
     @BeforeEach
-    void a_card_a_key_and_a_release() throws Exception {
-        root = box.resolve("root");
+    void createCardKeyAndRelease() throws Exception {
+        root = tempDir.resolve("root");
         for (String part : List.of("root/etc", "root/usr", "key", "carrel-0.1.0/lib"))
-            Files.createDirectories(box.resolve(part));
-        Files.writeString(box.resolve("key/ca.key"), "secret");
-        Path program = Files.writeString(box.resolve("carrel-0.1.0/carrel"), "#!/bin/sh\n");
+            Files.createDirectories(tempDir.resolve(part));
+        Files.writeString(tempDir.resolve("key/ca.key"), "secret");
+        Path program = Files.writeString(tempDir.resolve("carrel-0.1.0/carrel"), "#!/bin/sh\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
-        release = box.resolve("carrel-0.1.0.tar.gz");
-        assertThat(run(Map.of(), "tar", "-czf", release.toString(), "-C", box.toString(), "carrel-0.1.0")
+        release = tempDir.resolve("carrel-0.1.0.tar.gz");
+        assertThat(run(Map.of(), "tar", "-czf", release.toString(), "-C", tempDir.toString(), "carrel-0.1.0")
                         .status())
                 .isZero();
     }
 
     @Test
-    void a_card_gets_program_key_and_start_and_may_be_prepared_again() throws Exception {
+    void prepare_card_installs_program_key_and_boot_service_and_is_repeatable() throws Exception {
         for (int time = 0; time < 2; time++) {
-            Said said = card("--name", "pi1", root.toString());
-            assertThat(said.text()).contains("prepared").contains("as pi1");
-            assertThat(said.status()).isZero();
+            CommandResult result = prepareCard("--name", "pi1", root.toString());
+            assertThat(result.text()).contains("prepared").contains("as pi1");
+            assertThat(result.status()).isZero();
             assertThat(root.resolve("opt/carrel/carrel")).isExecutable();
             assertThat(root.resolve("opt/carrel.new")).doesNotExist();
             Path key = root.resolve("etc/carrel/key");
@@ -64,20 +64,20 @@ class ExamplesTest {
     }
 
     @Test
-    void what_is_no_card_or_would_be_this_machine_is_left_alone() throws Exception {
-        assertThat(card("/").text()).contains("the running machine");
-        assertThat(card(box.toString()).text()).contains("not a root filesystem");
-        assertThat(card("--name", "A b", root.toString()).text()).contains("invalid --name");
-        assertThat(card("--key", box.resolve("none").toString(), root.toString())
+    void prepare_card_rejects_invalid_arguments_and_the_running_machine() throws Exception {
+        assertThat(prepareCard("/").text()).contains("the running machine");
+        assertThat(prepareCard(tempDir.toString()).text()).contains("not a root filesystem");
+        assertThat(prepareCard("--name", "A b", root.toString()).text()).contains("invalid --name");
+        assertThat(prepareCard("--key", tempDir.resolve("none").toString(), root.toString())
                         .text())
                 .contains("the cluster key", "does not exist");
-        assertThat(card().status()).isEqualTo(2);
+        assertThat(prepareCard().status()).isEqualTo(2);
         assertThat(root.resolve("opt")).doesNotExist();
     }
 
     @Test
-    void the_upstreams_of_the_balancer_are_what_the_cluster_says() throws Exception {
-        Path token = Files.writeString(box.resolve("token"), "carrel_token\n");
+    void the_balancer_uses_the_upstreams_that_the_cluster_reports() throws Exception {
+        Path token = Files.writeString(tempDir.resolve("token"), "carrel_token\n");
         HttpServer node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         List<String> asked = new ArrayList<>();
         node.createContext("/", exchange -> {
@@ -98,35 +98,35 @@ class ExamplesTest {
                     "CARREL_TOKEN_FILE",
                     token.toString(),
                     "TMPDIR",
-                    box.toString());
-            Said said = run(environment, "sh", BALANCER.toString(), "nginx", "--to", "8088", "--once");
-            assertThat(said.text()).isEqualTo("""
+                    tempDir.toString());
+            CommandResult result = run(environment, "sh", BALANCER.toString(), "nginx", "--to", "8088", "--once");
+            assertThat(result.text()).isEqualTo("""
                     upstream copies {
                         server 192.168.86.121:8088 max_fails=1 fail_timeout=5s;
                         server [fd00::3]:8088 max_fails=1 fail_timeout=5s;
                     }
                     """);
-            assertThat(said.status()).isZero();
+            assertThat(result.status()).isZero();
             assertThat(asked).containsExactly("/nodes/workingService/nginx Bearer carrel_token");
         } finally {
             node.stop(0);
         }
     }
 
-    private Said card(String... words) throws Exception {
+    private CommandResult prepareCard(String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of("sh", CARD.toString(), "--release", release.toString()));
-        if (!List.of(words).contains("--key"))
-            command.addAll(List.of("--key", box.resolve("key").toString()));
-        command.addAll(List.of(words));
+        if (!List.of(arguments).contains("--key"))
+            command.addAll(List.of("--key", tempDir.resolve("key").toString()));
+        command.addAll(List.of(arguments));
         return run(Map.of(), command.toArray(String[]::new));
     }
 
-    private static Said run(Map<String, String> environment, String... command)
+    private static CommandResult run(Map<String, String> environment, String... command)
             throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().putAll(environment);
         Process process = builder.start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Said(process.waitFor(), said);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new CommandResult(process.waitFor(), output);
     }
 }

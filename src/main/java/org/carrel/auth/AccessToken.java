@@ -2,19 +2,19 @@ package org.carrel.auth;
 
 import java.time.Duration;
 
-/// By it programs call services of others as a user (RFC 6750).
-/// @param text 1 to `MOST` characters
-/// @param life how long services take it after it was given
+/// An OAuth bearer token with which programs call external services on a user's behalf (RFC 6750).
+/// @param text the token, of 1 to `MAX_LENGTH` characters
+/// @param life how long the token is valid after it was issued
 public record AccessToken(String text, Duration life) {
-    /// those of providers that write hundreds of groups into them, too
-    public static final int MOST = 32_768;
+    /// The limit is large enough for providers that put hundreds of groups into a token.
+    public static final int MAX_LENGTH = 32_768;
 
-    /// then another one is asked for
-    public Duration renewal() {
+    /// Returns the age at which a new token should be requested.
+    public Duration renewAfter() {
         return life.dividedBy(2);
     }
 
-    /// without the secret: it may come into a log
+    /// Omits the token itself, because the result may be logged.
     @Override
     public String toString() {
         return "an access token for " + life;

@@ -9,15 +9,15 @@ import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 
-/// What is known of a user at this moment.
-/// @param groups at most 64; members of `admin` are administrators
-/// @param stamp  changes when the user must sign in anew (another password); part of every proof, 1 to 32 visible
-///               ASCII characters without `|`
+/// A snapshot of a user's identity and groups.
+/// @param groups at most 64 groups; members of `admin` are administrators
+/// @param stamp a value that is part of every credential and changes when the user must sign in again, such as after a
+///     password change. It has 1 to 32 visible ASCII characters other than `|`.
 public record Account(UserId user, Set<String> groups, String stamp) {
     public static final String ADMIN_GROUP = Audience.ADMINISTRATORS;
     private static final int STAMP_LENGTH = 12;
-    /// Sessions run as users of the system where they can: nobody becomes one of these. `local` is who asks by the
-    /// socket on this machine.
+    /// The names that no user may have, because sessions run as system users where possible. The name `local`
+    /// identifies callers on the node's local socket.
     private static final Set<String> RESERVED = Set.of("root", "daemon", "bin", "sys", "nobody", "carrel", "local");
 
     public Account {
@@ -27,28 +27,29 @@ public record Account(UserId user, Set<String> groups, String stamp) {
         require(stamp.matches("[!-{}~]{1,32}"), "invalid account stamp: " + stamp);
     }
 
-    /// a name that nobody can have
     public static boolean isReserved(UserId name) {
         return RESERVED.contains(name.value());
     }
 
-    /// @param proof what a user is known by: with another one they must sign in anew
-    public static String stampOf(String proof) {
-        return Secrets.digest(proof).substring(0, STAMP_LENGTH);
+    /// Derives an account stamp.
+    /// @param credential the user's stored credential; when it changes, the user must sign in again
+    public static String stampOf(String credential) {
+        return Secrets.digest(credential).substring(0, STAMP_LENGTH);
     }
 
-    /// everything this user may do
+    /// Returns a principal with all of this user's scopes.
     public Principal principal() {
         Set<Scope> scopes = groups.contains(ADMIN_GROUP) ? EnumSet.allOf(Scope.class) : EnumSet.of(Scope.USE);
         return new Principal(user, groups, scopes);
     }
 
-    /// @param wanted what a token was made for; what the user may no longer do is left out
+    /// Returns a principal for a token, without the scopes that the user no longer has.
+    /// @param wanted the scopes for which the token was created
     public Principal principal(Set<Scope> wanted) {
         Set<Scope> scopes = EnumSet.noneOf(Scope.class);
         scopes.addAll(wanted);
         scopes.retainAll(principal().scopes());
-        // who may publish isn't known here
+        // This class does not know who may publish, so the scope is passed through.
         if (wanted.contains(Scope.PUBLISH)) scopes.add(Scope.PUBLISH);
         return new Principal(user, groups, scopes);
     }

@@ -8,24 +8,24 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.carrel.auth.SignedIdentities.Proven;
+import org.carrel.auth.RequestAuthenticator.VerifiedSignIn;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.base.audit.Audit;
+import org.carrel.base.http.Header;
+import org.carrel.base.http.RequestHead;
+import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.http.Header;
-import org.carrel.base.http.RequestHead;
-import org.carrel.auth.identity.Accounts;
-import org.carrel.base.audit.Audit;
 import org.carrel.session.access.HandOverCodes;
-import org.carrel.cluster.store.ReplicatedStore;
 
-/// Everything about who is asking, opened together. Its directory holds the signing `key`. Tokens and sign-outs
-/// are in the replicated store.
+/// Creates and provides the components that authenticate requests. The signing key is stored in the file `key` in the
+/// node's authentication directory. Tokens and sign-outs are kept in the replicated store.
 public final class Auth {
     private final Revocations revocations;
     private final Tokens tokens;
-    private final SignIn signIn;
-    private final SignedIdentities identities;
+    private final SignInService signIn;
+    private final RequestAuthenticator identities;
     private final ProxySignIn proxySignIn;
     private final Csrf csrf;
     private final OriginHandover handOver;
@@ -33,7 +33,7 @@ public final class Auth {
     private final PortalCookie portal;
     private final VisitorCookie visitors;
 
-    private final Codes codes;
+    private final InMemoryHandoverCodes codes;
     private final Signer signer;
     private final Confirmations confirmations;
     private final GroupInvitations groupInvitations;
@@ -44,28 +44,28 @@ public final class Auth {
             Path directory,
             ReplicatedStore store,
             Accounts accounts,
-            Optional<byte[]> shared,
+            Optional<byte[]> sharedKey,
             UserDirectory userDirectory,
-            List<Authenticator> ways,
+            List<Authenticator> authenticators,
             Enrolments enrolments,
             ProxyClaims proxies,
             InstantSource clock,
             Audit audit)
             throws IOException {
         Signer own = Signer.open(directory.resolve("key"));
-        signer = shared.map(own::sharing).orElse(own);
+        signer = sharedKey.map(own::withSharedKey).orElse(own);
         this.userDirectory = userDirectory;
         this.clock = clock;
         tokens = new Tokens(store, accounts, clock);
         revocations = new Revocations(store, clock);
         groupInvitations = new GroupInvitations(store, clock);
-        codes = new Codes(clock);
+        codes = new InMemoryHandoverCodes(clock);
         portal = new PortalCookie(signer, clock);
         OriginCookie origins = new OriginCookie(signer, clock);
         visitors = new VisitorCookie(signer, clock);
-        signIn = new SignIn(ways, enrolments, new LoginThrottle(clock), userDirectory, audit);
+        signIn = new SignInService(authenticators, enrolments, new LoginThrottle(clock), userDirectory, audit);
         FrameCookie framed = new FrameCookie(signer, clock);
-        identities = new SignedIdentities(
+        identities = new RequestAuthenticator(
                 userDirectory, accounts, tokens, portal, origins, visitors, framed, revocations, proxies);
         proxySignIn = new ProxySignIn(proxies, signIn, identities, portal, revocations);
         csrf = new Csrf(signer, identities);
@@ -74,17 +74,16 @@ public final class Auth {
         frames = new FrameSignIn(framed, identities, handOver);
     }
 
-    /// @param directory of this node's own, made when missing
-    /// @param accounts  of all ways together
-    /// @param ways      asked in this order
-    /// @param enrolments of those whom a directory knows
-    /// @param audit     hears of every attempt to sign in
-    /// @throws IOException when a file can't be read or written; the message says what to do
+    /// @param directory this node's authentication directory, which is created if it does not exist
+    /// @param userDirectory looks up the users of all sign-in methods
+    /// @param authenticators the authenticators, in the order in which they are tried
+    /// @param audit records every sign-in attempt
+    /// @throws IOException if a file cannot be read or written; the message says what to do
     public static Auth open(
             Path directory,
             ReplicatedStore store,
             UserDirectory userDirectory,
-            List<Authenticator> ways,
+            List<Authenticator> authenticators,
             InstantSource clock,
             Audit audit)
             throws IOException {
@@ -94,22 +93,24 @@ public final class Auth {
                 Accounts.BY_NAME,
                 Optional.empty(),
                 userDirectory,
-                ways,
+                authenticators,
                 Enrolments.NONE,
                 ProxyClaims.NONE,
                 clock,
                 audit);
     }
 
-    /// @param shared 32 bytes that all nodes of a cluster have: who signed in at one is signed in at all
-    /// @param proxies that have signed people in
+    /// @param sharedKey a 32-byte key that all nodes of the cluster share, which makes a sign-in valid on every
+    ///     node
+    /// @param enrolments registers the users whom an identity provider has authenticated
+    /// @param proxies reads the identities that authenticating proxies assert
     public static Auth open(
             Path directory,
             ReplicatedStore store,
             Accounts accounts,
-            Optional<byte[]> shared,
+            Optional<byte[]> sharedKey,
             UserDirectory userDirectory,
-            List<Authenticator> ways,
+            List<Authenticator> authenticators,
             Enrolments enrolments,
             ProxyClaims proxies,
             InstantSource clock,
@@ -118,25 +119,35 @@ public final class Auth {
         if (!Files.isDirectory(directory))
             Files.createDirectories(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        return new Auth(directory, store, accounts, shared, userDirectory, ways, enrolments, proxies, clock, audit);
+        return new Auth(
+                directory,
+                store,
+                accounts,
+                sharedKey,
+                userDirectory,
+                authenticators,
+                enrolments,
+                proxies,
+                clock,
+                audit);
     }
 
-    /// The same for those who prove elsewhere who they are.
-    /// @param wallTime the clock that the providers compare with their own
-    public ProviderSignIn signInAt(List<RedirectProvider> providers, InstantSource wallTime) {
+    /// Returns the sign-in flow for users who authenticate at an external identity provider.
+    /// @param wallTime the wall clock, which must agree with the providers' clocks
+    public ProviderSignIn providerSignIn(List<RedirectProvider> providers, InstantSource wallTime) {
         return new ProviderSignIn(providers, signer, signIn, identities, portal, revocations, confirmations, wallTime);
     }
 
-    /// The same for those whom a proxy in front of Carrel has signed in.
+    /// Returns the sign-in flow for users whom a proxy in front of Carrel has authenticated.
     public ProxySignIn proxySignIn() {
         return proxySignIn;
     }
 
-    public SignedIdentities identities() {
+    public RequestAuthenticator identities() {
         return identities;
     }
 
-    public SignIn signIn() {
+    public SignInService signIn() {
         return signIn;
     }
 
@@ -156,7 +167,7 @@ public final class Auth {
         return groupInvitations;
     }
 
-    /// What it signs, all gateways believe.
+    /// Returns the signer, whose signatures all gateways accept.
     public Signer signer() {
         return signer;
     }
@@ -173,79 +184,85 @@ public final class Auth {
         return revocations;
     }
 
-    /// For sessions of this node.
+    /// Returns the handover codes for this node's sessions.
     public HandOverCodes codes() {
         return codes;
     }
 
-    /// the cookie of a new sign-in
-    public Header welcome(Account account, RequestHead head) {
-        return portal.begin(account, revocations.newSignInId(account.user(), Optional.empty()), head.scheme());
+    /// Returns the cookie for a new sign-in.
+    public Header newSignInCookie(Account account, RequestHead head) {
+        return portal.issue(account, revocations.newSignInId(account.user(), Optional.empty()), head.scheme());
     }
 
-    /// the same, for somebody whose account has just changed
-    public Optional<Header> welcome(UserId user, RequestHead head) {
-        return userDirectory.find(user).map(account -> welcome(account, head));
+    /// Returns the cookie for a new sign-in of a user whose account has just changed.
+    public Optional<Header> newSignInCookie(UserId user, RequestHead head) {
+        return userDirectory.find(user).map(account -> newSignInCookie(account, head));
     }
 
-    /// Whom this browser is known as without an account. Nothing on the portal is theirs but the way to their sessions.
+    /// Returns the anonymous visitor that the browser's cookie identifies. On the portal, a visitor can only reach
+    /// their own sessions.
     public Optional<Principal> visitor(RequestHead head) {
-        return visitors.read(head).map(signedIn -> SignedIdentities.visitor(signedIn.user()));
+        return visitors.read(head).map(signedIn -> RequestAuthenticator.visitor(signedIn.user()));
     }
 
-    /// the cookie of a new visitor
-    public Header welcomeVisitor(RequestHead head) {
-        return visitors.begin(head);
+    /// Returns the cookie for a new anonymous visitor.
+    public Header newVisitorCookie(RequestHead head) {
+        return visitors.issue(head);
     }
 
-    /// @return the next portal cookie, when the one that came is past half its life
-    public Optional<Header> renewed(RequestHead head) {
+    /// Returns a renewed portal cookie if the request's cookie has passed half of its lifetime.
+    public Optional<Header> renewCookie(RequestHead head) {
         return identities
-                .provenOnPortal(head)
-                .flatMap(it -> portal.renewed(it.signedIn(), it.account(), head.scheme()));
+                .verifyPortalCookie(head)
+                .flatMap(it -> portal.renew(it.signedIn(), it.account(), head.scheme()));
     }
 
-    /// Ends this sign-in everywhere: on the portal and on the origins it was handed over to, at this node at once, at
-    /// others as soon as they hear of it.
+    /// Ends the request's sign-in on the portal and on all origins to which it was handed over. The sign-out takes
+    /// effect on this node immediately, and on other nodes once it is replicated.
     public void signOut(RequestHead head) throws IOException {
-        Optional<Proven> proven = identities.provenOnPortal(head);
+        Optional<VerifiedSignIn> proven = identities.verifyPortalCookie(head);
         if (proven.isPresent()) revocations.revoke(proven.get().signedIn().login());
     }
 
-    /// The same for all sign-ins of this user, but for the one that asks, where it is theirs.
-    public void signOutEverywhere(UserId user, RequestHead asked) throws IOException {
+    /// Ends all sign-ins of the user. If the user made this request, the request's own sign-in stays valid.
+    public void signOutEverywhere(UserId user, RequestHead head) throws IOException {
         revocations.revokeAll(
                 user,
                 identities
-                        .provenOnPortal(asked)
-                        .map(Proven::signedIn)
+                        .verifyPortalCookie(head)
+                        .map(VerifiedSignIn::signedIn)
                         .filter(it -> it.user().equals(user))
                         .map(SignedIn::login));
     }
 
-    /// What the browser of somebody who signed out is to forget.
-    public List<Header> signedOut(RequestHead head) {
-        boolean elsewhere = !(AuthCookies.find(head, AuthCookies.PROVIDER) instanceof AuthCookies.Found.None);
-        return (elsewhere ? Stream.of(AuthCookies.PORTAL, AuthCookies.PROVIDER) : Stream.of(AuthCookies.PORTAL))
+    /// Returns the headers that clear the browser's cookies after a sign-out.
+    public List<Header> clearCookies(RequestHead head) {
+        boolean hasProviderCookie = !(AuthCookies.find(head, AuthCookies.PROVIDER) instanceof AuthCookies.Found.None);
+        return (hasProviderCookie ? Stream.of(AuthCookies.PORTAL, AuthCookies.PROVIDER) : Stream.of(AuthCookies.PORTAL))
                 .map(name -> AuthCookies.clear(head.scheme(), name))
                 .toList();
     }
 
-    /// @return a one-use code for the owner of this session, already known to be that
-    /// @throws IOException when the session's node doesn't answer
-    public Optional<String> promise(HandOverCodes at, RequestHead head, SessionId session, String challenge)
+    /// Issues a single-use handover code for the signed-in user. The caller must already have verified that the
+    /// user owns the session.
+    /// @throws IOException if the session's node does not respond
+    public Optional<String> issueHandoverCode(
+            HandOverCodes codeStore, RequestHead head, SessionId session, String challenge)
             throws IOException, InterruptedException {
-        return promise(at, identities.provenOnPortal(head).map(Proven::signedIn), session, challenge);
+        return issueHandoverCode(
+                codeStore, identities.verifyPortalCookie(head).map(VerifiedSignIn::signedIn), session, challenge);
     }
 
-    /// The same for a visitor.
-    public Optional<String> promiseVisitor(HandOverCodes at, RequestHead head, SessionId session, String challenge)
+    /// Issues a single-use handover code for an anonymous visitor.
+    public Optional<String> issueVisitorHandoverCode(
+            HandOverCodes codeStore, RequestHead head, SessionId session, String challenge)
             throws IOException, InterruptedException {
-        return promise(at, visitors.read(head), session, challenge);
+        return issueHandoverCode(codeStore, visitors.read(head), session, challenge);
     }
 
-    private Optional<String> promise(HandOverCodes at, Optional<SignedIn> who, SessionId session, String challenge)
+    private Optional<String> issueHandoverCode(
+            HandOverCodes codeStore, Optional<SignedIn> who, SessionId session, String challenge)
             throws IOException, InterruptedException {
-        return who.isEmpty() ? Optional.empty() : handOver.promise(at, who.get(), session, challenge);
+        return who.isEmpty() ? Optional.empty() : handOver.issueCode(codeStore, who.get(), session, challenge);
     }
 }

@@ -8,19 +8,22 @@ import java.util.stream.Stream;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.RequestHead;
 
-/// Reads and writes our cookies. On https their names begin with `__Host-`, so that no other host can set them.
+/// Reads and writes Carrel's authentication cookies. Over HTTPS, their names have the prefix `__Host-`, so that no
+/// other host can set them.
 public final class AuthCookies {
     public static final String PORTAL = "carrel_portal";
     public static final String SESSION = "carrel_session";
     public static final String VERIFIER = "carrel_verifier";
     public static final String VISITOR = "carrel_visitor";
-    /// In place of `PORTAL` and `SESSION` within others' pages. A name of its own, since a browser may send both.
+    /// Replaces `PORTAL` and `SESSION` in frames on other sites. The cookie has its own name, because a browser may
+    /// send both.
     public static final String FRAME = "carrel_frame";
-    /// this browser signs in for a frame just now
+    /// Indicates that the browser is currently signing in on behalf of a frame.
     public static final String POPUP = "carrel_popup";
-    /// by which provider somebody signed in, and how it knows them
+    /// Stores the identity provider that the user signed in with, and the hint that identifies the user to that
+    /// provider.
     static final String PROVIDER = "carrel_provider";
-    /// of one attempt to sign in there, with its name behind
+    /// The name prefix of the cookie for one sign-in attempt at a provider. The attempt's ID follows the prefix.
     static final String ATTEMPT = "carrel_attempt_";
     private static final String HOST_ONLY = "__Host-";
     private static final Set<String> FRAMES = Set.of("iframe", "frame");
@@ -32,7 +35,8 @@ public final class AuthCookies {
 
         record None() implements Found {}
 
-        /// Two of one name: somebody set one beside ours. Neither is believed.
+        /// The request has several cookies with the same name, so another party has set one. None of them is
+        /// trusted.
         record Several() implements Found {}
 
         default Optional<String> one() {
@@ -66,39 +70,39 @@ public final class AuthCookies {
         return found.<Found>map(Found.One::new).orElseGet(Found.None::new);
     }
 
-    /// @return our cookies whose names begin so, as `find` wants them
+    /// Returns the names of the request's cookies that start with the prefix, in the form that `find` expects.
     static List<String> names(RequestHead head, String prefix) {
-        String begin = nameOn(head.scheme(), prefix);
+        String fullPrefix = nameOn(head.scheme(), prefix);
         return head.headers("Cookie").stream()
                 .flatMap(header -> Stream.of(header.split(";")))
                 .map(pair -> pair.split("=", 2)[0].strip())
-                .filter(name -> name.startsWith(begin))
-                .map(name -> prefix + name.substring(begin.length()))
+                .filter(name -> name.startsWith(fullPrefix))
+                .map(name -> prefix + name.substring(fullPrefix.length()))
                 .toList();
     }
 
-    /// HttpOnly, SameSite=Lax, for this host only.
-    public static Header set(String scheme, String name, String value, Duration life) {
-        String attributes = "; Path=/; Max-Age=" + life.toSeconds() + "; HttpOnly; SameSite=Lax";
+    /// Returns a header that sets a host-only cookie with HttpOnly and SameSite=Lax.
+    public static Header set(String scheme, String name, String value, Duration lifetime) {
+        String attributes = "; Path=/; Max-Age=" + lifetime.toSeconds() + "; HttpOnly; SameSite=Lax";
         return new Header(
                 "Set-Cookie",
                 nameOn(scheme, name) + "=" + value + attributes + (scheme.equals("https") ? "; Secure" : ""));
     }
 
-    /// The same for who may come to an app within somebody else's page: there browsers keep
-    /// cookies for that page's site alone. Elsewhere nothing is different. Source: CHIPS, `Partitioned`; browsers
-    /// take `Secure` over plain http from loopback only.
-    public static Header setInFrames(RequestHead head, String name, String value, Duration life) {
-        Header usual = set(head.scheme(), name, value, life);
+    /// Returns a header that sets a cookie that also works in a frame on another site. In a frame, the cookie is
+    /// `Partitioned` by the embedding site (CHIPS). Other requests get a normal cookie. Partitioning requires
+    /// `Secure`, which browsers accept over plain HTTP only from loopback hosts.
+    public static Header setInFrames(RequestHead head, String name, String value, Duration lifetime) {
+        Header standard = set(head.scheme(), name, value, lifetime);
         boolean safe = head.scheme().equals("https")
                 || head.host().equals("localhost")
                 || head.host().endsWith(".localhost");
-        if (!isFrame(head) || !safe) return usual;
-        String attributes = usual.value().replace("; SameSite=Lax", "; SameSite=None; Partitioned");
-        return new Header(usual.name(), attributes.contains("; Secure") ? attributes : attributes + "; Secure");
+        if (!isFrame(head) || !safe) return standard;
+        String attributes = standard.value().replace("; SameSite=Lax", "; SameSite=None; Partitioned");
+        return new Header(standard.name(), attributes.contains("; Secure") ? attributes : attributes + "; Secure");
     }
 
-    /// Whether the answer is shown within another page.
+    /// Returns whether the response will be displayed in a frame.
     public static boolean isFrame(RequestHead head) {
         return head.header("Sec-Fetch-Dest").filter(FRAMES::contains).isPresent();
     }

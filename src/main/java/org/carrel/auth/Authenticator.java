@@ -5,24 +5,27 @@ import java.util.Optional;
 import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.UserId;
 
-/// One way to prove who somebody is. Several may stand in line; the first that does not say NotMine decides.
+/// A method of authenticating users by name and password. Authenticators are tried in order, and the first that does
+/// not return `UnknownUser` decides.
 public interface Authenticator {
-    /// one word, for logs
+    /// Returns a one-word name for log messages.
     String name();
 
-    /// Takes the same time for unknown users and for wrong passwords. May block: virtual threads only.
+    /// Checks the credentials, taking the same time for an unknown user as for an incorrect password. This method
+    /// may block, so call it only on a virtual thread.
     Verdict authenticate(Credentials credentials) throws InterruptedException;
 
-    /// @param name     as typed, without blanks around it, 1 to 256 characters: `ada`, `LAB\ada`, `ada@lab.example`
-    /// @param password as typed, at most 1,024 characters; never logged
+    /// @param name the name as typed, without surrounding whitespace, of 1 to 256 characters; for example `ada`,
+    ///     `LAB\ada` or `ada@lab.example`
+    /// @param password the password as typed, of at most 1,024 characters; it is never logged
     record Credentials(String name, String password) {
-        /// The user whom the name means as it stands, for those who know users by Carrel's own names.
+        /// Interprets the typed name as a Carrel user ID, for authenticators that identify users by those IDs.
         public Optional<UserId> user() {
             return Credentials.user(name);
         }
 
         static Optional<UserId> user(String name) {
-            // before lower case is made: the Kelvin sign would become a k
+            // Reject non-ASCII names before lowercasing, which would turn the Kelvin sign into a k.
             if (!name.chars().allMatch(c -> c < 0x80)) return Optional.empty();
             return UserId.ofTyped(name.toLowerCase(Locale.ROOT));
         }
@@ -34,32 +37,33 @@ public interface Authenticator {
     }
 
     sealed interface Verdict {
-        record Known(Account account) implements Verdict {}
+        record Authenticated(Account account) implements Verdict {}
 
         /// The password is correct, but this user must sign in at an identity provider.
         record ConfirmsOnly(Account account) implements Verdict {}
 
-        /// Somebody of a directory, who becomes a user by it.
-        record Vouched(Claims claims) implements Verdict {}
+        /// An external directory has authenticated the person, who is then registered as a user.
+        record ExternallyAuthenticated(Claims claims) implements Verdict {}
 
-        /// This user is to be asked again.
-        /// @param why for the log, not for the user: unknown and wrong look the same from outside
-        record Challenge(String why) implements Verdict {}
+        /// Authentication failed, and the user must enter the credentials again.
+        /// @param reason the reason, for the log only; users must not be able to distinguish an unknown name
+        ///     from an incorrect password
+        record Rejected(String reason) implements Verdict {}
 
-        /// The password is right, and nobody may come in by it for now.
-        /// @param why for the log
-        record Barred(Bar bar, String why) implements Verdict {}
+        /// The password is correct, but the account is currently blocked.
+        /// @param reason the reason, for the log
+        record Blocked(Restriction restriction, String reason) implements Verdict {}
 
-        /// Others may know this user.
-        record NotMine() implements Verdict {}
+        /// This authenticator does not know the user, but another authenticator may.
+        record UnknownUser() implements Verdict {}
 
-        /// It can't be told now; others may still know this user.
-        /// @param why for the log
-        record Unreachable(String why) implements Verdict {}
+        /// The credentials cannot be checked at the moment. Another authenticator may still know the user.
+        /// @param reason the reason, for the log
+        record Unreachable(String reason) implements Verdict {}
     }
 
-    /// What somebody must see to at their provider before they can sign in here.
-    enum Bar {
+    /// A problem that users must resolve at their identity provider before they can sign in.
+    enum Restriction {
         PASSWORD(
                 "password-expired",
                 "Your password has expired or must be changed. Change it with"
@@ -69,22 +73,22 @@ public interface Authenticator {
                 "Your account is disabled or has expired. Ask your"
                         + " organization's account administrator to enable it.");
 
-        private final String word;
-        private final String sentence;
+        private final String code;
+        private final String message;
 
-        Bar(String word, String sentence) {
-            this.word = word;
-            this.sentence = sentence;
+        Restriction(String code, String message) {
+            this.code = code;
+            this.message = message;
         }
 
-        /// for pages, which have sentences of their own
-        public String word() {
-            return word;
+        /// Returns the code with which pages select their own message.
+        public String code() {
+            return code;
         }
 
-        /// for the user
-        public String sentence() {
-            return sentence;
+        /// Returns the message for the user.
+        public String message() {
+            return message;
         }
     }
 }

@@ -6,50 +6,52 @@ import java.time.InstantSource;
 import java.util.Optional;
 import org.carrel.base.http.RequestHead;
 
-/// Shows that a signed-in user has recently re-authenticated, with a password or at a provider. A confirmation is valid
-/// only with the cookie of the same sign-in. The server stores nothing, so every gateway accepts it.
+/// Issues and verifies confirmations, which show that a signed-in user has recently re-authenticated with a password or
+/// at a provider. A confirmation is valid only with the cookie of the same sign-in. The server stores nothing, so every
+/// gateway accepts it.
 ///
-/// Where apps share the portal's origin, only the page that asked keeps it (ADR 12). On an isolated portal it lasts
-/// longer, and the browser tab keeps it (ADR 61).
+/// If apps share the portal's origin, only the requesting page keeps the confirmation (ADR 12). On an isolated portal,
+/// the confirmation lasts longer and the browser tab keeps it (ADR 61).
 public final class Confirmations {
-    public static final Duration LIFE = Duration.ofMinutes(5);
-    public static final Duration TAB_LIFE = Duration.ofMinutes(30);
+    public static final Duration LIFETIME = Duration.ofMinutes(5);
+    public static final Duration TAB_LIFETIME = Duration.ofMinutes(30);
     private static final String PURPOSE = "confirmation";
 
     private final Signer signer;
-    private final SignedIdentities identities;
+    private final RequestAuthenticator identities;
     private final InstantSource clock;
 
-    Confirmations(Signer signer, SignedIdentities identities, InstantSource clock) {
+    Confirmations(Signer signer, RequestAuthenticator identities, InstantSource clock) {
         this.signer = signer;
         this.identities = identities;
         this.clock = clock;
     }
 
-    /// @param text visible ASCII, for the page
+    /// @param text the token for the page, in visible ASCII characters
     public record Confirmation(String text, Instant expires) {}
 
-    /// Whoever calls this has seen the proof.
-    /// @return empty when this browser isn't signed in
-    public Optional<Confirmation> give(RequestHead head, boolean isPortalIsolated) {
-        return login(head).map(login -> give(login, isPortalIsolated));
+    /// Issues a confirmation. The caller must already have re-authenticated the user.
+    /// @return empty if the browser is not signed in
+    public Optional<Confirmation> issue(RequestHead head, boolean isPortalIsolated) {
+        return signInId(head).map(signInId -> issue(signInId, isPortalIsolated));
     }
 
-    /// For a sign-in that has just begun by such a proof.
-    Confirmation give(String login, boolean isPortalIsolated) {
-        long expires = clock.instant().plus(isPortalIsolated ? TAB_LIFE : LIFE).getEpochSecond();
+    /// Issues a confirmation for a sign-in that a re-authentication has just created.
+    Confirmation issue(String signInId, boolean isPortalIsolated) {
+        long expires =
+                clock.instant().plus(isPortalIsolated ? TAB_LIFETIME : LIFETIME).getEpochSecond();
 
-        return new Confirmation(signer.sign(PURPOSE, login + " " + expires), Instant.ofEpochSecond(expires));
+        return new Confirmation(signer.sign(PURPOSE, signInId + " " + expires), Instant.ofEpochSecond(expires));
     }
 
-    public boolean holds(RequestHead head, String given) {
-        String[] said = signer.verify(PURPOSE, given).orElse("").split(" ", -1);
-        return said.length == 2
-                && login(head).equals(Optional.of(said[0]))
-                && clock.instant().isBefore(Instant.ofEpochSecond(Long.parseLong(said[1])));
+    public boolean isValid(RequestHead head, String given) {
+        String[] parts = signer.verify(PURPOSE, given).orElse("").split(" ", -1);
+        return parts.length == 2
+                && signInId(head).equals(Optional.of(parts[0]))
+                && clock.instant().isBefore(Instant.ofEpochSecond(Long.parseLong(parts[1])));
     }
 
-    private Optional<String> login(RequestHead head) {
-        return identities.provenOnPortal(head).map(it -> it.signedIn().login());
+    private Optional<String> signInId(RequestHead head) {
+        return identities.verifyPortalCookie(head).map(it -> it.signedIn().login());
     }
 }

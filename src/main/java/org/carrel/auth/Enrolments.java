@@ -4,16 +4,17 @@ import java.io.IOException;
 import java.util.Optional;
 import org.carrel.domain.user.Claims;
 
-/// Makes users of Carrel of people whom a provider knows. Blocks: virtual threads only.
+/// Registers people whom an identity provider has authenticated as Carrel users. The methods block, so call them only
+/// on virtual threads.
 @FunctionalInterface
 public interface Enrolments {
-    /// Where no provider is named there is nobody to come.
+    /// Refuses everyone. Used when no identity provider is configured.
     Enrolments NONE = (claims, _) ->
             new Enrolled.Refused("sign-in with " + claims.subject().provider() + " is not configured");
 
-    /// Somebody who has just proved to be this. Known again by the subject, whatever their name is by now. Returns when
-    /// the other nodes know it too, so that the next request may go to any.
-    /// @param refreshToken for `SubjectLookup`, sealed: it is kept on every gateway
+    /// Registers or updates a user who has just authenticated. Users are matched by their subject, even if their
+    /// name has changed. Returns after the change has been replicated, so that the next request can go to any node.
+    /// @param refreshToken the refresh token for `SubjectLookup`, encrypted because it is stored on every gateway
     Enrolled enrol(Claims claims, Optional<String> refreshToken) throws IOException, InterruptedException;
 
     default Enrolled enrol(Claims claims) throws IOException, InterruptedException {
@@ -21,13 +22,13 @@ public interface Enrolments {
     }
 
     sealed interface Enrolled {
-        record As(Account account) implements Enrolled {}
+        record Accepted(Account account) implements Enrolled {}
 
-        /// @param word for pages, which have sentences of their own; `refused` where they have none
-        /// @param why  a sentence for the user, with the next step
-        record Refused(String word, String why) implements Enrolled {
-            public Refused(String why) {
-                this("refused", why);
+        /// @param code the code with which pages select their own message, or `refused` if they have none
+        /// @param reason a message that tells the user the reason and what to do
+        record Refused(String code, String reason) implements Enrolled {
+            public Refused(String reason) {
+                this("refused", reason);
             }
         }
     }

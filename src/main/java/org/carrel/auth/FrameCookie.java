@@ -4,23 +4,25 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
-import org.carrel.domain.app.AppId;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.RequestHead;
+import org.carrel.domain.app.AppId;
 
-/// A sign-in at the portal, as a frame in another site's page keeps it, and the grant by which it gets there. The
-/// cookie holds as long as the portal's would without being renewed, a grant for `GRANT_LIFE`.
+/// Handles the cookie that holds a portal sign-in inside a frame on another site, and the grant that transfers the
+/// sign-in to the frame. The cookie expires when the portal cookie would expire without renewal. A grant is valid for
+/// `GRANT_LIFETIME`.
 final class FrameCookie {
-    /// it is used within a second, but perhaps at a gateway whose clock differs
-    static final Duration GRANT_LIFE = Duration.ofMinutes(5);
+    /// A grant is redeemed within a second, but its lifetime must allow for clock skew between gateways.
+    static final Duration GRANT_LIFETIME = Duration.ofMinutes(5);
 
-    private static final String COOKIE = "frame cookie";
-    private static final String GRANT = "frame grant";
+    private static final String COOKIE_PURPOSE = "frame cookie";
+    private static final String GRANT_PURPOSE = "frame grant";
 
     private final Signer signer;
     private final InstantSource clock;
 
-    /// @param app whose frame asked: the page around it is of one of that app's sites
+    /// @param app the app whose frame requested the sign-in; the embedding page belongs to one of that app's
+    ///     allowed sites
     record Framed(AppId app, SignedIn signedIn) {}
 
     FrameCookie(Signer signer, InstantSource clock) {
@@ -28,22 +30,25 @@ final class FrameCookie {
         this.clock = clock;
     }
 
-    String grant(Framed framed) {
-        return sign(GRANT, framed, clock.instant().plus(GRANT_LIFE));
+    String issueGrant(Framed framed) {
+        return sign(GRANT_PURPOSE, framed, clock.instant().plus(GRANT_LIFETIME));
     }
 
-    Optional<Framed> granted(String grant) {
-        return verify(GRANT, grant);
+    Optional<Framed> verifyGrant(String grant) {
+        return verify(GRANT_PURPOSE, grant);
     }
 
     Header write(Framed framed, RequestHead head) {
         Instant expires = framed.signedIn().expires();
         return AuthCookies.setInFrames(
-                head, AuthCookies.FRAME, sign(COOKIE, framed, expires), Duration.between(clock.instant(), expires));
+                head,
+                AuthCookies.FRAME,
+                sign(COOKIE_PURPOSE, framed, expires),
+                Duration.between(clock.instant(), expires));
     }
 
     Optional<Framed> read(RequestHead head) {
-        return AuthCookies.find(head, AuthCookies.FRAME).one().flatMap(value -> verify(COOKIE, value));
+        return AuthCookies.find(head, AuthCookies.FRAME).one().flatMap(value -> verify(COOKIE_PURPOSE, value));
     }
 
     private String sign(String purpose, Framed framed, Instant expires) {

@@ -6,7 +6,7 @@ import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
 
-/// Which invitation links for a group were revoked. The links themselves are signed and not stored.
+/// Tracks which invitation links for a group have been revoked. The links themselves are signed and not stored.
 ///
 /// Each link has a serial number, and a revocation covers all serial numbers up to the highest known one. The numbers
 /// are close to the time in milliseconds, because earlier versions put that time into their links. A new link's number

@@ -8,30 +8,31 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.carrel.base.file.OptionalLibrary;
 import org.carrel.config.OidcSettings;
 import org.carrel.config.ProviderSettings;
 import org.carrel.domain.user.ProviderId;
-import org.carrel.base.file.OptionalLibrary;
 
-/// Providers of OpenID Connect, as the settings name them. Without one its library stays closed.
+/// Creates the OpenID Connect providers that the settings define. The OpenID Connect library is loaded only if a
+/// provider is configured.
 public final class OidcProviders {
     private static final String PACKAGE = "org.carrel.auth.oidc.";
 
     private OidcProviders() {}
 
-    /// @param portal as browsers reach it, where a provider's settings don't say
-    /// @throws IOException when this program was installed without the library
+    /// @param portal the portal's public URL, used for providers whose settings do not specify one
+    /// @throws IOException if Carrel was installed without the library
     public static List<RedirectProvider> open(List<ProviderSettings> providers, URI portal, InstantSource clock)
             throws IOException {
         List<RedirectProvider> opened = new ArrayList<>();
         for (ProviderSettings each : providers)
-            if (each.way() instanceof OidcSettings oidc) opened.add(open(each, oidc, portal, clock));
+            if (each.mechanism() instanceof OidcSettings oidc) opened.add(open(each, oidc, portal, clock));
         return opened;
     }
 
     public static Set<ProviderId> ids(List<ProviderSettings> providers) {
         return providers.stream()
-                .filter(it -> it.way() instanceof OidcSettings)
+                .filter(it -> it.mechanism() instanceof OidcSettings)
                 .map(ProviderSettings::id)
                 .collect(Collectors.toSet());
     }
@@ -51,7 +52,8 @@ public final class OidcProviders {
         }
     }
 
-    /// To be called before root is given up, as `OptionalLibrary.open`.
+    /// Opens the OpenID Connect library. Call this method before dropping root privileges; see
+    /// `OptionalLibrary.open`.
     public static ClassLoader openLibrary() throws IOException {
         return OptionalLibrary.open("oidc", PACKAGE);
     }

@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
-import org.carrel.domain.route.Origin;
-import org.carrel.domain.user.Visitor;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.RequestHead;
+import org.carrel.domain.route.Origin;
+import org.carrel.domain.user.Visitor;
 
-/// The proof on an origin of a session's or service's own: for this user, this session or service, this origin, and as
-/// long as the sign-in it came from isn't ended; 12 h at most. A session id is never used twice, so the session's end
-/// ends it too.
+/// The cookie that authenticates a user on the origin of a session or service. The cookie is bound to the user, the
+/// session or service, and the origin. It is valid for at most 12 hours, and only while the underlying portal sign-in
+/// lasts. Session IDs are never reused, so the cookie also becomes useless when the session ends.
 final class OriginCookie {
     private static final String PURPOSE = "origin cookie";
 
@@ -23,22 +23,29 @@ final class OriginCookie {
         this.clock = clock;
     }
 
-    Header write(SignedIn portal, Origin whose, RequestHead head) {
+    Header write(SignedIn portal, Origin target, RequestHead head) {
         Instant now = clock.instant();
-        Instant expires =
-                PortalCookie.earlier(now.plus(PortalCookie.LIFE), portal.began().plus(PortalCookie.LONGEST));
+        Instant expires = PortalCookie.earlier(
+                now.plus(PortalCookie.LIFETIME), portal.authenticatedAt().plus(PortalCookie.MAX_SIGN_IN_AGE));
         SignedIn signedIn = new SignedIn(
-                portal.user(), portal.login(), portal.stamp(), portal.began(), now, expires, whose, originOf(head));
+                portal.user(),
+                portal.login(),
+                portal.stamp(),
+                portal.authenticatedAt(),
+                now,
+                expires,
+                target,
+                originOf(head));
         String signed = signer.sign(PURPOSE, signedIn.text());
         Duration life = Duration.between(now, expires);
         boolean framedUser = AuthCookies.isFrame(head) && !(portal.user() instanceof Visitor);
         return AuthCookies.setInFrames(head, framedUser ? AuthCookies.FRAME : AuthCookies.SESSION, signed, life);
     }
 
-    Optional<SignedIn> read(String value, Origin whose, RequestHead head) {
+    Optional<SignedIn> read(String value, Origin target, RequestHead head) {
         return signer.verify(PURPOSE, value)
                 .flatMap(SignedIn::parse)
-                .filter(it -> it.whose().equals(whose))
+                .filter(it -> it.audience().equals(target))
                 .filter(it -> it.origin().equals(originOf(head)))
                 .filter(it -> clock.instant().isBefore(it.expires()));
     }

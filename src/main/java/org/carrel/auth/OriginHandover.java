@@ -4,26 +4,28 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import org.carrel.auth.AuthCookies.Found;
-import org.carrel.domain.route.Origin;
-import org.carrel.domain.session.SessionId;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.RequestHead;
+import org.carrel.domain.route.Origin;
+import org.carrel.domain.session.SessionId;
 import org.carrel.session.access.HandOverCodes;
 
-/// How a browser that is signed in on the portal comes to a cookie of a session's or a service's own origin:
+/// Gives a browser that is signed in to the portal a cookie for the origin of a session or service:
 ///
-///     1. the origin sets a verifier cookie (random) and leads to the portal with its SHA-256, the challenge
-///     2. the portal, knowing user and owner, makes a code: 60 s, for one use, for this user, session and challenge
-///     3. the origin redeems it with the verifier, and sets its own cookie
+/// 1. The origin sets a random verifier cookie and redirects to the portal with the challenge, which is the verifier's
+/// SHA-256 digest.
+/// 2. The portal, which knows the user and the session's owner, issues a single-use code. The code is valid for 60
+/// seconds and is bound to the user, session and challenge.
+/// 3. The origin redeems the code with the verifier and sets its own cookie.
 ///
-/// A code that is seen by somebody else is of no use without the verifier, which never leaves the browser and the
-/// origin. Source of the idea: PKCE, RFC 7636.
+/// An intercepted code is useless without the verifier, which only the browser and the origin see. The design follows
+/// PKCE (RFC 7636).
 ///
-/// Codes lie at the node that owns the session (`HandOverCodes`), so the three steps may go through three gateways.
-/// Who is signed in is signed by the gateway that asks and read by the one that redeems. A service's code lies at
-/// one of its copies.
+/// Codes are stored on the session's node (`HandOverCodes`), so each step can go through a different gateway. The
+/// issuing gateway signs the user's identity, and the redeeming gateway verifies it. A code for a service is stored on
+/// the node of one of its replicas.
 public final class OriginHandover {
-    static final Duration VERIFIER_LIFE = Duration.ofMinutes(15);
+    static final Duration VERIFIER_LIFETIME = Duration.ofMinutes(15);
     private static final String PURPOSE = "hand-over";
 
     private final Signer signer;
@@ -34,47 +36,49 @@ public final class OriginHandover {
         this.cookies = cookies;
     }
 
-    /// @param challenge to be given to the portal
-    /// @param cookie    to be set on the origin; empty when the browser has one already (another tab has begun too)
-    public record Begun(String challenge, Optional<Header> cookie) {}
+    /// @param challenge the challenge to pass to the portal
+    /// @param cookie the verifier cookie to set on the origin, or empty if the browser already has one from another
+    ///     tab
+    public record StartResult(String challenge, Optional<Header> cookie) {}
 
-    public Begun begin(RequestHead head) {
+    public StartResult start(RequestHead head) {
         Optional<String> present =
                 AuthCookies.find(head, AuthCookies.VERIFIER).one().filter(Secrets::isWellFormed);
-        if (present.isPresent()) return new Begun(Secrets.digest(present.get()), Optional.empty());
+        if (present.isPresent()) return new StartResult(Secrets.digest(present.get()), Optional.empty());
         String verifier = Secrets.random();
-        return new Begun(
+        return new StartResult(
                 Secrets.digest(verifier),
-                Optional.of(AuthCookies.setInFrames(head, AuthCookies.VERIFIER, verifier, VERIFIER_LIFE)));
+                Optional.of(AuthCookies.setInFrames(head, AuthCookies.VERIFIER, verifier, VERIFIER_LIFETIME)));
     }
 
-    /// @return the code; empty when the challenge can't be one, or the session isn't there
-    Optional<String> promise(HandOverCodes codes, SignedIn portal, SessionId session, String challenge)
+    /// Issues a code. Returns empty if the challenge is malformed or the session does not exist.
+    Optional<String> issueCode(HandOverCodes codes, SignedIn portal, SessionId session, String challenge)
             throws IOException, InterruptedException {
         if (!Secrets.isWellFormed(challenge)) return Optional.empty();
-        return codes.promise(session, challenge, signer.sign(PURPOSE, portal.text()));
+        return codes.issue(session, challenge, signer.sign(PURPOSE, portal.text()));
     }
 
-    /// Uses the code up, whatever comes of it.
-    /// @param head a request on the session's own origin
-    /// @return the cookie for that origin; empty when code, session and browser don't belong together
-    /// @throws IOException when the session's node doesn't answer
+    /// Redeems a code. The code is consumed even if the attempt fails.
+    /// @param head a request to the session's origin
+    /// @return the cookie for that origin, or empty if the code does not match the session and the browser
+    /// @throws IOException if the session's node does not respond
     public Optional<Header> redeem(HandOverCodes codes, String code, SessionId session, RequestHead head)
             throws IOException, InterruptedException {
         return redeem(codes, code, session, new Origin.OfSession(session), head);
     }
 
-    /// @param keeper the session at whose node the code lies
-    /// @param whose  origin it is that `head` was addressed to
-    public Optional<Header> redeem(HandOverCodes codes, String code, SessionId keeper, Origin whose, RequestHead head)
+    /// @param codeHolder the session on whose node the code is stored
+    /// @param target the origin to which the request was sent
+    public Optional<Header> redeem(
+            HandOverCodes codes, String code, SessionId codeHolder, Origin target, RequestHead head)
             throws IOException, InterruptedException {
         if (!Secrets.isWellFormed(code)) return Optional.empty();
         Found verifier = AuthCookies.find(head, AuthCookies.VERIFIER);
-        // without one the code is used up too
+        // The code is consumed even if the verifier is missing.
         String challenge = verifier.one().map(Secrets::digest).orElse("");
-        return codes.redeem(keeper, code, challenge)
+        return codes.redeem(codeHolder, code, challenge)
                 .flatMap(kept -> signer.verify(PURPOSE, kept))
                 .flatMap(SignedIn::parse)
-                .map(portal -> cookies.write(portal, whose, head));
+                .map(portal -> cookies.write(portal, target, head));
     }
 }

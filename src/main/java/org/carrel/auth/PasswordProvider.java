@@ -2,11 +2,11 @@ package org.carrel.auth;
 
 import java.io.IOException;
 import java.time.InstantSource;
+import org.carrel.base.file.OptionalLibrary;
 import org.carrel.config.LdapSettings;
 import org.carrel.domain.user.ProviderId;
-import org.carrel.base.file.OptionalLibrary;
 
-/// A provider whose people type their passwords here.
+/// An identity provider whose users enter their passwords on Carrel's sign-in page.
 public interface PasswordProvider extends Authenticator, SubjectLookup, ProviderCheck {
     ProviderId id();
 
@@ -15,7 +15,7 @@ public interface PasswordProvider extends Authenticator, SubjectLookup, Provider
         return id().value();
     }
 
-    /// @throws IOException when this program was installed without the library for it
+    /// @throws IOException if Carrel was installed without the LDAP library
     static PasswordProvider ldap(ProviderId id, LdapSettings settings, InstantSource time) throws IOException {
         try {
             return (PasswordProvider) openLdap()
@@ -27,7 +27,7 @@ public interface PasswordProvider extends Authenticator, SubjectLookup, Provider
         }
     }
 
-    /// To be called before root is given up, as `OptionalLibrary.open`.
+    /// Opens the LDAP library. Call this method before dropping root privileges; see `OptionalLibrary.open`.
     static ClassLoader openLdap() throws IOException {
         return OptionalLibrary.open("ldap", "org.carrel.auth.ldap.");
     }

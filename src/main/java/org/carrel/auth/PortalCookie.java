@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
-import org.carrel.domain.route.Origin;
 import org.carrel.base.http.Header;
+import org.carrel.domain.route.Origin;
 
-/// The proof of a signed-in browser, for the portal alone. Signed; holds for 12 h, renewed in use after half of
-/// that, and for 7 days from the password at most.
+/// The signed cookie that authenticates a browser on the portal only. The cookie is valid for 12 hours and is renewed
+/// when it is used after half of that time. A sign-in lasts at most 7 days from authentication.
 final class PortalCookie {
-    static final Duration LIFE = Duration.ofHours(12);
-    static final Duration LONGEST = Duration.ofDays(7);
+    static final Duration LIFETIME = Duration.ofHours(12);
+    static final Duration MAX_SIGN_IN_AGE = Duration.ofDays(7);
     private static final String PURPOSE = "portal cookie";
 
     private final Signer signer;
@@ -22,36 +22,38 @@ final class PortalCookie {
         this.clock = clock;
     }
 
-    /// @param login of a new sign-in
-    Header begin(Account account, String login, String scheme) {
+    /// Returns the cookie for a new sign-in.
+    /// @param signInId the ID of the new sign-in
+    Header issue(Account account, String signInId, String scheme) {
         Instant now = clock.instant();
-        return write(account, login, now, now, scheme);
+        return write(account, signInId, now, now, scheme);
     }
 
-    /// @return the next cookie of the same sign-in, when this one is past its half
-    Optional<Header> renewed(SignedIn now, Account account, String scheme) {
+    /// Returns a renewed cookie for the same sign-in if the current cookie has passed half of its lifetime.
+    Optional<Header> renew(SignedIn current, Account account, String scheme) {
         Instant at = clock.instant();
-        if (Duration.between(now.issued(), at).compareTo(LIFE.dividedBy(2)) < 0) return Optional.empty();
-        return Optional.of(write(account, now.login(), now.began(), at, scheme));
+        if (Duration.between(current.issued(), at).compareTo(LIFETIME.dividedBy(2)) < 0) return Optional.empty();
+        return Optional.of(write(account, current.login(), current.authenticatedAt(), at, scheme));
     }
 
-    /// @return what it says, when it was signed by us and has not expired
+    /// Returns the cookie's content if its signature is valid and it has not expired.
     Optional<SignedIn> read(String value) {
         return signer.verify(PURPOSE, value)
                 .flatMap(SignedIn::parse)
                 .filter(it ->
-                        it.whose().equals(Origin.PORTAL) && clock.instant().isBefore(it.expires()));
+                        it.audience().equals(Origin.PORTAL) && clock.instant().isBefore(it.expires()));
     }
 
-    /// What was opened under a sign-in may outlive its cookie, which an open page can't renew, but not the sign-in.
-    boolean mayLast(SignedIn signedIn) {
-        return clock.instant().isBefore(signedIn.began().plus(LONGEST));
+    /// Returns whether the sign-in is within its maximum age. An open connection may outlive its cookie, which an
+    /// open page cannot renew, but must not outlive the sign-in.
+    boolean isWithinMaxAge(SignedIn signedIn) {
+        return clock.instant().isBefore(signedIn.authenticatedAt().plus(MAX_SIGN_IN_AGE));
     }
 
-    private Header write(Account account, String login, Instant began, Instant now, String scheme) {
-        Instant expires = earlier(now.plus(LIFE), began.plus(LONGEST));
+    private Header write(Account account, String signInId, Instant startedAt, Instant now, String scheme) {
+        Instant expires = earlier(now.plus(LIFETIME), startedAt.plus(MAX_SIGN_IN_AGE));
         SignedIn signedIn =
-                new SignedIn(account.user(), login, account.stamp(), began, now, expires, Origin.PORTAL, "");
+                new SignedIn(account.user(), signInId, account.stamp(), startedAt, now, expires, Origin.PORTAL, "");
         Duration left = Duration.between(now, expires);
         return AuthCookies.set(scheme, AuthCookies.PORTAL, signer.sign(PURPOSE, signedIn.text()), left);
     }

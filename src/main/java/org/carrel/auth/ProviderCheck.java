@@ -4,22 +4,24 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.user.Claims;
 
-/// What a provider says to whoever sets it up, without a running Carrel and before anybody signs in. Blocks: virtual
-/// threads only.
+/// Lets an administrator test an identity provider's configuration without running Carrel or signing in. The methods
+/// block, so call them only on virtual threads.
 public interface ProviderCheck {
-    /// What keeps people from signing in by it, each a sentence with the next step; empty when all is well.
-    List<String> faults() throws InterruptedException;
+    /// Returns the problems that prevent sign-in with this provider, or an empty list if there are none. Each
+    /// message says what to do.
+    List<String> findProblems() throws InterruptedException;
 
-    /// @param name as somebody would type it
-    Told tell(String name) throws InterruptedException;
+    /// Looks up a user at the provider.
+    /// @param name the name as the user would type it
+    UserLookup lookUpUser(String name) throws InterruptedException;
 
-    sealed interface Told {
-        /// @param closed why they can't sign in all the same
-        record Somebody(Claims claims, Optional<String> closed) implements Told {}
+    sealed interface UserLookup {
+        /// @param blockedReason the reason why the user cannot sign in despite being found, if any
+        record Found(Claims claims, Optional<String> blockedReason) implements UserLookup {}
 
-        record Nobody() implements Told {}
+        record NotFound() implements UserLookup {}
 
-        /// @param why a sentence
-        record Untold(String why) implements Told {}
+        /// @param reason a message that explains why the lookup is not possible
+        record Unavailable(String reason) implements UserLookup {}
     }
 }

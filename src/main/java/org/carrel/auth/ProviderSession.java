@@ -6,36 +6,42 @@ import java.util.stream.Collectors;
 import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.ProviderId;
 
-/// A sign-in at a provider, as it is marked in our own: the name of one (`SignedIn.login`) ends with the mark, so that
-/// any gateway can end all that came from there without knowing them.
+/// Links a Carrel sign-in to the user's session at an identity provider. The sign-in ID (`SignedIn.login`) ends with a
+/// mark that is derived from the provider's session. Any gateway can therefore revoke all sign-ins of that session
+/// without knowing their IDs.
 final class ProviderSession {
-    /// of a sign-in's own name, which is random
-    private static final int OWN = 43;
-    /// 126 bits; with them a name has the 64 characters that nodes of earlier versions take
-    private static final int MARK = 21;
-    /// shorter, so that it is known as what a proxy says
-    private static final int PROXY_MARK = 20;
+    /// The length of the random part of a sign-in ID.
+    private static final int BASE_ID_LENGTH = 43;
+    /// A mark has 126 bits, which keeps a sign-in ID within the 64 characters that older nodes accept.
+    private static final int MARK_LENGTH = 21;
+    /// A proxy's mark is shorter, so that the length of the ID identifies a sign-in through a proxy.
+    private static final int PROXY_MARK_LENGTH = 20;
 
     private ProviderSession() {}
 
-    /// @param session the provider's own name of it
+    /// @param session the provider's session ID
     static String mark(ProviderId provider, String session) {
-        return Secrets.digest(provider + " " + session).substring(0, MARK);
+        return Secrets.digest(provider + " " + session).substring(0, MARK_LENGTH);
     }
 
-    /// The same of a proxy that has no sessions: it changes with all that counts of what the proxy says.
+    /// Returns the mark for a sign-in through a proxy, which has no session ID. The mark changes whenever the
+    /// asserted subject or groups change.
     static String mark(Claims claims) {
         String groups = claims.groups().orElse(Set.of()).stream().sorted().collect(Collectors.joining(","));
         return Secrets.digest(
                         claims.subject().provider() + " " + claims.subject().id() + " " + groups)
-                .substring(0, PROXY_MARK);
+                .substring(0, PROXY_MARK_LENGTH);
     }
 
-    static Optional<String> markOf(String login) {
-        return login.length() == OWN + MARK ? Optional.of(login.substring(OWN)) : Optional.empty();
+    static Optional<String> markOf(String signInId) {
+        return signInId.length() == BASE_ID_LENGTH + MARK_LENGTH
+                ? Optional.of(signInId.substring(BASE_ID_LENGTH))
+                : Optional.empty();
     }
 
-    static Optional<String> proxyMarkOf(String login) {
-        return login.length() == OWN + PROXY_MARK ? Optional.of(login.substring(OWN)) : Optional.empty();
+    static Optional<String> proxyMarkOf(String signInId) {
+        return signInId.length() == BASE_ID_LENGTH + PROXY_MARK_LENGTH
+                ? Optional.of(signInId.substring(BASE_ID_LENGTH))
+                : Optional.empty();
     }
 }

@@ -15,44 +15,46 @@ import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
 import org.carrel.auth.Enrolments.Enrolled;
 import org.carrel.auth.RedirectProvider.Verdict;
-import org.carrel.auth.SignedIdentities.Proven;
-import org.carrel.config.ProviderAddresses;
-import org.carrel.domain.user.ProviderId;
+import org.carrel.auth.RequestAuthenticator.VerifiedSignIn;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.RequestHead;
+import org.carrel.config.ProviderAddresses;
+import org.carrel.domain.user.ProviderId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Signs people in who prove at a provider who they are, and out there too. Blocks: virtual threads only.
+/// Signs users in and out through identity providers to which the browser is redirected. The methods block, so call
+/// them only on virtual threads.
 public final class ProviderSignIn {
     private static final Logger LOG = LoggerFactory.getLogger(ProviderSignIn.class);
     private static final String PURPOSE = "sign-in at a provider";
-    /// for who looks for their password
-    static final Duration PATIENCE = Duration.ofMinutes(10);
-    /// of one browser at once, because each has a cookie
-    static final int ATTEMPTS_MOST = 5;
+    /// The time allowed for one sign-in attempt, which is long enough for users to look up their password.
+    static final Duration ATTEMPT_TIMEOUT = Duration.ofMinutes(10);
+    /// The maximum number of concurrent attempts per browser. Each attempt needs its own cookie.
+    static final int MAX_ATTEMPTS = 5;
 
-    private static final int FINISHING_MOST = 64;
-    /// The pages that ask for a confirmation. No other page gets one, because in path mode it may be a session's.
-    private static final Pattern CONFIRMED =
+    private static final int MAX_CONCURRENT_CALLBACKS = 64;
+    /// The pages that ask for a confirmation. No other page receives one, because in path mode that page may belong
+    /// to a session.
+    private static final Pattern CONFIRMATION_PAGES =
             Pattern.compile("(/people|/account|/published(/[A-Za-z0-9-]+){0,4})(\\?.*)?");
 
     private final Map<ProviderId, RedirectProvider> providers = new LinkedHashMap<>();
     private final Signer signer;
-    private final SignIn signIn;
-    private final SignedIdentities identities;
+    private final SignInService signIn;
+    private final RequestAuthenticator identities;
     private final PortalCookie portal;
     private final Revocations revocations;
     private final Confirmations confirmations;
     private final InstantSource clock;
-    private final Sealer sealer;
-    private final Semaphore places = new Semaphore(FINISHING_MOST);
+    private final SecretCipher sealer;
+    private final Semaphore callbackPermits = new Semaphore(MAX_CONCURRENT_CALLBACKS);
 
     ProviderSignIn(
             List<RedirectProvider> providers,
             Signer signer,
-            SignIn signIn,
-            SignedIdentities identities,
+            SignInService signIn,
+            RequestAuthenticator identities,
             PortalCookie portal,
             Revocations revocations,
             Confirmations confirmations,
@@ -65,10 +67,10 @@ public final class ProviderSignIn {
         this.revocations = revocations;
         this.confirmations = confirmations;
         this.clock = clock;
-        sealer = new Sealer(signer.mac("seals refresh tokens", ""));
+        sealer = new SecretCipher(signer.mac("seals refresh tokens", ""));
     }
 
-    /// in the order of the settings
+    /// Returns the providers in the order in which the settings list them.
     public Collection<RedirectProvider> providers() {
         return providers.values();
     }
@@ -79,25 +81,30 @@ public final class ProviderSignIn {
                 .findFirst();
     }
 
-    /// @param cookies for the browser
-    public record Leading(URI there, List<Header> cookies) {}
+    /// @param cookies the cookies to set with the redirect
+    public record Redirect(URI location, List<Header> cookies) {}
 
-    /// @param anew the provider asks who it is, also somebody who is signed in there
-    /// @param next where to go in the end
-    /// @return empty when the provider can't be used just now; the log says why
-    public Optional<Leading> begin(RedirectProvider provider, boolean anew, String next, RequestHead head)
+    /// Starts a sign-in attempt.
+    /// @param reauthenticate whether the provider must authenticate the user again, even if the user is already
+    ///     signed in at the provider
+    /// @param next the page to open after the sign-in
+    /// @return empty if the provider is currently unavailable; the reason is logged
+    public Optional<Redirect> start(RedirectProvider provider, boolean reauthenticate, String next, RequestHead head)
             throws InterruptedException {
-        URI callback = ours(provider).callback();
-        SignInAttempt attempt = SignInAttempt.begin(provider.id(), callback, anew, next, clock.instant());
+        URI callback = addressesFor(provider).callback();
+        SignInAttempt attempt = SignInAttempt.start(provider.id(), callback, reauthenticate, next, clock.instant());
         try {
-            URI there = provider.begin(attempt);
+            URI location = provider.start(attempt);
             List<Header> cookies = new ArrayList<>();
             List<String> others = AuthCookies.names(head, AuthCookies.ATTEMPT);
-            if (others.size() >= ATTEMPTS_MOST)
+            if (others.size() >= MAX_ATTEMPTS)
                 others.forEach(name -> cookies.add(AuthCookies.clear(head.scheme(), name)));
             cookies.add(AuthCookies.set(
-                    head.scheme(), cookie(attempt.state()), signer.sign(PURPOSE, attempt.text()), PATIENCE));
-            return Optional.of(new Leading(there, cookies));
+                    head.scheme(),
+                    attemptCookieName(attempt.state()),
+                    signer.sign(PURPOSE, attempt.text()),
+                    ATTEMPT_TIMEOUT));
+            return Optional.of(new Redirect(location, cookies));
         } catch (IOException unusable) {
             LOG.warn(
                     "identity provider is unreachable provider={} because=\"{}\"",
@@ -107,65 +114,66 @@ public final class ProviderSignIn {
         }
     }
 
-    private static ProviderAddresses ours(RedirectProvider provider) {
+    private static ProviderAddresses addressesFor(RedirectProvider provider) {
         return new ProviderAddresses(provider.portal(), provider.id());
     }
 
     public sealed interface Finished {
-        /// @param cookies of the new sign-in
-        record Welcome(String next, List<Header> cookies) implements Finished {}
+        /// @param cookies the cookies of the new sign-in
+        record Success(String next, List<Header> cookies) implements Finished {}
 
-        /// It took too long, was finished before, or the browser kept no cookie.
+        /// The attempt has expired or was already completed, or the browser did not keep its cookie.
         record Stale() implements Finished {}
 
         record Busy() implements Finished {}
 
-        /// @param why a sentence with the next step
-        record Refused(String next, String word, String why) implements Finished {}
+        /// @param reason a message that tells the user the reason and what to do
+        record Refused(String next, String code, String reason) implements Finished {}
 
-        /// nobody was let in, as the provider's verdict says
+        /// The user was not authenticated. The verdict gives the reason.
         record Failed(String next, Verdict verdict) implements Finished {}
     }
 
-    /// @param parameters with which the browser came back
+    /// Completes a sign-in attempt when the browser returns from the provider.
+    /// @param parameters the parameters of the callback request
     /// @param isPortalIsolated whether only Carrel's own scripts run on the portal's origin
     public Finished finish(
             RedirectProvider provider, Map<String, String> parameters, RequestHead head, boolean isPortalIsolated)
             throws IOException, InterruptedException {
-        Optional<SignInAttempt> attempt = attempt(provider, parameters.getOrDefault("state", ""), head);
+        Optional<SignInAttempt> attempt = findAttempt(provider, parameters.getOrDefault("state", ""), head);
         if (attempt.isEmpty()) return new Finished.Stale();
-        if (!places.tryAcquire()) return new Finished.Busy();
+        if (!callbackPermits.tryAcquire()) return new Finished.Busy();
         try {
-            return finished(provider, attempt.get(), parameters, head, isPortalIsolated);
+            return completeAttempt(provider, attempt.get(), parameters, head, isPortalIsolated);
         } finally {
-            places.release();
+            callbackPermits.release();
         }
     }
 
-    /// To be cleared whatever came of it.
-    /// @param state with which the browser came back
-    public Optional<Header> used(String state, RequestHead head) {
+    /// Returns the header that clears an attempt's cookie. Send it regardless of the attempt's outcome.
+    /// @param state the state parameter of the callback request
+    public Optional<Header> clearAttemptCookie(String state, RequestHead head) {
         return Secrets.isWellFormed(state)
-                ? Optional.of(AuthCookies.clear(head.scheme(), cookie(state)))
+                ? Optional.of(AuthCookies.clear(head.scheme(), attemptCookieName(state)))
                 : Optional.empty();
     }
 
-    private static String cookie(String state) {
+    private static String attemptCookieName(String state) {
         return AuthCookies.ATTEMPT + state.substring(0, 12);
     }
 
-    private Optional<SignInAttempt> attempt(RedirectProvider provider, String state, RequestHead head) {
+    private Optional<SignInAttempt> findAttempt(RedirectProvider provider, String state, RequestHead head) {
         if (!Secrets.isWellFormed(state)) return Optional.empty();
-        return AuthCookies.find(head, cookie(state))
+        return AuthCookies.find(head, attemptCookieName(state))
                 .one()
                 .flatMap(value -> signer.verify(PURPOSE, value))
                 .flatMap(SignInAttempt::parse)
-                .filter(it -> Secrets.same(it.state(), state))
+                .filter(it -> Secrets.constantTimeEquals(it.state(), state))
                 .filter(it -> it.provider().equals(provider.id()))
-                .filter(it -> clock.instant().isBefore(it.began().plus(PATIENCE)));
+                .filter(it -> clock.instant().isBefore(it.startedAt().plus(ATTEMPT_TIMEOUT)));
     }
 
-    private Finished finished(
+    private Finished completeAttempt(
             RedirectProvider provider,
             SignInAttempt attempt,
             Map<String, String> parameters,
@@ -176,53 +184,59 @@ public final class ProviderSignIn {
         // In path mode an app's script could open this sign-in in a window and read the confirmation.
         if (isPortalIsolated && verdict instanceof Verdict.Unconfirmed(var accepted) && accepted.isPresent())
             verdict = accepted.get();
-        if (!(verdict instanceof Verdict.Vouched vouched)) {
+        if (!(verdict instanceof Verdict.Authenticated vouched)) {
             LOG.warn("sign-in refused from={} by={} cause={}", head.remote().getHostAddress(), provider.id(), verdict);
-            signIn.failed(verdict instanceof Verdict.Unreachable, head);
+            signIn.auditFailure(verdict instanceof Verdict.Unreachable, head);
             return new Finished.Failed(attempt.next(), verdict);
         }
-        return switch (signIn.vouched(vouched.claims(), vouched.refreshToken().map(sealer::seal), head)) {
-            case Enrolled.As(var account) -> {
-                String login = revocations.newSignInId(account.user(), mark(attempt, vouched));
-                List<Header> cookies = cookies(account, attempt, vouched, login, head);
-                // behind #, which browsers send to nobody
-                String confirmed = attempt.anew()
-                                && CONFIRMED.matcher(attempt.next()).matches()
+        return switch (signIn.acceptClaims(
+                vouched.claims(), vouched.refreshToken().map(sealer::encrypt), head)) {
+            case Enrolled.Accepted(var account) -> {
+                String signInId = revocations.newSignInId(account.user(), mark(attempt, vouched));
+                List<Header> cookies = cookies(account, attempt, vouched, signInId, head);
+                // The confirmation goes in the URL fragment, which browsers never send to a server.
+                String confirmed = attempt.forceReauthentication()
+                                && CONFIRMATION_PAGES.matcher(attempt.next()).matches()
                         ? "#confirmed="
-                                + confirmations.give(login, isPortalIsolated).text()
+                                + confirmations
+                                        .issue(signInId, isPortalIsolated)
+                                        .text()
                         : "";
-                yield new Finished.Welcome(attempt.next() + confirmed, cookies);
+                yield new Finished.Success(attempt.next() + confirmed, cookies);
             }
-            case Enrolled.Refused(var word, var why) -> new Finished.Refused(attempt.next(), word, why);
+            case Enrolled.Refused(var code, var reason) -> new Finished.Refused(attempt.next(), code, reason);
         };
     }
 
-    private static Optional<String> mark(SignInAttempt attempt, Verdict.Vouched vouched) {
+    private static Optional<String> mark(SignInAttempt attempt, Verdict.Authenticated vouched) {
         return vouched.session().map(it -> ProviderSession.mark(attempt.provider(), it));
     }
 
-    /// @param login the new one
+    /// @param signInId the ID of the new sign-in
     private List<Header> cookies(
-            Account account, SignInAttempt attempt, Verdict.Vouched vouched, String login, RequestHead head)
+            Account account, SignInAttempt attempt, Verdict.Authenticated vouched, String signInId, RequestHead head)
             throws IOException {
         List<Header> cookies = new ArrayList<>();
         cookies.add(AuthCookies.set(
-                head.scheme(), AuthCookies.PROVIDER, attempt.provider() + "." + vouched.hint(), PortalCookie.LONGEST));
+                head.scheme(),
+                AuthCookies.PROVIDER,
+                attempt.provider() + "." + vouched.hint(),
+                PortalCookie.MAX_SIGN_IN_AGE));
         Optional<String> mark = mark(attempt, vouched);
-        Optional<Proven> before = identities.provenOnPortal(head);
-        // another tab signed in meanwhile: what is open there stays open
-        if (!attempt.anew()
+        Optional<VerifiedSignIn> before = identities.verifyPortalCookie(head);
+        // If another tab has signed in meanwhile, keep that sign-in, so that its connections stay open.
+        if (!attempt.forceReauthentication()
                 && before.filter(it -> it.account().equals(account))
                         .filter(it ->
                                 ProviderSession.markOf(it.signedIn().login()).equals(mark))
                         .isPresent()) return cookies;
         if (before.isPresent()) revocations.revoke(before.get().signedIn().login());
-        cookies.add(portal.begin(account, login, head.scheme()));
+        cookies.add(portal.issue(account, signInId, head.scheme()));
         return cookies;
     }
 
-    /// What became of those who signed in. Their refresh tokens are kept sealed, by a key that only nodes of this
-    /// cluster have.
+    /// Returns, for each provider, a lookup of the current status of its users. Refresh tokens are stored encrypted
+    /// with a key that only this cluster's nodes have.
     public Map<ProviderId, SubjectLookup> lookups() {
         Map<ProviderId, SubjectLookup> lookups = new HashMap<>();
         providers.forEach((id, provider) -> lookups.put(id, unsealing(provider)));
@@ -230,43 +244,44 @@ public final class ProviderSignIn {
     }
 
     private SubjectLookup unsealing(RedirectProvider provider) {
-        return (subject, refreshToken) -> switch (provider.find(subject, refreshToken.flatMap(sealer::open))) {
+        return (subject, refreshToken) -> switch (provider.find(subject, refreshToken.flatMap(sealer::decrypt))) {
             case SubjectLookup.Status.Active(var claims, var next, var accessToken) ->
-                new SubjectLookup.Status.Active(claims, next.map(sealer::seal), accessToken);
+                new SubjectLookup.Status.Active(claims, next.map(sealer::encrypt), accessToken);
             case SubjectLookup.Status other -> other;
         };
     }
 
-    /// Where a browser that signs out here ends its sign-in at the provider, too.
-    public Optional<URI> wayOut(RequestHead head) throws InterruptedException {
+    /// Returns the URL at which the browser also signs out at the identity provider.
+    public Optional<URI> signOutUrl(RequestHead head) throws InterruptedException {
         String[] known =
                 AuthCookies.find(head, AuthCookies.PROVIDER).one().orElse("").split("\\.", 2);
         Optional<RedirectProvider> provider = provider(known[0]);
         if (provider.isEmpty() || known.length != 2) return Optional.empty();
         try {
-            return provider.get().signOut(known[1], ours(provider.get()).signedOut());
-        } catch (IOException silent) {
+            return provider.get().signOut(known[1], addressesFor(provider.get()).signedOut());
+        } catch (IOException unreachable) {
             LOG.warn(
                     "could not sign the user out at the identity provider; the user"
                             + " is signed out of Carrel only provider={} because=\"{}\"",
                     known[0],
-                    silent.getMessage());
+                    unreachable.getMessage());
             return Optional.empty();
         }
     }
 
-    /// The provider says itself that somebody signed out there: all that was opened with that sign-in ends, through
-    /// whichever gateway.
-    /// @return whether it was believed
-    public boolean ended(RedirectProvider provider, String logoutToken) throws IOException, InterruptedException {
+    /// Handles a provider's back-channel logout by revoking, on all gateways, the sign-ins that belong to the
+    /// provider's session.
+    /// @return whether the logout token was accepted
+    public boolean handleBackChannelLogout(RedirectProvider provider, String logoutToken)
+            throws IOException, InterruptedException {
         String session;
         try {
-            session = provider.endedSession(logoutToken);
-        } catch (IOException unfit) {
+            session = provider.verifyLogoutToken(logoutToken);
+        } catch (IOException invalid) {
             LOG.warn(
                     "rejected an invalid back-channel logout request provider={} because=\"{}\"",
                     provider.id(),
-                    unfit.getMessage());
+                    invalid.getMessage());
             return false;
         }
         revocations.revoke(ProviderSession.mark(provider.id(), session));

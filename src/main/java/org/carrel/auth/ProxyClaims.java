@@ -3,16 +3,16 @@ package org.carrel.auth;
 import java.net.URI;
 import java.util.Optional;
 import java.util.Set;
-import org.carrel.domain.user.Claims;
 import org.carrel.base.http.RequestHead;
+import org.carrel.domain.user.Claims;
 
-/// What proxies in front of Carrel say of people whom they have signed in: in headers, with each request.
-/// Never blocks.
+/// Reads the user identity that an authenticating proxy in front of Carrel sends in the headers of each request. The
+/// methods never block.
 public interface ProxyClaims {
-    /// Where no proxy is named.
+    /// Accepts no identities. Used when no proxy is configured.
     ProxyClaims NONE = new ProxyClaims() {
         @Override
-        public Optional<Named> of(RequestHead head) {
+        public Optional<AssertedIdentity> of(RequestHead head) {
             return Optional.empty();
         }
 
@@ -22,15 +22,15 @@ public interface ProxyClaims {
         }
     };
 
-    /// @return empty when nobody says it whose word counts
-    Optional<Named> of(RequestHead head);
+    /// Returns the asserted identity, or empty if no trusted proxy identifies a user in this request.
+    Optional<AssertedIdentity> of(RequestHead head);
 
-    /// their names
+    /// Returns the names of the headers in which proxies send identities.
     Set<String> headers();
 
-    /// @param claims  with those groups alone that count here
-    /// @param title   of the provider, as a button says it
-    /// @param signOut where a browser goes to be signed out there, too
-    /// @param header  by which it says so
-    record Named(Claims claims, String title, Optional<URI> signOut, String header) {}
+    /// @param claims the user's claims, with only the groups that are relevant to Carrel
+    /// @param title the provider's title, as shown on the sign-in button
+    /// @param signOut the URL at which the browser signs out at the proxy
+    /// @param header the name of the header that identified the user
+    record AssertedIdentity(Claims claims, String title, Optional<URI> signOut, String header) {}
 }

@@ -4,24 +4,24 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
 import org.carrel.auth.Enrolments.Enrolled;
-import org.carrel.auth.ProxyClaims.Named;
-import org.carrel.domain.user.Claims;
+import org.carrel.auth.ProxyClaims.AssertedIdentity;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.RequestHead;
+import org.carrel.domain.user.Claims;
 
-/// Signs people in whom a proxy in front of Carrel has signed in. Their cookie holds only while the proxy says
-/// the same of them: `SignedIdentities`.
+/// Signs in users whom a proxy in front of Carrel has authenticated. Their cookie is valid only while the proxy keeps
+/// asserting the same identity; see `RequestAuthenticator`.
 public final class ProxySignIn {
     private final ProxyClaims proxies;
-    private final SignIn signIn;
-    private final SignedIdentities identities;
+    private final SignInService signIn;
+    private final RequestAuthenticator identities;
     private final PortalCookie portal;
     private final Revocations revocations;
 
     ProxySignIn(
             ProxyClaims proxies,
-            SignIn signIn,
-            SignedIdentities identities,
+            SignInService signIn,
+            RequestAuthenticator identities,
             PortalCookie portal,
             Revocations revocations) {
         this.proxies = proxies;
@@ -32,58 +32,60 @@ public final class ProxySignIn {
     }
 
     public sealed interface Attempt {
-        record Welcome(Header cookie) implements Attempt {}
+        record Success(Header cookie) implements Attempt {}
 
-        /// @param word for the bundle of the pages
-        /// @param why  the same as an English sentence
-        record Refused(String word, String why) implements Attempt {}
+        /// @param code the key of the message in the pages' resource bundle
+        /// @param reason the message in English
+        record Refused(String code, String reason) implements Attempt {}
     }
 
-    /// what a button says by which this browser is signed in; empty when no proxy names somebody
+    /// Returns the label for the sign-in button, or empty if no proxy identifies a user in this request.
     public Optional<String> title(RequestHead head) {
-        return proxies.of(head).map(Named::title);
+        return proxies.of(head).map(AssertedIdentity::title);
     }
 
-    /// Where a browser that signs out here ends its sign-in at the proxy, too.
-    public Optional<URI> wayOut(RequestHead head) {
-        return proxies.of(head).flatMap(Named::signOut);
+    /// Returns the URL at which the browser also signs out at the proxy.
+    public Optional<URI> signOutUrl(RequestHead head) {
+        return proxies.of(head).flatMap(AssertedIdentity::signOut);
     }
 
-    /// the header by which a proxy names somebody with this request
-    public Optional<String> naming(RequestHead head) {
-        return proxies.of(head).map(Named::header);
+    /// Returns the name of the header in which a proxy identifies the user of this request.
+    public Optional<String> identityHeader(RequestHead head) {
+        return proxies.of(head).map(AssertedIdentity::header);
     }
 
-    /// Whether a proxy has signed this browser in, and names nobody with this request.
-    public boolean isUnnamed(RequestHead head) {
-        return byProxy(head).isPresent() && proxies.of(head).isEmpty();
+    /// Returns whether the browser signed in through a proxy but this request has no identity from the proxy.
+    public boolean isIdentityMissing(RequestHead head) {
+        return proxySignInId(head).isPresent() && proxies.of(head).isEmpty();
     }
 
-    /// @return the sign-in by a proxy that the cookie tells of
-    private Optional<String> byProxy(RequestHead head) {
+    /// Returns the sign-in ID from the portal cookie if that sign-in came through a proxy.
+    private Optional<String> proxySignInId(RequestHead head) {
         return identities
-                .onPortal(head)
+                .readPortalCookie(head)
                 .map(SignedIn::login)
                 .filter(login -> ProviderSession.proxyMarkOf(login).isPresent());
     }
 
-    /// For a browser that nobody is signed in with, as far as can be told. Blocks: virtual threads only.
-    /// @return empty when no proxy names somebody
+    /// Tries to sign in a browser that has no valid sign-in. This method blocks, so call it only on a virtual
+    /// thread.
+    /// @return empty if no proxy identifies a user in this request
     public Optional<Attempt> attempt(RequestHead head) throws IOException, InterruptedException {
-        Optional<String> before = byProxy(head);
-        // the proxy says so no more, which ends what is open on sessions' own origins, too
+        Optional<String> before = proxySignInId(head);
+        // The proxy no longer asserts the previous identity. Revoking that sign-in also ends its access to session
+        // origins.
         if (before.isPresent()) revocations.revoke(before.get());
-        Optional<Claims> claims = proxies.of(head).map(Named::claims);
+        Optional<Claims> claims = proxies.of(head).map(AssertedIdentity::claims);
         if (claims.isEmpty()) return Optional.empty();
         return Optional.of(
-                switch (signIn.vouched(claims.get(), Optional.empty(), head)) {
-                    case Enrolled.As(var account) ->
-                        new Attempt.Welcome(portal.begin(
+                switch (signIn.acceptClaims(claims.get(), Optional.empty(), head)) {
+                    case Enrolled.Accepted(var account) ->
+                        new Attempt.Success(portal.issue(
                                 account,
                                 revocations.newSignInId(
                                         account.user(), Optional.of(ProviderSession.mark(claims.get()))),
                                 head.scheme()));
-                    case Enrolled.Refused(var word, var why) -> new Attempt.Refused(word, why);
+                    case Enrolled.Refused(var code, var reason) -> new Attempt.Refused(code, reason);
                 });
     }
 }

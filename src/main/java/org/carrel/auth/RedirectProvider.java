@@ -8,52 +8,58 @@ import java.util.Optional;
 import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.ProviderId;
 
-/// A provider to which the browser goes to sign in, and from which it comes back. Blocks: virtual threads only.
+/// An identity provider to which the browser is redirected for sign-in. The methods block, so call them only on virtual
+/// threads.
 public interface RedirectProvider extends SubjectLookup, ProviderCheck {
     ProviderId id();
 
-    /// what its button says
+    /// Returns the label for the provider's sign-in button.
     String title();
 
-    /// The portal, as browsers reach it: scheme, host and port. What is registered at the provider lies below.
+    /// Returns the portal's public scheme, host and port. The URLs that are registered at the provider start with
+    /// this origin.
     URI portal();
 
-    /// Where the browser goes.
-    /// @throws IOException when the provider doesn't answer, or isn't what the settings say
-    URI begin(SignInAttempt attempt) throws IOException, InterruptedException;
+    /// Returns the URL to which the browser is redirected to sign in.
+    /// @throws IOException if the provider does not respond or does not match the settings
+    URI start(SignInAttempt attempt) throws IOException, InterruptedException;
 
-    /// @param parameters with which the browser came back
+    /// Completes a sign-in attempt when the browser returns from the provider.
+    /// @param parameters the parameters of the callback request
     Verdict finish(SignInAttempt attempt, Map<String, String> parameters) throws InterruptedException;
 
-    /// Where the browser ends its sign-in at the provider, too.
-    /// @param hint of `Vouched`
-    /// @param back where the provider sends the browser then
-    /// @return empty when the provider has no such place
-    /// @throws IOException when the provider doesn't answer
-    Optional<URI> signOut(String hint, URI back) throws IOException, InterruptedException;
+    /// Returns the URL at which the browser signs out at the provider.
+    /// @param hint the sign-out hint from `Authenticated`
+    /// @param returnUrl the URL to which the provider redirects afterwards
+    /// @return empty if the provider has no sign-out endpoint
+    /// @throws IOException if the provider does not respond
+    Optional<URI> signOut(String hint, URI returnUrl) throws IOException, InterruptedException;
 
-    /// @param logoutToken by which the provider says itself that somebody signed out there
-    /// @return the session at the provider that ended
-    /// @throws IOException when it is no such token of this provider, or can't be checked
-    String endedSession(String logoutToken) throws IOException, InterruptedException;
+    /// Verifies a back-channel logout token.
+    /// @param logoutToken the token with which the provider reports a sign-out
+    /// @return the ID of the provider's session that ended
+    /// @throws IOException if the token is not a valid logout token of this provider, or cannot be verified
+    String verifyLogoutToken(String logoutToken) throws IOException, InterruptedException;
 
-    /// Only people themselves can ask it.
+    /// Reports that lookups are unavailable, because the provider returns user details only during the user's own
+    /// sign-in.
     @Override
-    default Told tell(String name) {
-        return new Told.Untold("this identity provider returns user details only when the user signs in");
+    default UserLookup lookUpUser(String name) {
+        return new UserLookup.Unavailable("this identity provider returns user details only when the user signs in");
     }
 
     sealed interface Verdict {
-        /// @param session the provider's own name of this sign-in, when it tells one
-        /// @param hint    by it the provider knows at the sign-out who it is; may be empty
-        /// @param refreshToken for `SubjectLookup`
-        record Vouched(Claims claims, Optional<String> session, String hint, Optional<String> refreshToken)
+        /// The provider has authenticated the user.
+        /// @param session the provider's session ID, if it sends one
+        /// @param hint identifies the user to the provider at sign-out; may be empty
+        /// @param refreshToken the refresh token for `SubjectLookup`
+        record Authenticated(Claims claims, Optional<String> session, String hint, Optional<String> refreshToken)
                 implements Verdict {}
 
         /// The provider was asked to re-authenticate the user, but does not report whether it did.
         /// @param signIn present if the settings accept the sign-in itself as a confirmation
-        record Unconfirmed(Optional<Vouched> signIn) implements Verdict {
-            /// For the log, without the tokens.
+        record Unconfirmed(Optional<Authenticated> signIn) implements Verdict {
+            /// Returns a description for the log that omits the tokens.
             @Override
             public String toString() {
                 return "the ID token has no `auth_time` claim; see \"Confirm identity\" in docs/guide/sign-in.md";
@@ -61,23 +67,23 @@ public interface RedirectProvider extends SubjectLookup, ProviderCheck {
         }
 
         /// The account does not meet the `allow` setting.
-        /// @param why for the log
+        /// @param why the reason, for the log
         record NotAllowed(String why) implements Verdict {}
 
-        /// The user turned back there, or may not come here.
+        /// The user canceled the sign-in, or the provider denied access.
         record Declined() implements Verdict {}
 
-        /// What came isn't to be believed, or the settings are wrong.
-        /// @param why for the log
+        /// The provider's response failed validation, or the settings are incorrect.
+        /// @param why the reason, for the log
         record Refused(String why) implements Verdict {}
 
-        /// Nothing that is signed can be believed then.
+        /// The provider's clock differs too much from Carrel's clock for signed tokens to be validated.
         record ClocksDiffer(Instant theirs, Instant ours) implements Verdict {}
 
-        /// @param why for the log
+        /// @param why the reason, for the log
         record Unreachable(String why) implements Verdict {}
     }
 
-    /// characters of a hint, which must fit into a cookie
-    int HINT_MOST = 3500;
+    /// The maximum number of characters in a sign-out hint, which must fit into a cookie.
+    int MAX_HINT_LENGTH = 3500;
 }

@@ -7,34 +7,35 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.carrel.domain.user.Owner;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.domain.user.Owner;
 
-/// Sign-outs. A cookie is valid by its signature alone, so every gateway must know which sign-ins have ended. A
-/// sign-out takes effect even if the disk is full.
+/// Records which sign-ins have been revoked. A cookie is validated by its signature alone, so every gateway must know
+/// which sign-ins have ended. A sign-out takes effect even if the disk is full.
 public final class Revocations {
-    public static final int MAX = 50_000;
+    public static final int MAX_SIGN_OUTS = 50_000;
 
     /// A gateway that was cut off may have renewed the cookie, so a sign-out is kept as long as a sign-in can last.
     /// The extra day covers a clock that is behind.
-    static final Duration KEPT = PortalCookie.LONGEST.plusDays(1);
+    static final Duration RETENTION = PortalCookie.MAX_SIGN_IN_AGE.plusDays(1);
 
     private static final Pattern SIGN_IN_ID = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     private static final String CUTOFF_KEY = "cookies";
     private static final int MAX_USERS = 200_000;
 
-    /// When each sign-in ended, by its ID or by the mark of its `ProviderSession`.
+    /// The time at which each sign-in ended, keyed by the sign-in ID or by the mark of its `ProviderSession`.
     private static final RecordType<Instant> SIGN_OUTS = RecordType.of(
-                    "sign-outs", Instant.class, PortalCookie::earlier, 2 * MAX)
-            .keptUntil(at -> at.plus(KEPT))
+                    "sign-outs", Instant.class, PortalCookie::earlier, 2 * MAX_SIGN_OUTS)
+            .keptUntil(at -> at.plus(RETENTION))
             .validIf((id, _) -> SIGN_IN_ID.matcher(id).matches())
             .failingOnDamage();
     private static final RecordType<UserSignOuts> USER_SIGN_OUTS = RecordType.of(
                     "user-sign-outs", UserSignOuts.class, UserSignOuts::merged, MAX_USERS)
             .failingOnDamage();
-    /// Beyond `MAX` sign-outs, the oldest are dropped, and every cookie that was issued before them is refused instead.
+    /// Beyond `MAX_SIGN_OUTS` sign-outs, the oldest are dropped, and every cookie that was issued before them is
+    /// refused instead.
     private static final RecordType<Instant> CUTOFF = RecordType.of(
                     "sign-out-cutoff",
                     Instant.class,
@@ -54,19 +55,19 @@ public final class Revocations {
         this.clock = clock;
     }
 
-    /// @param providerMark of the user's session at an identity provider
+    /// @param providerMark the mark of the user's session at an identity provider
     String newSignInId(Owner user, Optional<String> providerMark) {
         return SignInId.create(signOutsOf(user).lastNumber(), providerMark);
     }
 
-    public boolean isRevoked(String login, Instant issued) {
+    public boolean isRevoked(String signInId, Instant issued) {
         Map<String, Instant> ended = signOuts.all();
         return cutoff.get(CUTOFF_KEY).filter(issued::isBefore).isPresent()
-                || ended.containsKey(login)
-                || ProviderSession.markOf(login).filter(ended::containsKey).isPresent();
+                || ended.containsKey(signInId)
+                || ProviderSession.markOf(signInId).filter(ended::containsKey).isPresent();
     }
 
-    boolean isOver(SignedIn signedIn) {
+    boolean hasEnded(SignedIn signedIn) {
         return isRevoked(signedIn.login(), signedIn.issued())
                 || !userSignOuts.all().isEmpty() && signOutsOf(signedIn.user()).ends(signedIn);
     }
@@ -76,10 +77,11 @@ public final class Revocations {
         return signOuts.version() + userSignOuts.version() + cutoff.version();
     }
 
-    /// Ends one sign-in. This also works on a node that is only an agent, but no other node accepts it from there.
-    public void revoke(String login) {
-        signOuts.merge(Map.of(login, clock.instant()));
-        if (signOuts.all().size() > MAX) dropOldest();
+    /// Ends one sign-in. On an agent-only node, the sign-out takes effect locally, but other nodes do not accept
+    /// it.
+    public void revoke(String signInId) {
+        signOuts.merge(Map.of(signInId, clock.instant()));
+        if (signOuts.all().size() > MAX_SIGN_OUTS) dropOldest();
         signOuts.awaitReplication();
     }
 
@@ -88,11 +90,12 @@ public final class Revocations {
     void revokeAll(Owner user, Optional<String> spared) throws IOException {
         userSignOuts.enforce(
                 UserSignOuts.keyOf(user),
-                known -> known.orElse(UserSignOuts.NONE).plus(clock.instant(), UserSignOuts.spared(spared)));
+                known -> known.orElse(UserSignOuts.NONE).plus(clock.instant(), UserSignOuts.exemptionKey(spared)));
         userSignOuts.awaitReplication();
     }
 
-    /// Refuses every cookie that was issued earlier. A time in the future is ignored, because it would lock out all.
+    /// Refuses every cookie that was issued before the given time. A time in the future is ignored, because it
+    /// would lock out all users.
     public void refuseBefore(Instant time) {
         if (!time.isAfter(clock.instant())) cutoff.merge(Map.of(CUTOFF_KEY, time));
     }
@@ -100,7 +103,7 @@ public final class Revocations {
     private void dropOldest() {
         Instant newestToDrop = signOuts.all().values().stream()
                 .sorted()
-                .limit(Math.max(1, signOuts.all().size() - MAX))
+                .limit(Math.max(1, signOuts.all().size() - MAX_SIGN_OUTS))
                 .max(Instant::compareTo)
                 .orElse(Instant.EPOCH);
         refuseBefore(PortalCookie.earlier(newestToDrop.plusSeconds(1), clock.instant()));
@@ -111,7 +114,6 @@ public final class Revocations {
         return userSignOuts.get(UserSignOuts.keyOf(user)).orElse(UserSignOuts.NONE);
     }
 
-    /// The stored records.
     public Records records() {
         return new Records(signOuts, userSignOuts, cutoff);
     }

@@ -6,39 +6,40 @@ import java.util.Optional;
 import org.carrel.domain.route.SafePath;
 import org.carrel.domain.user.ProviderId;
 
-/// A sign-in at a provider that has begun. It travels in a signed cookie of its own: so any gateway can finish it, and
-/// two tabs that sign in at once don't disturb each other.
-/// @param state    names it; it comes back with the browser
-/// @param nonce    comes back in the ID token
-/// @param verifier of PKCE (RFC 7636)
-/// @param anew     the provider asks who it is, also somebody who is signed in there
-/// @param callback where the provider sends the browser back to
-/// @param next     where the browser goes in the end
+/// A sign-in that is in progress at an identity provider. Each attempt is stored in its own signed cookie, so any
+/// gateway can finish it and concurrent sign-ins in two tabs do not interfere.
+/// @param state identifies the attempt when the browser returns
+/// @param nonce the value that the provider must include in the ID token
+/// @param verifier the PKCE code verifier (RFC 7636)
+/// @param forceReauthentication whether the provider must authenticate a user who is already signed in at the provider
+/// @param callback the URL to which the provider redirects the browser
+/// @param next the path to open after the sign-in
 public record SignInAttempt(
         ProviderId provider,
         String state,
         String nonce,
         String verifier,
-        Instant began,
-        boolean anew,
+        Instant startedAt,
+        boolean forceReauthentication,
         URI callback,
         String next) {
-    /// A cookie has 4,096 characters. Longer ways are forgotten.
-    private static final int NEXT_MOST = 1500;
+    /// A longer redirect path is replaced by `/`, because a cookie is limited to 4,096 characters.
+    private static final int MAX_NEXT_PATH_LENGTH = 1500;
 
-    static SignInAttempt begin(ProviderId provider, URI callback, boolean anew, String next, Instant now) {
+    static SignInAttempt start(
+            ProviderId provider, URI callback, boolean forceReauthentication, String next, Instant now) {
         return new SignInAttempt(
                 provider,
                 Secrets.random(),
                 Secrets.random(),
                 Secrets.random(),
                 now,
-                anew,
+                forceReauthentication,
                 callback,
-                next.length() > NEXT_MOST ? "/" : SafePath.orRoot(next));
+                next.length() > MAX_NEXT_PATH_LENGTH ? "/" : SafePath.orRoot(next));
     }
 
-    /// None of the fields holds a blank.
+    /// Joins the fields with spaces, which no field contains.
     String text() {
         return String.join(
                 " ",
@@ -46,14 +47,14 @@ public record SignInAttempt(
                 state,
                 nonce,
                 verifier,
-                Long.toString(began.getEpochSecond()),
-                Boolean.toString(anew),
+                Long.toString(startedAt.getEpochSecond()),
+                Boolean.toString(forceReauthentication),
                 callback.toString(),
                 next);
     }
 
-    /// @param text of ours
-    /// @return empty when it was written by a version that wrote otherwise
+    /// Parses an attempt that Carrel serialized.
+    /// @return empty if another version wrote the text in a different format
     static Optional<SignInAttempt> parse(String text) {
         String[] parts = text.split(" ", -1);
         if (parts.length != 8) return Optional.empty();

@@ -3,9 +3,11 @@ package org.carrel.auth;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// The ID of one sign-in (`SignedIn.login`). Its first 43 characters are `after`, seven base-36 digits with the number
-/// of the user's last sign-out from all browsers, and 186 random bits. The mark of a `ProviderSession` may follow.
-/// Earlier versions made all 43 characters random, and accept no other length.
+/// Creates and parses the ID of a sign-in (`SignedIn.login`).
+///
+/// The first 43 characters consist of the prefix "after", seven base-36 digits and 186 random bits. The digits are the
+/// number of the user's last sign-out from all browsers. The marker of a `ProviderSession` may follow. Earlier versions
+/// made all 43 characters random, and accept no other length.
 final class SignInId {
     private static final String PREFIX = "after";
     private static final int DIGITS = 7;
@@ -23,7 +25,7 @@ final class SignInId {
                 + providerMark.orElse("");
     }
 
-    /// @return empty for a sign-in that an earlier version made
+    /// Returns the sign-out number in the ID, or empty if an earlier version created the ID.
     static OptionalLong signOutNumber(String id) {
         if (!id.startsWith(PREFIX)) return OptionalLong.empty();
         try {

@@ -8,26 +8,26 @@ import org.carrel.domain.route.Origin;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
 
-/// What a cookie of ours says, once its signature held. As text: the fields joined by `|`, which occurs in none of
-/// them.
-/// @param login   one sign-in, 256 random bits, and the mark of a `ProviderSession`; kept when a cookie is renewed,
-/// revoked on sign-out
-/// @param stamp   of the account when it signed in
-/// @param began   when the password was given
-/// @param issued  when this cookie was made
-/// @param whose   origin the cookie is for
-/// @param origin  that origin, or `""`
+/// The content of a sign-in cookie whose signature has been verified. The serialized form joins the fields with `|`,
+/// which no field contains.
+/// @param login the random ID of the sign-in, which may end with the marker of a `ProviderSession`. The ID is kept when
+///     the cookie is renewed, and is revoked on sign-out
+/// @param stamp the account's stamp at the time of the sign-in
+/// @param authenticatedAt when the user authenticated
+/// @param issued when this cookie was created
+/// @param audience the portal, session or service for which the cookie is valid
+/// @param origin the corresponding web origin, or `""`
 record SignedIn(
         Owner user,
         String login,
         String stamp,
-        Instant began,
+        Instant authenticatedAt,
         Instant issued,
         Instant expires,
-        Origin whose,
+        Origin audience,
         String origin) {
-    /// no session's id begins so
-    private static final String SERVICE = "@";
+    /// Distinguishes a service from a session, because no session ID starts with this character.
+    private static final String SERVICE_PREFIX = "@";
 
     String text() {
         return String.join(
@@ -35,29 +35,29 @@ record SignedIn(
                 user.value(),
                 login,
                 stamp,
-                Long.toString(began.getEpochSecond()),
+                Long.toString(authenticatedAt.getEpochSecond()),
                 Long.toString(issued.getEpochSecond()),
                 Long.toString(expires.getEpochSecond()),
-                word(whose),
+                formatAudience(audience),
                 origin);
     }
 
-    private static String word(Origin whose) {
-        return switch (whose) {
+    private static String formatAudience(Origin audience) {
+        return switch (audience) {
             case Origin.OfPortal _, Origin.BelowPortal _ -> "";
             case Origin.OfSession(var id) -> id.value();
-            case Origin.OfService(var app) -> SERVICE + app;
+            case Origin.OfService(var app) -> SERVICE_PREFIX + app;
         };
     }
 
-    private static Origin whose(String word) {
-        if (word.isEmpty()) return Origin.PORTAL;
-        return word.startsWith(SERVICE)
-                ? new Origin.OfService(new AppId(word.substring(SERVICE.length())))
-                : new Origin.OfSession(new SessionId(word));
+    private static Origin audience(String encoded) {
+        if (encoded.isEmpty()) return Origin.PORTAL;
+        return encoded.startsWith(SERVICE_PREFIX)
+                ? new Origin.OfService(new AppId(encoded.substring(SERVICE_PREFIX.length())))
+                : new Origin.OfSession(new SessionId(encoded));
     }
 
-    /// @return empty when it was written by a version that wrote otherwise
+    /// Returns empty if another version wrote the text in a different format.
     static Optional<SignedIn> parse(String text) {
         String[] parts = text.split("\\|", -1);
         if (parts.length != 8) return Optional.empty();
@@ -69,7 +69,7 @@ record SignedIn(
                     Instant.ofEpochSecond(Long.parseLong(parts[3])),
                     Instant.ofEpochSecond(Long.parseLong(parts[4])),
                     Instant.ofEpochSecond(Long.parseLong(parts[5])),
-                    whose(parts[6]),
+                    audience(parts[6]),
                     parts[7]));
         } catch (IllegalArgumentException | DateTimeException _) {
             return Optional.empty();

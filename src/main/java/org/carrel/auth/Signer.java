@@ -16,14 +16,14 @@ import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.carrel.base.file.AtomicFile;
-import org.carrel.base.file.StateFile;
+import org.carrel.base.file.OwnerOnlyFile;
 
-/// Signs short texts with the node's key, so that they may travel through a browser.
+/// Signs short strings with the node's key, so that a browser cannot modify them. The format is:
 ///
 ///     <key id, 8 hex digits>.<base64url of the text>.<base64url of HMAC-SHA256(purpose NUL key id NUL text)>
 ///
-/// The purpose is part of what is signed: a text signed as one thing is never taken for another.
-/// There is one algorithm and no field that could name another.
+/// The signature covers the purpose, so a string that was signed for one purpose is never accepted for another. The
+/// algorithm is fixed, and the format has no field that could select another.
 public final class Signer {
     private static final int KEY_BYTES = 32;
     private static final int MAX_KEYS = 8;
@@ -31,19 +31,20 @@ public final class Signer {
     private static final Base64.Encoder ENCODER = Base64.getUrlEncoder().withoutPadding();
     private static final Base64.Decoder DECODER = Base64.getUrlDecoder();
 
-    /// The first signs; all are believed.
+    /// The keys by ID. The first key is used for signing, and all keys are accepted for verification.
     private final Map<String, Mac> keys;
 
-    private final String current;
+    private final String currentKeyId;
 
     private Signer(Map<String, Mac> keys) {
         this.keys = keys;
-        this.current = keys.keySet().iterator().next();
+        this.currentKeyId = keys.keySet().iterator().next();
     }
 
-    /// Opens the key file, or makes one. Each line is a key: 8 hex digits, a space, 32 bytes in Base64. To change
-    /// the key put a new line on top; take the old one away when what it signed has expired.
-    /// @throws IOException when the file can't be read, holds anything else, or others may read it
+    /// Opens the key file, and creates it if necessary. Each line contains one key: 8 hex digits, a space, and 32
+    /// bytes in Base64. To rotate the key, add a new first line, and remove the old line once everything signed
+    /// with the old key has expired.
+    /// @throws IOException if the file cannot be read, is malformed, or is readable by other users
     public static Signer open(Path file) throws IOException {
         if (!Files.exists(file)) {
             byte[] key = new byte[KEY_BYTES];
@@ -55,7 +56,7 @@ public final class Signer {
                     (id + " " + Base64.getEncoder().encodeToString(key) + "\n").getBytes(StandardCharsets.US_ASCII));
         }
         Map<String, Mac> keys = new LinkedHashMap<>();
-        for (String line : new String(StateFile.read(file), StandardCharsets.US_ASCII)
+        for (String line : new String(OwnerOnlyFile.read(file), StandardCharsets.US_ASCII)
                 .lines()
                 .toList()) {
             if (line.isBlank() || line.startsWith("#")) continue;
@@ -74,9 +75,10 @@ public final class Signer {
         return new Signer(keys);
     }
 
-    /// Signs with a key that all nodes of a cluster have, and believes what this node alone has signed before.
-    /// @param shared 32 bytes
-    Signer sharing(byte[] shared) {
+    /// Returns a signer that signs with a key that all nodes of the cluster share. It still accepts signatures made
+    /// with this node's own keys.
+    /// @param shared the shared key, which must be 32 bytes long
+    Signer withSharedKey(byte[] shared) {
         Map<String, Mac> all = new LinkedHashMap<>();
         Mac mac = mac(shared);
         all.put(HexFormat.of().formatHex(mac.doFinal("id".getBytes(StandardCharsets.US_ASCII)), 0, 4), mac);
@@ -86,11 +88,11 @@ public final class Signer {
 
     public String sign(String purpose, String text) {
         byte[] payload = text.getBytes(StandardCharsets.UTF_8);
-        return current + "." + ENCODER.encodeToString(payload) + "."
-                + ENCODER.encodeToString(mac(current, purpose, payload));
+        return currentKeyId + "." + ENCODER.encodeToString(payload) + "."
+                + ENCODER.encodeToString(mac(currentKeyId, purpose, payload));
     }
 
-    /// @return the text, when it was signed by us for this purpose
+    /// Returns the original text, or empty unless it was signed with a known key for this purpose.
     public Optional<String> verify(String purpose, String signed) {
         int first = signed.indexOf('.');
         int second = signed.indexOf('.', first + 1);
@@ -103,18 +105,18 @@ public final class Signer {
             if (!MessageDigest.isEqual(given, mac(id, purpose, payload))) return Optional.empty();
             return Optional.of(new String(payload, StandardCharsets.UTF_8));
         } catch (IllegalArgumentException _) {
-            return Optional.empty(); // not Base64
+            return Optional.empty(); // The input is not valid Base64.
         }
     }
 
-    /// What only who has the key can tell from the text, and always the same; 32 bytes.
+    /// Returns the 32-byte MAC of the text. The result is deterministic, and cannot be computed without the key.
     byte[] mac(String purpose, String text) {
-        return mac(current, purpose, text.getBytes(StandardCharsets.UTF_8));
+        return mac(currentKeyId, purpose, text.getBytes(StandardCharsets.UTF_8));
     }
 
     private byte[] mac(String id, String purpose, byte[] payload) {
         try {
-            // a copy of a keyed Mac that is never fed itself: no lock, and no key schedule each time
+            // Cloning an initialized Mac that is never updated avoids both locking and repeating the key setup.
             Mac mac = (Mac) Objects.requireNonNull(keys.get(id)).clone();
             mac.update(purpose.getBytes(StandardCharsets.UTF_8));
             mac.update((byte) 0);
@@ -122,7 +124,7 @@ public final class Signer {
             mac.update((byte) 0);
             return mac.doFinal(payload);
         } catch (CloneNotSupportedException impossible) {
-            throw new IllegalStateException(impossible); // the JDK's own HmacSHA256 can be copied
+            throw new IllegalStateException(impossible); // The JDK's HmacSHA256 supports cloning.
         }
     }
 
@@ -132,7 +134,7 @@ public final class Signer {
             mac.init(new SecretKeySpec(key, "HmacSHA256"));
             return mac;
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException(impossible); // every Java has HmacSHA256
+            throw new IllegalStateException(impossible); // Every JDK provides HmacSHA256.
         }
     }
 }

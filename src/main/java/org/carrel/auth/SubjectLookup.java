@@ -4,16 +4,19 @@ import java.util.Optional;
 import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.Subject;
 
-/// Says what became of somebody who signed in by a provider. Blocks: virtual threads only.
+/// Looks up the current status of a user at an identity provider. The lookup blocks, so call it only on virtual
+/// threads.
 @FunctionalInterface
 public interface SubjectLookup {
-    /// Asked every quarter of an hour while somebody may be signed in, has a session or a token.
-    /// @param refreshToken as it was given last
+    /// Returns the user's status. Carrel calls this method every 15 minutes while the user may be signed in, or has
+    /// a session or a token.
+    /// @param refreshToken the refresh token that was most recently returned
     Status find(Subject subject, Optional<String> refreshToken) throws InterruptedException;
 
     sealed interface Status {
-        /// @param refreshToken for the next time, sealed
-        /// @param accessToken  for the user's sessions, where the settings want it
+        /// The account is active.
+        /// @param refreshToken the encrypted refresh token for the next lookup
+        /// @param accessToken the access token for the user's sessions, if the settings enable session tokens
         record Active(Claims claims, Optional<String> refreshToken, Optional<AccessToken> accessToken)
                 implements Status {
             public Active(Claims claims, Optional<String> refreshToken) {
@@ -21,22 +24,25 @@ public interface SubjectLookup {
             }
         }
 
-        /// The provider lets them in no more.
-        /// @param why for administrators
-        record Disabled(String why) implements Status {}
+        /// The provider no longer allows the user to sign in.
+        /// @param reason a message for administrators
+        record Disabled(String reason) implements Status {}
 
-        /// The provider no longer accepts the refresh token. Only a new sign-in can show that the account is open.
-        /// @param why for administrators
-        record SignInRequired(String why) implements Status {}
+        /// The provider no longer accepts the refresh token. Only a new sign-in can show that the account is
+        /// active.
+        /// @param reason a message for administrators
+        record SignInRequired(String reason) implements Status {}
 
-        /// The provider responded with an error that may be about this user or about the provider itself.
-        /// @param why for administrators
-        record Refused(String why) implements Status {}
+        /// The provider responded with an error that may concern either this user or the provider itself.
+        /// @param reason a message for administrators
+        record Refused(String reason) implements Status {}
 
-        /// It answers, but tells nothing of this one until they sign in again: their sign-in there has ended.
+        /// The provider is reachable, but the user's session at the provider has ended. The status is unknown
+        /// until the user signs in again.
         record Unknown() implements Status {}
 
-        /// @param why for administrators
-        record Unreachable(String why) implements Status {}
+        /// The provider could not be queried.
+        /// @param reason a message for administrators
+        record Unreachable(String reason) implements Status {}
     }
 }

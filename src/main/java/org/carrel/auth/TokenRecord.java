@@ -10,10 +10,11 @@ import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
 
 /// A token in the replicated store, where its key is the token's SHA-256 digest.
-/// @param user    the owner's name when the token was created
-/// @param account the owner; empty if an earlier version created the token
-/// @param key     of a client that signs its requests, as `ClientKey` writes it
-/// @param revoked final; the record is kept until the token would have expired, so that no node can bring it back
+/// @param user the owner's name when the token was created
+/// @param account the owner, or empty if an earlier version created the token
+/// @param key the key of a client that signs its requests, in the format of `ClientKey`
+/// @param revoked whether the token is permanently revoked. The record is kept until the token would have expired, so
+///     that no node can restore the token
 public record TokenRecord(
         UserId user,
         Optional<AccountId> account,
@@ -24,10 +25,11 @@ public record TokenRecord(
         boolean revoked) {
     public TokenRecord {
         scopes = scopes.stream().distinct().sorted().toList();
-        require(!expires.isAfter(created.plus(Tokens.LONGEST)), "a token's lifetime must be at most 365 days");
+        require(!expires.isAfter(created.plus(Tokens.MAX_LIFETIME)), "a token's lifetime must be at most 365 days");
     }
 
-    /// Earlier versions pass a token on without its account, its key and the scopes that they do not know.
+    /// Merges two records of the same token. Fields may be missing, because earlier versions replicate a token
+    /// without its account, its key and any scopes that they do not know.
     TokenRecord merged(TokenRecord other) {
         boolean same = user.equals(other.user)
                 && created.equals(other.created)

@@ -14,34 +14,35 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.carrel.web.api.TokenAnswer;
-import org.carrel.web.api.TokenInfo;
-import org.carrel.domain.user.AccountId;
-import org.carrel.domain.user.ClientKey;
-import org.carrel.domain.user.Scope;
-import org.carrel.domain.user.UserId;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.ClientKey;
+import org.carrel.domain.user.Scope;
+import org.carrel.domain.user.UserId;
+import org.carrel.web.api.TokenAnswer;
+import org.carrel.web.api.TokenInfo;
 
-/// Bearer tokens: `carrel_` and 256 random bits. Only their SHA-256 digests are stored, so the store is useless to
-/// somebody who reads it. A token belongs to one account, and is never inherited or handed over.
+/// Creates, verifies and revokes bearer tokens, which consist of `carrel_` and 256 random bits. Only their SHA-256
+/// digests are stored, so reading the store reveals no token. A token belongs to one account, and is never transferred
+/// to another.
 public final class Tokens {
     public static final String PREFIX = "carrel_";
     public static final int MAX_PER_USER = 100;
-    public static final int MAX = 10_000;
+    public static final int MAX_TOKENS = 10_000;
 
-    static final Duration SHORTEST = Duration.ofSeconds(60);
-    static final Duration LONGEST = Duration.ofDays(365);
+    static final Duration MIN_LIFETIME = Duration.ofSeconds(60);
+    static final Duration MAX_LIFETIME = Duration.ofDays(365);
 
-    /// including revoked tokens that have not expired yet
+    /// This limit includes revoked tokens that have not expired yet.
     private static final int MAX_RECORDS = 200_000;
     private static final int LENGTH = PREFIX.length() + 43;
     private static final int ID_LENGTH = 12;
-    /// A token that is created on an agent is valid only there, for example to read that node's metrics.
-    /// A revoked token is kept a day longer, because another node's clock may be behind.
+    /// A token that is created on an agent is valid only on that agent, for example to read its metrics. A revoked
+    /// token is kept for a day after it expires, because another node's clock may be behind.
     private static final RecordType<TokenRecord> TYPE = RecordType.of(
                     "tokens", TokenRecord.class, TokenRecord::merged, MAX_RECORDS)
             .writtenBy(NodeGroup.GATEWAYS_AND_LOCAL)
@@ -55,7 +56,7 @@ public final class Tokens {
 
     record Holder(UserId user, Set<Scope> scopes, String digest) {}
 
-    record Signing(UserId user, ClientKey key) {}
+    record SigningClient(UserId user, ClientKey key) {}
 
     Tokens(ReplicatedStore store, Accounts accounts, InstantSource clock) throws IOException {
         this.records = store.map(TYPE);
@@ -63,36 +64,38 @@ public final class Tokens {
         this.clock = clock;
     }
 
-    /// If the user already has 100 tokens, the one that would expire first is revoked.
-    /// @param scopes at least one; when the user loses a right, the token loses it too
-    /// @param life   from 60 seconds to 365 days
+    /// Creates a token. If the user already has 100 tokens, the one that would expire first is revoked.
+    /// @param scopes at least one scope. When the user loses a permission, the token loses it too
+    /// @param lifetime from 60 seconds to 365 days
     /// @throws IOException if the token cannot be saved, or if the cluster has 10,000 tokens
-    public TokenAnswer make(UserId user, Set<Scope> scopes, Duration life) throws IOException {
+    public TokenAnswer create(UserId user, Set<Scope> scopes, Duration lifetime) throws IOException {
         String token = PREFIX + Secrets.random();
-        TokenAnswer stored = store(user, scopes, life, keyOf(Secrets.digest(token), scopes), Optional.empty())
+        TokenAnswer stored = store(user, scopes, lifetime, keyOf(Secrets.digest(token), scopes), Optional.empty())
                 .orElseThrow();
         return new TokenAnswer(token, stored.expires(), stored.scopes());
     }
 
-    /// Registers a token that the user's own program has generated, so that the server never sees it.
-    /// @return without the token itself; empty if this token exists or was revoked
-    public Optional<TokenAnswer> take(UserId user, Set<Scope> scopes, Duration life, String digest) throws IOException {
+    /// Registers the digest of a token that the user's client has generated.
+    /// @return the token's details without the token itself, or empty if the token already exists or was revoked
+    public Optional<TokenAnswer> registerDigest(UserId user, Set<Scope> scopes, Duration lifetime, String digest)
+            throws IOException {
         require(Secrets.isWellFormed(digest), "invalid token digest");
         if (Stream.of(digest, forPublishing(digest)).anyMatch(records.all()::containsKey)) return Optional.empty();
-        return store(user, scopes, life, keyOf(digest, scopes), Optional.empty());
+        return store(user, scopes, lifetime, keyOf(digest, scopes), Optional.empty());
     }
 
     /// Registers a publishing token that is not a secret, because its client signs each request. It lasts 365 days.
-    public Optional<TokenAnswer> takeSigned(UserId user, String digest, ClientKey key) throws IOException {
+    public Optional<TokenAnswer> registerSigned(UserId user, String digest, ClientKey key) throws IOException {
         require(Secrets.isWellFormed(digest), "invalid token digest");
-        return store(user, Set.of(Scope.PUBLISH), LONGEST, forSigning(digest), Optional.of(key));
+        return store(user, Set.of(Scope.PUBLISH), MAX_LIFETIME, forSigning(digest), Optional.of(key));
     }
 
     private Optional<TokenAnswer> store(
-            UserId user, Set<Scope> scopes, Duration life, String digest, Optional<ClientKey> key) throws IOException {
+            UserId user, Set<Scope> scopes, Duration lifetime, String digest, Optional<ClientKey> key)
+            throws IOException {
         require(!scopes.isEmpty(), "a token must have at least one scope");
         require(
-                life.compareTo(SHORTEST) >= 0 && life.compareTo(LONGEST) <= 0,
+                lifetime.compareTo(MIN_LIFETIME) >= 0 && lifetime.compareTo(MAX_LIFETIME) <= 0,
                 "a token's lifetime must be from 60 seconds to 365 days");
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
         TokenRecord token = new TokenRecord(
@@ -100,7 +103,7 @@ public final class Tokens {
                 Optional.of(accounts.idOf(user)),
                 scopes.stream().map(Scope::word).toList(),
                 now,
-                now.plus(life),
+                now.plus(lifetime),
                 key.map(ClientKey::text),
                 false);
         synchronized (this) {
@@ -112,12 +115,13 @@ public final class Tokens {
                     .map(Map.Entry::getKey)
                     .toList();
             if (displaced.isEmpty()
-                    && records.all().size() >= MAX
+                    && records.all().size() >= MAX_TOKENS
                     && records.all().values().stream()
                                     .filter(it -> validOwnerOf(it).isPresent())
                                     .count()
-                            >= MAX)
-                throw new IOException("the limit of " + MAX + " tokens has been reached; revoke some tokens first");
+                            >= MAX_TOKENS)
+                throw new IOException(
+                        "the limit of " + MAX_TOKENS + " tokens has been reached; revoke some tokens first");
             records.update(digest, _ -> token);
             for (String oldest : displaced)
                 records.enforce(oldest, known -> known.orElseThrow().revoke());
@@ -126,7 +130,7 @@ public final class Tokens {
         return Optional.of(new TokenAnswer("", token.expires(), token.scopes()));
     }
 
-    /// Takes effect even if the disk is full.
+    /// Revokes a token. The revocation takes effect even if the disk is full.
     /// @return false if this user has no such token
     public boolean revoke(UserId user, String id) throws IOException {
         List<Map.Entry<String, TokenRecord>> tokens =
@@ -149,19 +153,20 @@ public final class Tokens {
                 .toList();
     }
 
-    /// The users who have a valid token.
+    /// Returns the users who have a valid token.
     public Set<UserId> holders() {
         return records.all().values().stream()
                 .flatMap(it -> validOwnerOf(it).stream())
                 .collect(Collectors.toSet());
     }
 
-    /// The stored records, by digest.
+    /// Returns the stored records, keyed by digest.
     public ReplicatedMap<TokenRecord> records() {
         return records;
     }
 
-    /// Never blocks. The lookup uses the digest, so its duration reveals nothing about the token.
+    /// Looks up a token without blocking. The lookup uses the digest, so its duration reveals nothing about the
+    /// token.
     Optional<Holder> find(String token) {
         if (token.length() != LENGTH || !token.startsWith(PREFIX)) return Optional.empty();
         String digest = Secrets.digest(token);
@@ -180,14 +185,14 @@ public final class Tokens {
                                 digest)));
     }
 
-    /// Never blocks.
-    Optional<Signing> findSigned(String token) {
+    /// Looks up the token of a client that signs its requests. This method never blocks.
+    Optional<SigningClient> findSigned(String token) {
         return records.get(forSigning(Secrets.digest(token)))
                 .flatMap(found -> validOwnerOf(found)
-                        .flatMap(user -> found.key().map(key -> new Signing(user, new ClientKey(key)))));
+                        .flatMap(user -> found.key().map(key -> new SigningClient(user, new ClientKey(key)))));
     }
 
-    /// Whether the token was revoked, or its account removed.
+    /// Returns whether the token of a signing client was revoked, or its account was removed.
     boolean isSignedRevoked(String token) {
         return records.get(forSigning(Secrets.digest(token)))
                 .filter(it -> it.revoked() || ownerOf(it).isEmpty())
@@ -198,8 +203,8 @@ public final class Tokens {
         return records.version() + accounts.version();
     }
 
-    /// The current name of the token's account.
-    /// @return empty if the account was removed, or is not known here
+    /// Returns the current name of the token's account, or empty if the account was removed or is unknown on this
+    /// node.
     public Optional<UserId> ownerOf(TokenRecord token) {
         return Optional.of(accountOf(token))
                 .filter(id -> !accounts.isRemoved(id))
@@ -223,8 +228,9 @@ public final class Tokens {
         return digest.substring(0, ID_LENGTH);
     }
 
-    /// A node that does not know the scope `publish` would treat such a token as one without scopes, which opens its
-    /// user's sessions there. That node does not find the token under this key.
+    /// Returns the storage key of a token. Publish-only tokens use a different key, which hides them from older
+    /// nodes that do not know the `publish` scope. Such a node would see a token without scopes, and would grant
+    /// access to the user's sessions.
     private static String keyOf(String digest, Set<Scope> scopes) {
         return scopes.equals(Set.of(Scope.PUBLISH)) ? forPublishing(digest) : digest;
     }
@@ -233,7 +239,8 @@ public final class Tokens {
         return Secrets.digest("publish " + digest);
     }
 
-    /// Under this key, no node finds the token for somebody who presents it without a signature.
+    /// Returns the storage key for the token of a signing client. The separate key ensures that no node accepts the
+    /// token without a signature.
     private static String forSigning(String digest) {
         return Secrets.digest("signed " + digest);
     }

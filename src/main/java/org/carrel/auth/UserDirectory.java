@@ -4,8 +4,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.user.Owner;
 
-/// The users of the moment. Asked for every request, so never blocks; a user who was removed or moved to other
-/// groups is so at the next request.
+/// Looks up the current users. It is called for every request, so it must never block. Removing a user or changing the
+/// user's groups takes effect with the next request.
 @FunctionalInterface
 public interface UserDirectory {
     Optional<Account> find(Owner user);
@@ -14,7 +14,7 @@ public interface UserDirectory {
         return find(user).map(Account::groups).orElse(Set.of());
     }
 
-    /// The same, and behind it another one, for users whom it doesn't know.
+    /// Returns a directory that falls back to `next` for users who are not in this directory.
     default UserDirectory or(UserDirectory next) {
         UserDirectory first = this;
         return new UserDirectory() {
@@ -35,7 +35,8 @@ public interface UserDirectory {
         };
     }
 
-    /// Rises, after the change, whenever a user may have been removed or may do less. Never for a fixed list.
+    /// Returns a counter that increases after any change that may have removed a user or reduced a user's
+    /// permissions. The counter of a fixed list never changes.
     default long version() {
         return 0;
     }

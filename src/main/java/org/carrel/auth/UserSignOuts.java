@@ -8,20 +8,20 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.carrel.domain.user.Owner;
 
-/// The sign-outs of one user from all browsers, as a record of the replicated store.
+/// Records in the replicated store when a user signed out from all browsers.
 ///
-/// The sign-outs are numbered, and each new sign-in carries the highest number that its gateway knew (`SignInId`). A
-/// higher number ends the sign-in, whatever the nodes' clocks say. Sign-ins made by earlier versions carry no number,
-/// so for them the time decides.
+/// Sign-outs are numbered, and each new sign-in carries the highest number that its gateway knew (see `SignInId`). A
+/// sign-out with a higher number ends the sign-in, regardless of the nodes' clocks. Sign-ins from earlier versions have
+/// no number, and are compared by time.
 ///
-/// A sign-out can spare the sign-in that asked for it. Both maps have the digest of that sign-in as their key, or
-/// `""`. The two highest entries are enough, because no sign-in is spared by both.
-/// @param numbers the number of the last sign-out that spared this sign-in
+/// A sign-out can exempt the sign-in that requested it. The key in both maps is the digest of the exempt sign-in, or
+/// `""` if there is none. Keeping the two highest entries is enough, because no sign-in is exempt from both.
+/// @param numbers the number of the last sign-out for each key
 /// @param seconds the time of that sign-out, in seconds since 1970
 public record UserSignOuts(Map<String, Long> numbers, Map<String, Long> seconds) {
     public static final UserSignOuts NONE = new UserSignOuts(Map.of(), Map.of());
 
-    /// 126 bits
+    /// A digest of this length has 126 bits.
     private static final int DIGEST_LENGTH = 21;
 
     /// Keeps the numbers short enough for a `SignInId`, however wrong a clock is.
@@ -33,12 +33,12 @@ public record UserSignOuts(Map<String, Long> numbers, Map<String, Long> seconds)
         seconds = twoHighest(seconds);
     }
 
-    /// The key of a user's record. Earlier versions name the user by the same digest.
+    /// Returns the key of a user's record. Earlier versions identify the user by the same digest.
     static String keyOf(Owner user) {
         return digest(user.value());
     }
 
-    static String spared(Optional<String> signInId) {
+    static String exemptionKey(Optional<String> signInId) {
         return signInId.map(UserSignOuts::digest).orElse("");
     }
 
@@ -48,9 +48,9 @@ public record UserSignOuts(Map<String, Long> numbers, Map<String, Long> seconds)
 
     /// Adds a sign-out. Its number is at least the time in seconds, so that it also exceeds the numbers of earlier
     /// sign-outs that this node has not received.
-    public UserSignOuts plus(Instant at, String spared) {
+    public UserSignOuts plus(Instant at, String exemptionKey) {
         long number = Math.max(lastNumber() + 1, Math.min(at.getEpochSecond(), MAX_SECONDS));
-        return merged(new UserSignOuts(Map.of(spared, number), Map.of(spared, at.getEpochSecond())));
+        return merged(new UserSignOuts(Map.of(exemptionKey, number), Map.of(exemptionKey, at.getEpochSecond())));
     }
 
     boolean ends(SignedIn signedIn) {
@@ -58,16 +58,16 @@ public record UserSignOuts(Map<String, Long> numbers, Map<String, Long> seconds)
         OptionalLong known = SignInId.signOutNumber(signedIn.login());
         return known.isPresent()
                 ? hasHigher(numbers, known.getAsLong(), own)
-                : hasHigher(seconds, signedIn.began().getEpochSecond(), own);
+                : hasHigher(seconds, signedIn.authenticatedAt().getEpochSecond(), own);
     }
 
     UserSignOuts merged(UserSignOuts other) {
         return new UserSignOuts(highestOfEach(numbers, other.numbers), highestOfEach(seconds, other.seconds));
     }
 
-    private static boolean hasHigher(Map<String, Long> signOuts, long than, String unlessSpared) {
+    private static boolean hasHigher(Map<String, Long> signOuts, long than, String exemptionKey) {
         return signOuts.entrySet().stream()
-                .anyMatch(it -> it.getValue() > than && !it.getKey().equals(unlessSpared));
+                .anyMatch(it -> it.getValue() > than && !it.getKey().equals(exemptionKey));
     }
 
     private static Map<String, Long> highestOfEach(Map<String, Long> one, Map<String, Long> other) {

@@ -6,17 +6,17 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Optional;
+import org.carrel.base.http.Header;
+import org.carrel.base.http.RequestHead;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Visitor;
-import org.carrel.base.http.Header;
-import org.carrel.base.http.RequestHead;
 
-/// By which the portal knows a browser again that has no account. It proves nothing there but which sessions of
-/// apps for visitors are this browser's; it holds for 12 h, and is never renewed.
+/// The cookie by which the portal recognizes the browser of an anonymous visitor. It only identifies the visitor's own
+/// sessions, and grants no other access. The cookie is valid for 12 hours and is never renewed.
 final class VisitorCookie {
     private static final String PURPOSE = "visitor cookie";
-    private static final String NETWORK = "network of a visitor";
+    private static final String NETWORK_PURPOSE = "network of a visitor";
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final Signer signer;
@@ -27,14 +27,14 @@ final class VisitorCookie {
         this.clock = clock;
     }
 
-    /// somebody new
-    Header begin(RequestHead head) {
+    /// Creates a new visitor, and returns the header that sets the cookie.
+    Header issue(RequestHead head) {
         Instant now = clock.instant();
-        Visitor visitor = new Visitor(networkOf(head.remote()) + "." + letters(random()));
-        SignedIn signedIn =
-                new SignedIn(visitor, Secrets.random(), "", now, now, now.plus(PortalCookie.LIFE), Origin.PORTAL, "");
+        Visitor visitor = new Visitor(networkOf(head.remote()) + "." + encode(random()));
+        SignedIn signedIn = new SignedIn(
+                visitor, Secrets.random(), "", now, now, now.plus(PortalCookie.LIFETIME), Origin.PORTAL, "");
         return AuthCookies.setInFrames(
-                head, AuthCookies.VISITOR, signer.sign(PURPOSE, signedIn.text()), PortalCookie.LIFE);
+                head, AuthCookies.VISITOR, signer.sign(PURPOSE, signedIn.text()), PortalCookie.LIFETIME);
     }
 
     Optional<SignedIn> read(RequestHead head) {
@@ -45,10 +45,10 @@ final class VisitorCookie {
                 .filter(it -> it.user() instanceof Visitor && clock.instant().isBefore(it.expires()));
     }
 
-    /// The same at every node that signs with the same key.
+    /// Returns a pseudonym for the address's network. All nodes that share a signing key compute the same value.
     private String networkOf(InetAddress address) {
-        byte[] mac = signer.mac(NETWORK, LoginThrottle.network(address));
-        return letters(Arrays.copyOf(mac, 10)).substring(0, 8);
+        byte[] mac = signer.mac(NETWORK_PURPOSE, LoginThrottle.network(address));
+        return encode(Arrays.copyOf(mac, 10)).substring(0, 8);
     }
 
     private static byte[] random() {
@@ -57,8 +57,8 @@ final class VisitorCookie {
         return bytes;
     }
 
-    /// in the letters that fit into names
-    private static String letters(byte[] bytes) {
+    /// Encodes the bytes with characters that are allowed in names.
+    private static String encode(byte[] bytes) {
         return SessionId.of(bytes).value();
     }
 }

@@ -3,12 +3,14 @@ package org.carrel.base;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/// The pauses of one thread that looks at something again and again. They end at whole multiples of their length, on a
-/// clock that all threads share, so an idle program wakes once for all its looks: waking costs more than a look does.
-/// No pause is longer than was asked for. The first is whole, since what was just opened needs no look yet.
+/// Computes the pauses of one polling thread. Pauses end at multiples of their interval on a shared clock, so that an
+/// idle process wakes once for all its polls. Waking costs more than a poll does.
+///
+/// No pause is longer than the interval. The first pause has the full length, because a component that has just started
+/// needs no poll yet.
 public final class Cadence {
     private final LongSupplier nanoTime;
-    private boolean begun;
+    private boolean hasPaused;
 
     public Cadence() {
         this(System::nanoTime);
@@ -18,13 +20,13 @@ public final class Cadence {
         this.nanoTime = nanoTime;
     }
 
-    public Duration pause(Duration every) {
-        long past = begun ? Math.floorMod(nanoTime.getAsLong(), every.toNanos()) : 0;
-        begun = true;
-        return every.minusNanos(past);
+    public Duration pause(Duration interval) {
+        long past = hasPaused ? Math.floorMod(nanoTime.getAsLong(), interval.toNanos()) : 0;
+        hasPaused = true;
+        return interval.minusNanos(past);
     }
 
-    public void sleep(Duration every) throws InterruptedException {
-        Thread.sleep(pause(every));
+    public void sleep(Duration interval) throws InterruptedException {
+        Thread.sleep(pause(interval));
     }
 }

@@ -13,19 +13,19 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// An immutable map that shares all but one path with the map it was made from. So a change costs next to nothing
-/// however large it is, and so does finding what differs between two of them. In no order, and without nulls.
-/// Source: Bagwell, "Ideal Hash Trees", 2001; without its bitmaps.
+/// An immutable, unordered map that does not allow nulls. An updated map shares all but one path with the original, so
+/// updates and comparisons between versions are cheap at any size. Source: Bagwell, "Ideal Hash Trees", 2001, but
+/// without its bitmaps.
 public final class HashTrie<K, V> extends AbstractMap<K, V> {
-    /// of the hash, for each level
+    /// The number of hash bits that each level consumes.
     private static final int BITS = 4;
 
     private static final int WIDTH = 1 << BITS;
-    /// A leaf with more becomes a branch, as long as the hash has bits left.
-    private static final int LEAF_MOST = 8;
+    /// A leaf with more entries is split into a branch, as long as unused hash bits remain.
+    private static final int MAX_LEAF_ENTRIES = 8;
 
-    private static final Leaf NOTHING = new Leaf(new Entry<?, ?>[0]);
-    private static final HashTrie<?, ?> EMPTY = new HashTrie<>(NOTHING, 0);
+    private static final Leaf EMPTY_LEAF = new Leaf(new Entry<?, ?>[0]);
+    private static final HashTrie<?, ?> EMPTY = new HashTrie<>(EMPTY_LEAF, 0);
 
     private sealed interface Part {}
 
@@ -46,22 +46,22 @@ public final class HashTrie<K, V> extends AbstractMap<K, V> {
         return (HashTrie<K, V>) EMPTY;
     }
 
-    /// @return this very map when it has an equal value already
+    /// @return the updated map, or this instance if the key already has an equal value
     public HashTrie<K, V> with(K key, V value) {
         V before = get(key);
         if (before == value || value.equals(before)) return this;
         return new HashTrie<>(replace(root, 0, key, Map.entry(key, value)), before == null ? size + 1 : size);
     }
 
-    /// @return this very map when it hasn't the key
+    /// @return the updated map, or this instance if the key is absent
     public HashTrie<K, V> without(K key) {
         if (!containsKey(key)) return this;
         return size == 1 ? empty() : new HashTrie<>(replace(root, 0, key, null), size - 1);
     }
 
-    /// The keys that only one of two maps has, or that have other values in them. Of two tries, one made from the
-    /// other, only what they don't share is read; other maps are read whole.
-    public static <K> Set<K> differing(Map<K, ?> one, Map<K, ?> other) {
+    /// Returns the keys that are in only one of the maps or have different values. If both maps are tries, their
+    /// shared parts are skipped. Other maps are compared in full.
+    public static <K> Set<K> differingKeys(Map<K, ?> one, Map<K, ?> other) {
         if (one == other) return Set.of();
         Set<K> keys = new HashSet<>();
         if (one instanceof HashTrie<K, ?> first && other instanceof HashTrie<K, ?> second)
@@ -96,7 +96,7 @@ public final class HashTrie<K, V> extends AbstractMap<K, V> {
     public @Nullable V get(Object key) {
         int hash = hash(key);
         Part part = root;
-        for (int shift = 0; part instanceof Branch branch; shift += BITS) part = branch.parts[place(hash, shift)];
+        for (int shift = 0; part instanceof Branch branch; shift += BITS) part = branch.parts[index(hash, shift)];
         for (Entry<?, ?> entry : ((Leaf) part).entries) if (key.equals(entry.getKey())) return (V) entry.getValue();
         return null;
     }
@@ -126,37 +126,37 @@ public final class HashTrie<K, V> extends AbstractMap<K, V> {
         };
     }
 
-    /// @param entry null: the key has none any more
+    /// @param entry the new entry, or null to remove the key
     private static Part replace(Part part, int shift, Object key, @Nullable Entry<?, ?> entry) {
         return switch (part) {
             case Branch(var parts) -> {
                 Part[] next = parts.clone();
-                int place = place(hash(key), shift);
-                next[place] = replace(parts[place], shift + BITS, key, entry);
-                yield isEmpty(next) ? NOTHING : new Branch(next);
+                int index = index(hash(key), shift);
+                next[index] = replace(parts[index], shift + BITS, key, entry);
+                yield isEmpty(next) ? EMPTY_LEAF : new Branch(next);
             }
             case Leaf(var entries) -> {
                 Entry<?, ?>[] next = new Entry<?, ?>[entries.length + 1];
                 int count = 0;
                 for (Entry<?, ?> kept : entries) if (!key.equals(kept.getKey())) next[count++] = kept;
                 if (entry != null) next[count++] = entry;
-                if (count > LEAF_MOST && shift < Integer.SIZE) yield branch(Arrays.copyOf(next, count), shift);
-                yield count == 0 ? NOTHING : new Leaf(Arrays.copyOf(next, count));
+                if (count > MAX_LEAF_ENTRIES && shift < Integer.SIZE) yield branch(Arrays.copyOf(next, count), shift);
+                yield count == 0 ? EMPTY_LEAF : new Leaf(Arrays.copyOf(next, count));
             }
         };
     }
 
     private static boolean isEmpty(Part[] parts) {
-        for (Part part : parts) if (part != NOTHING) return false;
+        for (Part part : parts) if (part != EMPTY_LEAF) return false;
         return true;
     }
 
     private static Part branch(Entry<?, ?>[] entries, int shift) {
         Part[] parts = new Part[WIDTH];
-        Arrays.fill(parts, NOTHING);
+        Arrays.fill(parts, EMPTY_LEAF);
         for (Entry<?, ?> entry : entries) {
-            int place = place(hash(entry.getKey()), shift);
-            parts[place] = replace(parts[place], shift + BITS, entry.getKey(), entry);
+            int index = index(hash(entry.getKey()), shift);
+            parts[index] = replace(parts[index], shift + BITS, entry.getKey(), entry);
         }
         return new Branch(parts);
     }
@@ -166,13 +166,13 @@ public final class HashTrie<K, V> extends AbstractMap<K, V> {
         return hash ^ hash >>> 16;
     }
 
-    private static int place(int hash, int shift) {
+    private static int index(int hash, int shift) {
         return hash >>> shift & WIDTH - 1;
     }
 
     private static final class Entries<K, V> implements Iterator<Entry<K, V>> {
         private final Deque<Part> left = new ArrayDeque<>();
-        private Leaf leaf = NOTHING;
+        private Leaf leaf = EMPTY_LEAF;
         private int next;
 
         Entries(Part root) {
@@ -184,7 +184,7 @@ public final class HashTrie<K, V> extends AbstractMap<K, V> {
             while (next == leaf.entries.length && !left.isEmpty())
                 switch (left.pop()) {
                     case Branch(var parts) -> {
-                        for (Part part : parts) if (part != NOTHING) left.push(part);
+                        for (Part part : parts) if (part != EMPTY_LEAF) left.push(part);
                     }
                     case Leaf found -> {
                         leaf = found;

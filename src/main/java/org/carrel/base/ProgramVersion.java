@@ -18,7 +18,7 @@ public record ProgramVersion(String number, @Nullable String commit) {
         return CURRENT;
     }
 
-    /// The reverse of `toString()`.
+    /// Parses the format that `toString()` produces.
     public static ProgramVersion parse(String text) {
         int open = text.indexOf(" (");
         return open < 0 || !text.endsWith(")")

@@ -10,27 +10,28 @@ import java.util.regex.Pattern;
 import org.carrel.base.json.Json;
 import org.carrel.web.api.NodeInfo;
 
-/// The nodes as hosts of Ansible: group `carrel` has all, `carrel_up` and so on those of one state.
-/// Sources: Ansible, "Developing dynamic inventory" and "Organizing host and group variables".
+/// An Ansible inventory of the cluster's nodes. The group `carrel` contains all nodes, and groups such as `carrel_up`
+/// contain the nodes in one state. Sources: Ansible, "Developing dynamic inventory" and "Organizing host and group
+/// variables".
 ///
-/// Ansible runs what stands between braces in a variable as a template, on the machine of whoever deploys. So of what
-/// other nodes said of themselves only plain characters get in.
+/// Ansible evaluates braces in a variable as a template on the administrator's machine. Values that nodes report are
+/// therefore restricted to safe characters.
 final class AnsibleInventory {
     static final String ALL = "carrel";
 
     private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
-    private static final Pattern NOT_PLAIN = Pattern.compile("[^A-Za-z0-9._:%@,+ \\[\\]-]");
-    private static final int LONGEST = 256;
+    private static final Pattern UNSAFE_CHARACTER = Pattern.compile("[^A-Za-z0-9._:%@,+ \\[\\]-]");
+    private static final int MAX_VALUE_LENGTH = 256;
 
     private final Map<String, Map<String, Object>> hosts = new TreeMap<>();
     private final Map<String, List<String>> groups = new TreeMap<>();
 
-    /// @param here whether whoever reads it is on the very machine that answered
-    /// @throws IllegalArgumentException when a name is none of a node
-    AnsibleInventory(List<NodeInfo> nodes, boolean here) {
+    /// @param isLocal whether the inventory is used on the machine that provided the node list
+    /// @throws IllegalArgumentException if a node name is invalid or occurs twice
+    AnsibleInventory(List<NodeInfo> nodes, boolean isLocal) {
         groups.put(ALL, new ArrayList<>());
         nodes.stream()
-                .map(node -> named(node, here))
+                .map(node -> hostEntry(node, isLocal))
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(host -> {
                     if (hosts.put(host.getKey(), host.getValue()) != null)
@@ -41,7 +42,7 @@ final class AnsibleInventory {
                 });
     }
 
-    /// what a dynamic inventory answers to `--list`
+    /// Returns the output of a dynamic inventory for `--list`.
     Map<String, Object> list() {
         Map<String, Object> list = new LinkedHashMap<>();
         groups.forEach((group, members) -> list.put(group, Map.of("hosts", members)));
@@ -49,13 +50,13 @@ final class AnsibleInventory {
         return list;
     }
 
-    /// what a dynamic inventory answers to `--host NAME`; empty when there is no such node
+    /// Returns the output of a dynamic inventory for `--host NAME`, or empty if there is no such node.
     Optional<Map<String, Object>> host(String name) {
         return Optional.ofNullable(hosts.get(name));
     }
 
-    /// A static inventory. Names are quoted, since some of them, such as `007` or `no`, would be something else in
-    /// YAML; values stand as JSON, which YAML contains.
+    /// Returns a static inventory. Names are quoted, because YAML would not read names such as `007` or `no` as
+    /// strings. Values are written as JSON, which is a subset of YAML.
     String yaml() {
         StringBuilder yaml = new StringBuilder("all:\n  children:\n");
         groups.forEach((group, members) -> {
@@ -75,46 +76,47 @@ final class AnsibleInventory {
         return yaml.toString();
     }
 
-    private static Map.Entry<String, Map<String, Object>> named(NodeInfo node, boolean here) {
+    private static Map.Entry<String, Map<String, Object>> hostEntry(NodeInfo node, boolean isLocal) {
         if (!NAME.matcher(node.name()).matches())
             throw new IllegalArgumentException("\"" + Formatting.clean(node.name()) + "\" is not a valid node name");
-        return Map.entry(node.name(), variables(node, here));
+        return Map.entry(node.name(), variables(node, isLocal));
     }
 
-    /// A node that has said nothing of itself yet has its address and state only.
-    private static Map<String, Object> variables(NodeInfo node, boolean here) {
+    /// Returns the host variables. A node that has not reported its details yet has only an address and a state.
+    private static Map<String, Object> variables(NodeInfo node, boolean isLocal) {
         Map<String, Object> variables = new LinkedHashMap<>();
         String address = node.address();
-        if (address != null) variables.put("ansible_host", plain(hostOf(address)));
-        else if (here) variables.put("ansible_connection", "local");
-        variables.put("carrel_state", plain(node.state()));
-        if (address != null) variables.put("carrel_member_address", plain(address));
+        if (address != null) variables.put("ansible_host", sanitize(hostOf(address)));
+        else if (isLocal) variables.put("ansible_connection", "local");
+        variables.put("carrel_state", sanitize(node.state()));
+        if (address != null) variables.put("carrel_member_address", sanitize(address));
         if (node.version().isEmpty()) return variables;
-        variables.put("carrel_version", plain(node.version()));
+        variables.put("carrel_version", sanitize(node.version()));
         variables.put("carrel_since", node.since().toString());
         variables.put("carrel_sessions", node.sessions());
         variables.put("carrel_max_sessions", node.maxSessions());
         variables.put("carrel_capacity_memory_bytes", node.capacityMemoryBytes());
         variables.put("carrel_capacity_cpu_millis", node.capacityCpuMillis());
         variables.put("carrel_memory_total_bytes", node.memoryTotalBytes());
-        variables.put("carrel_isolation", plain(node.isolation()));
+        variables.put("carrel_isolation", sanitize(node.isolation()));
         return variables;
     }
 
-    /// of `host:port`, where an IPv6 host may stand in brackets
+    /// Extracts the host from `host:port`, and removes the brackets around an IPv6 address.
     private static String hostOf(String address) {
         int colon = address.lastIndexOf(':');
         String host = colon < 0 ? address : address.substring(0, colon);
         return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
     }
 
-    /// States may become more; names of groups are made of letters, digits and `_`.
+    /// Returns the group name for a state. Ansible allows only letters, digits and `_`, and future states may
+    /// contain other characters.
     private static String group(String state) {
         return ALL + "_" + state.replaceAll("[^A-Za-z0-9_]", "_");
     }
 
-    private static String plain(String text) {
-        String clean = NOT_PLAIN.matcher(text).replaceAll("_");
-        return clean.substring(0, Math.min(LONGEST, clean.length()));
+    private static String sanitize(String text) {
+        String clean = UNSAFE_CHARACTER.matcher(text).replaceAll("_");
+        return clean.substring(0, Math.min(MAX_VALUE_LENGTH, clean.length()));
     }
 }

@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.carrel.web.api.ApiWords;
+import org.carrel.base.json.Json;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.AppInfo;
 import org.carrel.web.api.ChoiceInfo;
 import org.carrel.web.api.ChoiceInfo.OptionInfo;
-import org.carrel.base.json.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// `carrel apps`, `carrel apps APP`
+/// Implements `carrel apps`, which lists the available apps or the options of one app.
 @Command(
         name = "apps",
         description = "List the apps that you can start.",
@@ -41,9 +41,9 @@ final class AppsCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure {
-        if (app.isPresent()) return choices(app.get());
-        List<AppInfo> apps = server.client(environment).list(ApiWords.APPS, AppInfo.class);
+    public Integer call() throws IOException, CommandException {
+        if (app.isPresent()) return listChoices(app.get());
+        List<AppInfo> apps = server.client(environment).list(ApiProtocol.APPS, AppInfo.class);
         if (server.json) environment.out().println(Json.pretty(Map.of("items", apps)));
         else if (apps.isEmpty()) environment.out().println("No apps are available to you.");
         else
@@ -52,14 +52,14 @@ final class AppsCommand implements Callable<Integer> {
                             apps.stream().map(AppsCommand::row).toList(),
                             environment.colours())
                     .forEach(environment.out()::println);
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 
-    private int choices(String name) throws IOException, Failure {
+    private int listChoices(String name) throws IOException, CommandException {
         if (!name.matches("[a-z0-9][a-z0-9_-]{0,39}"))
-            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(name) + "\" is not a valid app name.");
+            throw new CommandException(ExitCode.USAGE, "\"" + Formatting.clean(name) + "\" is not a valid app name.");
         List<ChoiceInfo> choices =
-                server.client(environment).list(ApiWords.APPS + "/" + name + "/choices", ChoiceInfo.class);
+                server.client(environment).list(ApiProtocol.APPS + "/" + name + "/choices", ChoiceInfo.class);
         if (server.json) environment.out().println(Json.pretty(Map.of("items", choices)));
         else if (choices.isEmpty()) environment.out().println("The app " + name + " has no options to choose from.");
         else
@@ -70,7 +70,7 @@ final class AppsCommand implements Callable<Integer> {
                                     .toList(),
                             environment.colours())
                     .forEach(environment.out()::println);
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 
     private static List<String> row(ChoiceInfo choice, OptionInfo option) {

@@ -12,11 +12,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.carrel.base.file.TextFile;
 
-/// What a command sees of the world, so that tests can give it another.
-/// @param terminal   a person reads the output
-/// @param locals     where the socket of a Carrel on this machine may be; asked only when nothing else is given
-/// @param ask        shows a question and reads one line; empty at the end of the input
-/// @param askSecret  the same without echo
+/// The input, output and environment of a command, which tests can replace.
+/// @param terminal whether the command runs in an interactive terminal
+/// @param localSockets supplies the possible socket paths of a local Carrel server. It is called only if no address is
+///     specified
+/// @param prompt shows a prompt and reads one line, or returns empty at the end of the input
+/// @param promptSecret works like `prompt`, but does not echo the input
 public record CommandEnvironment(
         PrintStream out,
         PrintStream err,
@@ -24,12 +25,11 @@ public record CommandEnvironment(
         Path home,
         boolean terminal,
         InstantSource clock,
-        Supplier<List<Path>> locals,
-        Function<String, Optional<String>> ask,
-        Function<String, Optional<String>> askSecret) {
+        Supplier<List<Path>> localSockets,
+        Function<String, Optional<String>> prompt,
+        Function<String, Optional<String>> promptSecret) {
 
-    /// @param locals see above
-    public static CommandEnvironment ofThisProcess(Supplier<List<Path>> locals) {
+    public static CommandEnvironment ofThisProcess(Supplier<List<Path>> localSockets) {
         Optional<Console> console = Optional.ofNullable(System.console()).filter(Console::isTerminal);
         return new CommandEnvironment(
                 System.out,
@@ -41,35 +41,36 @@ public record CommandEnvironment(
                         .orElseGet(() -> Path.of(System.getProperty("user.home", "/"))),
                 console.isPresent(),
                 InstantSource.system(),
-                locals,
+                localSockets,
                 console.<Function<String, Optional<String>>>map(
                                 it -> question -> Optional.ofNullable(it.readLine("%s", question)))
-                        .orElse(question -> lineOfInput()),
+                        .orElse(question -> readInputLine()),
                 console.<Function<String, Optional<String>>>map(
                                 it -> question -> Optional.ofNullable(it.readPassword("%s", question))
                                         .map(String::new))
-                        .orElse(question -> lineOfInput()));
+                        .orElse(question -> readInputLine()));
     }
 
     public Optional<String> variable(String name) {
         return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
     }
 
-    /// colours: for people only, and not for those who asked for none (no-color.org)
+    /// Returns whether to use colors. They are used only in a terminal, and only if the user has not disabled them
+    /// (see no-color.org).
     public boolean colours() {
         return terminal && variable("NO_COLOR").isEmpty() && !variable("TERM").equals(Optional.of("dumb"));
     }
 
-    /// Nobody reads a question in a script: there it is no.
-    public boolean isAgreed(String question) {
+    /// Asks the user a yes-or-no question. Returns false without asking if there is no terminal.
+    public boolean confirm(String question) {
         return terminal
-                && ask.apply(question)
+                && prompt.apply(question)
                         .map(String::strip)
                         .filter(answer -> answer.equalsIgnoreCase("y") || answer.equalsIgnoreCase("yes"))
                         .isPresent();
     }
 
-    private static Optional<String> lineOfInput() {
+    private static Optional<String> readInputLine() {
         try {
             return TextFile.line(System.in);
         } catch (IOException closed) {

@@ -26,7 +26,7 @@ final class CommandGroups {
                     "Commands to run on a Carrel server:",
                     "demo check up service upgrade backup restore init invite join accounts import"));
 
-    /// Used by Carrel itself and by its developers. They work, but are not listed.
+    /// These commands are for Carrel itself and its developers. They work, but the help does not list them.
     private static final Set<String> HIDDEN = Set.of("inside", "simulate", "warm");
 
     private CommandGroups() {}

@@ -3,18 +3,18 @@ package org.carrel.cli;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import org.carrel.web.api.ApiWords;
 import org.carrel.base.json.Json;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.NodeInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// `carrel drain NODE` and `carrel undrain NODE`
+/// Implements `carrel drain` and `carrel undrain`, which control whether a node accepts new sessions.
 abstract class DrainCommand implements Callable<Integer> {
     private final CommandEnvironment environment;
-    private final String word;
-    private final String said;
+    private final String action;
+    private final String successMessage;
 
     @Mixin
     ServerOptions server = new ServerOptions();
@@ -22,10 +22,10 @@ abstract class DrainCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NODE", description = "Name of the node, as shown by `carrel nodes`.")
     String name = "";
 
-    private DrainCommand(CommandEnvironment environment, String word, String said) {
+    private DrainCommand(CommandEnvironment environment, String action, String successMessage) {
         this.environment = environment;
-        this.word = word;
-        this.said = said;
+        this.action = action;
+        this.successMessage = successMessage;
     }
 
     @Command(
@@ -35,8 +35,8 @@ abstract class DrainCommand implements Callable<Integer> {
                 "Running sessions continue. The node stays drained after a restart."
             },
             footer = {"", "Example:", "  carrel drain n3"})
-    static final class On extends DrainCommand {
-        On(CommandEnvironment environment) {
+    static final class Drain extends DrainCommand {
+        Drain(CommandEnvironment environment) {
             super(
                     environment,
                     "drain",
@@ -48,24 +48,29 @@ abstract class DrainCommand implements Callable<Integer> {
             name = "undrain",
             description = "Let a drained node accept new sessions again.",
             footer = {"", "Example:", "  carrel undrain n3"})
-    static final class Off extends DrainCommand {
-        Off(CommandEnvironment environment) {
+    static final class Undrain extends DrainCommand {
+        Undrain(CommandEnvironment environment) {
             super(environment, "undrain", " accepts new sessions again.");
         }
     }
 
     @Override
-    public Integer call() throws IOException, Failure {
+    public Integer call() throws IOException, CommandException {
         if (!name.matches("[a-z0-9-]{1,63}"))
-            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(name) + "\" is not a valid node name.");
-        NodeInfo node =
-                server.client(environment).post(ApiWords.NODES + "/" + name + "/" + word, Map.of(), NodeInfo.class);
+            throw new CommandException(ExitCode.USAGE, "\"" + Formatting.clean(name) + "\" is not a valid node name.");
+        NodeInfo node = server.client(environment)
+                .post(ApiProtocol.NODES + "/" + name + "/" + action, Map.of(), NodeInfo.class);
         if (server.json) environment.out().println(Json.pretty(node));
-        else environment.out().println(Formatting.clean(node.name()) + said + (word.equals("drain") ? left(node) : ""));
-        return Exit.OK.code();
+        else
+            environment
+                    .out()
+                    .println(Formatting.clean(node.name())
+                            + successMessage
+                            + (action.equals("drain") ? describeRemainingSessions(node) : ""));
+        return ExitCode.OK.code();
     }
 
-    private static String left(NodeInfo node) {
+    private static String describeRemainingSessions(NodeInfo node) {
         return node.sessions() == 0 ? " No sessions are left." : " Sessions left: " + node.sessions() + ".";
     }
 }

@@ -4,16 +4,16 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiWords;
 import org.carrel.base.json.Json;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.SessionInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `carrel extend ID|APP`
+/// Implements `carrel extend`, which resets the idle timeout of a session.
 @Command(
         name = "extend",
         description = "Keep an idle session running by resetting its idle timeout.",
@@ -27,7 +27,7 @@ final class ExtendCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "ID|APP",
             description = "Session ID, or the app name if you have only one session of that app.")
-    String word = "";
+    String sessionOrApp = "";
 
     @Option(
             names = "--name",
@@ -40,18 +40,19 @@ final class ExtendCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure {
+    public Integer call() throws IOException, CommandException {
         ApiClient client = server.client(environment);
-        SessionInfo session = SessionChoice.find(client, word, name, false);
-        // it would be stopped all the same, and its user should know
+        SessionInfo session = SessionArgumentResolver.find(client, sessionOrApp, name, false);
+        // Report an error if the session would be stopped even after an extension.
         if (Boolean.TRUE.equals(session.stopsAnyway()) && session.stopsAt() != null && "warn".equals(session.verdict()))
-            throw new Failure(
-                    Exit.FAILED,
+            throw new CommandException(
+                    ExitCode.FAILED,
                     "The session cannot be extended: " + Formatting.clean(String.valueOf(session.reason()))
                             + ". Save your work.");
-        SessionInfo now = client.post(ApiWords.SESSIONS + "/" + session.id() + "/extend", Map.of(), SessionInfo.class);
+        SessionInfo now =
+                client.post(ApiProtocol.SESSIONS + "/" + session.id() + "/extend", Map.of(), SessionInfo.class);
         if (server.json) environment.out().println(Json.pretty(now));
         else environment.out().println("Extended the session. Its idle timeout has been reset.");
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 }

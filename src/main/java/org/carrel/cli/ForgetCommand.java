@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiWords;
-import org.carrel.web.api.ForgetRequest;
 import org.carrel.base.json.Json;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiProtocol;
+import org.carrel.web.api.ForgetRequest;
 import org.carrel.web.api.NodeInfo;
 import org.carrel.web.api.ShutOutInfo;
 import picocli.CommandLine.ArgGroup;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `carrel forget NODE`, and shutting machines out with it
+/// Implements `carrel forget`, which removes a node from the cluster or revokes its access.
 @Command(
         name = "forget",
         description = {
@@ -50,10 +50,10 @@ final class ForgetCommand implements Callable<Integer> {
     String name = "";
 
     @ArgGroup
-    What what = new What();
+    Mode mode = new Mode();
 
-    /// at most one of them
-    static final class What {
+    /// These options are mutually exclusive.
+    static final class Mode {
         @Option(names = "--revoke", description = "Revoke the node, so that all other nodes refuse its connections.")
         boolean revoke;
 
@@ -72,43 +72,43 @@ final class ForgetCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure {
-        if (what.list != name.isEmpty())
-            throw new Failure(
-                    Exit.USAGE,
-                    what.list
+    public Integer call() throws IOException, CommandException {
+        if (mode.list != name.isEmpty())
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    mode.list
                             ? "--list cannot be used with a node name."
                             : "A node name is required. To list the nodes, run: carrel nodes");
-        if (!what.list && !name.matches("[a-z0-9-]{1,63}"))
-            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(name) + "\" is not a valid node name.");
+        if (!mode.list && !name.matches("[a-z0-9-]{1,63}"))
+            throw new CommandException(ExitCode.USAGE, "\"" + Formatting.clean(name) + "\" is not a valid node name.");
         ApiClient client = server.client(environment);
-        if (what.list) list(client.list(ApiWords.SHUT_OUT, ShutOutInfo.class));
-        else if (what.undo) undo(client.delete(ApiWords.SHUT_OUT + "/" + name, ShutOutInfo.class));
+        if (mode.list) list(client.list(ApiProtocol.REVOKED_NODES, ShutOutInfo.class));
+        else if (mode.undo) undo(client.delete(ApiProtocol.REVOKED_NODES + "/" + name, ShutOutInfo.class));
         else forget(client);
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 
-    private void forget(ApiClient client) throws IOException, Failure {
-        String question = what.revoke
+    private void forget(ApiClient client) throws IOException, CommandException {
+        String question = mode.revoke
                 ? "Revoke node " + name + "? All other nodes will refuse its connections, and users"
                         + " will lose their sessions on that node. [y/N] "
                 : "Remove node " + name + "? Users will lose access to any sessions still running on that node. [y/N] ";
-        if (environment.terminal() && !yes && !isYes(question))
-            throw new Failure(Exit.FAILED, "Canceled. The node was not removed.");
+        if (environment.terminal() && !yes && !confirm(question))
+            throw new CommandException(ExitCode.FAILED, "Canceled. The node was not removed.");
         NodeInfo node = client.post(
-                ApiWords.NODES + "/" + name + "/forget",
-                new ForgetRequest(what.revoke ? Boolean.TRUE : null),
+                ApiProtocol.NODES + "/" + name + "/forget",
+                new ForgetRequest(mode.revoke ? Boolean.TRUE : null),
                 NodeInfo.class);
         if (!environment.terminal() && !yes)
             environment
                     .err()
-                    .println((what.revoke
+                    .println((mode.revoke
                                     ? "Users have lost their sessions on node "
                                     : "Users have lost access to any sessions still running on node ")
                             + Formatting.clean(node.name())
                             + ". Use --yes to suppress this warning.");
         if (server.json) environment.out().println(Json.pretty(node));
-        else if (!what.revoke) environment.out().println("Removed node " + Formatting.clean(node.name()) + ".");
+        else if (!mode.revoke) environment.out().println("Removed node " + Formatting.clean(node.name()) + ".");
         else {
             environment.out().println("Revoked node " + Formatting.clean(node.name()) + ".");
             environment
@@ -127,12 +127,12 @@ final class ForgetCommand implements Callable<Integer> {
                             + " is no longer revoked. Restart Carrel on that node so that it rejoins the cluster.");
     }
 
-    private void list(List<ShutOutInfo> out) {
-        if (server.json) environment.out().println(Json.pretty(Map.of("items", out)));
+    private void list(List<ShutOutInfo> revoked) {
+        if (server.json) environment.out().println(Json.pretty(Map.of("items", revoked)));
         else
             Formatting.table(
                             List.of("NODE", "ID", "SINCE"),
-                            out.stream()
+                            revoked.stream()
                                     .map(one -> List.of(
                                             one.name(), one.id(), one.since().toString()))
                                     .toList(),
@@ -140,9 +140,9 @@ final class ForgetCommand implements Callable<Integer> {
                     .forEach(environment.out()::println);
     }
 
-    private boolean isYes(String question) {
+    private boolean confirm(String question) {
         return environment
-                .ask()
+                .prompt()
                 .apply(question)
                 .map(String::strip)
                 .filter(answer -> answer.equalsIgnoreCase("y") || answer.equalsIgnoreCase("yes"))

@@ -6,18 +6,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.ApiProtocol;
 
-/// How things are shown to people: tables, times, sizes, colours. Whatever came from a server is stripped of control
-/// characters first, so that it can't play tricks with the terminal.
+/// Formats tables, times, sizes and colors for the terminal. Control characters in text from a server are replaced, so
+/// that the text cannot inject terminal escape sequences.
 public final class Formatting {
     private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
-    /// A spreadsheet that expects another separator ignores the quotes, so a cell can start after any separator.
+    /// Matches the positions where a spreadsheet formula could start. A spreadsheet that expects a different
+    /// separator ignores the quotes, so a cell can start after any separator.
     private static final Pattern FORMULA_START = Pattern.compile("(?:^|[,;|])[ \"]*+(?=[=+@-])");
 
     private Formatting() {}
 
-    /// Columns as wide as their widest cell, two spaces between, nothing behind the last. Colour marks states only.
+    /// Formats a table. Each column is as wide as its widest cell, columns are two spaces apart, and lines have no
+    /// trailing spaces. Only states are colored.
     public static List<String> table(List<String> titles, List<List<String>> rows, boolean colours) {
         int columns = titles.size();
         int[] width = new int[columns];
@@ -36,13 +38,13 @@ public final class Formatting {
 
     public static String ago(Instant then, Instant now) {
         Duration since = Duration.between(then, now);
-        if (since.isNegative()) return "in " + span(since.negated());
-        return since.compareTo(Duration.ofSeconds(2)) < 0 ? "just now" : span(since) + " ago";
+        if (since.isNegative()) return "in " + duration(since.negated());
+        return since.compareTo(Duration.ofSeconds(2)) < 0 ? "just now" : duration(since) + " ago";
     }
 
-    /// as the server says it
-    public static String span(Duration length) {
-        return ApiWords.duration(length);
+    /// Formats a duration in the same way as the server.
+    public static String duration(Duration length) {
+        return ApiProtocol.formatDuration(length);
     }
 
     static String seconds(long millis) {
@@ -60,7 +62,7 @@ public final class Formatting {
         return String.format(Locale.ROOT, format, value, UNITS.get(unit));
     }
 
-    /// without control characters; a tab becomes a space
+    /// Replaces tabs with spaces, and other control characters with `?`.
     public static String clean(String text) {
         StringBuilder clean = new StringBuilder(text.length());
         text.codePoints().forEach(c -> {
@@ -71,7 +73,8 @@ public final class Formatting {
         return clean.toString();
     }
 
-    /// Quotes as in RFC 4180, and keeps a spreadsheet from reading any part of the text as a formula.
+    /// Quotes a CSV cell according to RFC 4180, and prevents a spreadsheet from reading any part of the text as a
+    /// formula.
     public static String csv(String text) {
         String clean = FORMULA_START.matcher(clean(text)).replaceAll("$0'");
         return clean.matches("[^,;\"]*") ? clean : "\"" + clean.replace("\"", "\"\"") + "\"";

@@ -4,15 +4,15 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.carrel.web.api.ApiWords;
+import org.carrel.base.json.Json;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.InvitationAnswer;
 import org.carrel.web.api.InvitationRequest;
-import org.carrel.base.json.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `carrel invite`
+/// Implements `carrel invite`, which creates a token that lets a new node join the cluster.
 @Command(
         name = "invite",
         description = {
@@ -47,23 +47,24 @@ final class InviteCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure {
-        InvitationAnswer made = server.localClient(environment, "carrel invite")
+    public Integer call() throws IOException, CommandException {
+        InvitationAnswer invitation = server.localClient(environment, "carrel invite")
                 .post(
-                        ApiWords.INVITATIONS,
+                        ApiProtocol.INVITATIONS,
                         new InvitationRequest(
-                                expires.map(TokenCommand::seconds).orElse(null), roles.isEmpty() ? null : roles),
+                                expires.map(TokenCommand::parseSeconds).orElse(null), roles.isEmpty() ? null : roles),
                         InvitationAnswer.class);
-        if (server.json) environment.out().println(Json.pretty(made));
+        if (server.json) environment.out().println(Json.pretty(invitation));
         else {
-            environment.out().println(made.token());
+            environment.out().println(invitation.token());
             environment
                     .err()
-                    .println("This token lets one node join as " + String.join(",", made.roles()) + ". It expires at "
-                            + made.expires()
+                    .println("This token lets one node join as " + String.join(",", invitation.roles())
+                            + ". It expires at "
+                            + invitation.expires()
                             + ". On the new node, run \"carrel join\" as root and paste the token at the prompt."
                             + " Keep the token secret: anyone who has it can add a node to the cluster.");
         }
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 }

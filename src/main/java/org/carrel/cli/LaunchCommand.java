@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiWords;
-import org.carrel.web.api.EventReader;
 import org.carrel.base.json.Json;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiProtocol;
+import org.carrel.web.api.EventReader;
 import org.carrel.web.api.LaunchRequest;
 import org.carrel.web.api.LaunchStep;
 import org.carrel.web.api.ServiceInfo;
@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// `carrel launch`
+/// Implements `carrel launch`, which lists the services or sets the number of replicas of a service.
 @Command(
         name = "launch",
         description = {
@@ -38,7 +38,7 @@ final class LaunchCommand implements Callable<Integer> {
             arity = "0..1",
             paramLabel = "COPIES",
             description = "Number of replicas to run, from 0 to 1000.")
-    Optional<Integer> copies = Optional.empty();
+    Optional<Integer> replicas = Optional.empty();
 
     @Parameters(
             index = "1",
@@ -52,48 +52,49 @@ final class LaunchCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure {
-        if (copies.isEmpty()) return list(server.client(environment));
-        String name = app.orElseThrow(
-                () -> new Failure(Exit.USAGE, "A service name is required. Usage: carrel launch COPIES SERVICE"));
+    public Integer call() throws IOException, CommandException {
+        if (replicas.isEmpty()) return list(server.client(environment));
+        String name = app.orElseThrow(() -> new CommandException(
+                ExitCode.USAGE, "A service name is required. Usage: carrel launch COPIES SERVICE"));
         if (!name.matches("[a-z0-9][a-z0-9_-]{0,39}"))
-            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(name) + "\" is not a valid service name.");
-        if (copies.get() < 0 || copies.get() > 1000)
-            throw new Failure(Exit.USAGE, "COPIES must be from 0 to 1000, not " + copies.get());
+            throw new CommandException(
+                    ExitCode.USAGE, "\"" + Formatting.clean(name) + "\" is not a valid service name.");
+        if (replicas.get() < 0 || replicas.get() > 1000)
+            throw new CommandException(ExitCode.USAGE, "COPIES must be from 0 to 1000, not " + replicas.get());
         return follow(server.client(environment), name);
     }
 
-    private int follow(ApiClient client, String name) throws IOException, Failure {
-        LaunchRequest request = new LaunchRequest(copies.orElseThrow());
-        try (EventReader events = client.postAndFollow(ApiWords.SERVICES + "/" + name, request)) {
+    private int follow(ApiClient client, String name) throws IOException, CommandException {
+        LaunchRequest request = new LaunchRequest(replicas.orElseThrow());
+        try (EventReader events = client.postAndFollow(ApiProtocol.SERVICES + "/" + name, request)) {
             for (Optional<EventReader.Event> event = events.next(); event.isPresent(); event = events.next()) {
                 if (!event.get().name().equals("step")) continue;
                 byte[] data = event.get().data().getBytes(StandardCharsets.UTF_8);
-                LaunchStep step = Json.readAnswer(data, LaunchStep.class);
+                LaunchStep step = Json.readResponse(data, LaunchStep.class);
                 show(step);
-                if (step.what().equals("done")) return Exit.OK.code();
-                if (step.what().equals("short")) return Exit.FAILED.code();
+                if (step.what().equals("done")) return ExitCode.OK.code();
+                if (step.what().equals("short")) return ExitCode.FAILED.code();
             }
         }
-        throw new Failure(
-                Exit.FAILED,
+        throw new CommandException(
+                ExitCode.FAILED,
                 "The connection to Carrel was interrupted, but the change may still"
                         + " be in progress. To check the services, run: carrel launch");
     }
 
     private void show(LaunchStep step) {
         if (server.json) environment.out().println(Json.text(step));
-        else environment.out().println(Formatting.clean(sentence(step)));
+        else environment.out().println(Formatting.clean(describe(step)));
         environment.out().flush();
     }
 
-    private static String sentence(LaunchStep step) {
+    private static String describe(LaunchStep step) {
         if (step.node() == null) return step.text();
         return step.what().equals("output") ? step.node() + " | " + step.text() : step.node() + " " + step.text();
     }
 
     private int list(ApiClient client) throws IOException {
-        List<ServiceInfo> services = client.list(ApiWords.SERVICES, ServiceInfo.class);
+        List<ServiceInfo> services = client.list(ApiProtocol.SERVICES, ServiceInfo.class);
         if (server.json) environment.out().println(Json.pretty(Map.of("items", services)));
         else
             Formatting.table(
@@ -101,12 +102,14 @@ final class LaunchCommand implements Callable<Integer> {
                             services.stream().map(LaunchCommand::row).toList(),
                             environment.colours())
                     .forEach(environment.out()::println);
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 
     private static List<String> row(ServiceInfo service) {
         List<String> nodes = service.copies().stream()
-                .map(copy -> copy.state().equals("ready") ? copy.node() : copy.node() + " (" + copy.state() + ")")
+                .map(replica -> replica.state().equals("ready")
+                        ? replica.node()
+                        : replica.node() + " (" + replica.state() + ")")
                 .toList();
         return List.of(
                 service.app(),

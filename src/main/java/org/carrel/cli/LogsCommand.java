@@ -6,23 +6,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiWords;
 import org.carrel.base.json.Json;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.SessionInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `carrel logs ID|APP`
+/// Implements `carrel logs`, which prints or follows the log of a session.
 @Command(
         name = "logs",
         description = "Show the log of a session.",
         footer = {"", "Example:", "  carrel logs faithful -f -n 50"})
 final class LogsCommand implements Callable<Integer> {
-    private static final int MOST_LINES = 10_000;
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final int MAX_LINES = 10_000;
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final CommandEnvironment environment;
 
@@ -32,7 +32,7 @@ final class LogsCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "ID|APP",
             description = "Session ID, or the app name if you have only one session of that app.")
-    String word = "";
+    String sessionOrApp = "";
 
     @Option(
             names = "--name",
@@ -56,38 +56,39 @@ final class LogsCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure, InterruptedException {
-        if (lines < 1 || lines > MOST_LINES) throw new Failure(Exit.USAGE, "-n must be from 1 to " + MOST_LINES);
+    public Integer call() throws IOException, CommandException, InterruptedException {
+        if (lines < 1 || lines > MAX_LINES)
+            throw new CommandException(ExitCode.USAGE, "-n must be from 1 to " + MAX_LINES);
         ApiClient client = server.client(environment);
-        SessionInfo session = SessionChoice.find(client, word, name, true);
-        List<String> whole = read(client, session.id(), follow ? MOST_LINES : lines);
+        SessionInfo session = SessionArgumentResolver.find(client, sessionOrApp, name, true);
+        List<String> whole = read(client, session.id(), follow ? MAX_LINES : lines);
         List<String> shown = whole.subList(Math.max(0, whole.size() - lines), whole.size());
         if (server.json && !follow) {
             environment.out().println(Json.pretty(Map.of("session", session.id(), "lines", shown)));
-            return Exit.OK.code();
+            return ExitCode.OK.code();
         }
         print(shown);
         if (follow) follow(client, session.id(), whole);
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 
     private void follow(ApiClient client, String id, List<String> before) throws IOException, InterruptedException {
         List<String> known = before;
         while (true) {
-            boolean last = client.get(ApiWords.SESSIONS + "/" + id, SessionInfo.class)
+            boolean last = client.get(ApiProtocol.SESSIONS + "/" + id, SessionInfo.class)
                     .state()
                     .equals("ended");
-            List<String> now = read(client, id, MOST_LINES);
-            print(newIn(now, known));
+            List<String> now = read(client, id, MAX_LINES);
+            print(addedLines(now, known));
             known = now;
             if (last) return;
-            Thread.sleep(PAUSE);
+            Thread.sleep(POLL_INTERVAL);
         }
     }
 
-    /// What `now` holds beyond `before`, two looks at the last lines of one growing log: the end of the old one is the
-    /// beginning of the new one. Where nothing is left of the old (rotated), all is new.
-    static List<String> newIn(List<String> now, List<String> before) {
+    /// Returns the lines that were added between two reads of a log's tail. The end of `before` is matched against
+    /// the start of `now`. If they do not overlap, as after log rotation, all lines are new.
+    static List<String> addedLines(List<String> now, List<String> before) {
         for (int overlap = Math.min(now.size(), before.size()); overlap > 0; overlap--) {
             List<String> end = before.subList(before.size() - overlap, before.size());
             if (now.subList(0, overlap).equals(end)) return now.subList(overlap, now.size());
@@ -96,7 +97,7 @@ final class LogsCommand implements Callable<Integer> {
     }
 
     private static List<String> read(ApiClient client, String id, int lines) throws IOException {
-        return client.text(ApiWords.SESSIONS + "/" + id + "/logs?lines=" + lines)
+        return client.text(ApiProtocol.SESSIONS + "/" + id + "/logs?lines=" + lines)
                 .lines()
                 .toList();
     }

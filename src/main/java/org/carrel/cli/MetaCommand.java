@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import org.carrel.base.json.Json;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiException;
-import org.carrel.web.api.ApiWords;
-import org.carrel.base.json.Json;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.MetadataInfo;
 import org.carrel.web.api.MetadataRequest;
 import picocli.CommandLine.Command;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `carrel meta`
+/// Implements `carrel meta`, which lists, sets and removes the metadata of a node.
 @Command(
         name = "meta",
         description = {
@@ -58,11 +58,11 @@ final class MetaCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure {
+    public Integer call() throws IOException, CommandException {
         if (!name.matches("[a-z0-9-]{1,63}"))
-            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(name) + "\" is not a valid node name.");
-        Map<String, String> set = set();
-        String path = ApiWords.NODES + "/" + name + "/metadata";
+            throw new CommandException(ExitCode.USAGE, "\"" + Formatting.clean(name) + "\" is not a valid node name.");
+        Map<String, String> set = parseEntries();
+        String path = ApiProtocol.NODES + "/" + name + "/metadata";
         ApiClient client = server.client(environment);
         MetadataInfo now =
                 set.isEmpty() && removed.isEmpty() ? client.get(path, MetadataInfo.class) : change(client, path, set);
@@ -72,27 +72,29 @@ final class MetaCommand implements Callable<Integer> {
         else
             new TreeMap<>(now.metadata())
                     .forEach((key, value) -> environment.out().println(Formatting.clean(key + "=" + value)));
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 
-    private MetadataInfo change(ApiClient client, String path, Map<String, String> set) throws IOException, Failure {
+    private MetadataInfo change(ApiClient client, String path, Map<String, String> set)
+            throws IOException, CommandException {
         try {
             return client.post(path, new MetadataRequest(set, removed), MetadataInfo.class);
         } catch (ApiException refused) {
-            // Too many entries. Unlike other conflicts, this one does not go away by waiting.
+            // Status 409 means that there are too many entries. Unlike with other conflicts, retrying later does not
+            // help.
             if (refused.status() == 409)
-                throw new Failure(Exit.FAILED, Formatting.clean(String.valueOf(refused.getMessage())));
+                throw new CommandException(ExitCode.FAILED, Formatting.clean(String.valueOf(refused.getMessage())));
             throw refused;
         }
     }
 
-    private Map<String, String> set() throws Failure {
+    private Map<String, String> parseEntries() throws CommandException {
         Map<String, String> set = new LinkedHashMap<>();
         for (String entry : entries) {
             int equals = entry.indexOf('=');
             if (equals < 1)
-                throw new Failure(
-                        Exit.USAGE,
+                throw new CommandException(
+                        ExitCode.USAGE,
                         "\"" + Formatting.clean(entry)
                                 + "\" is not in the form KEY=VALUE. To remove an entry, use --remove KEY.");
             set.put(entry.substring(0, equals), entry.substring(equals + 1));

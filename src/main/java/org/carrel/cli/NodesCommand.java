@@ -6,18 +6,18 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiWords;
+import org.carrel.base.ProgramVersion;
 import org.carrel.base.json.Json;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.NodeInfo;
 import org.carrel.web.api.NodeList;
-import org.carrel.base.ProgramVersion;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `carrel nodes`
+/// Implements `carrel nodes`, which lists the nodes as a table, as JSON or as an Ansible inventory.
 @Command(
         name = "nodes",
         description = {
@@ -41,10 +41,10 @@ final class NodesCommand implements Callable<Integer> {
     ServerOptions server = new ServerOptions();
 
     @ArgGroup
-    ForAnsible ansible = new ForAnsible();
+    AnsibleOptions ansible = new AnsibleOptions();
 
-    /// at most one of them
-    static final class ForAnsible {
+    /// These options are mutually exclusive.
+    static final class AnsibleOptions {
         @Option(names = "--ansible", description = "Print an Ansible inventory in YAML, or in JSON with --json.")
         boolean inventory;
 
@@ -63,9 +63,9 @@ final class NodesCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure {
+    public Integer call() throws IOException, CommandException {
         ApiClient client = server.client(environment);
-        NodeList list = client.get(ApiWords.NODES, NodeList.class);
+        NodeList list = client.get(ApiProtocol.NODES, NodeList.class);
         List<NodeInfo> nodes = list.items();
         Optional<String> warning = Optional.ofNullable(list.missing())
                 .filter(missing -> !missing.isEmpty())
@@ -91,23 +91,23 @@ final class NodesCommand implements Callable<Integer> {
                             nodes.stream().map(NodesCommand::row).toList(),
                             environment.colours())
                     .forEach(environment.out()::println);
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 
-    /// @param warning becomes a comment in YAML, because that inventory is usually saved and used later
-    private String inventory(List<NodeInfo> nodes, boolean here, Optional<String> warning) throws Failure {
+    /// @param warning a warning to include as a comment in the YAML output, which is usually saved and used later
+    private String inventory(List<NodeInfo> nodes, boolean isLocal, Optional<String> warning) throws CommandException {
         AnsibleInventory inventory;
         try {
-            inventory = new AnsibleInventory(nodes, here);
+            inventory = new AnsibleInventory(nodes, isLocal);
         } catch (IllegalArgumentException unsafe) {
-            throw new Failure(Exit.FAILED, "Could not create the inventory: " + unsafe.getMessage());
+            throw new CommandException(ExitCode.FAILED, "Could not create the inventory: " + unsafe.getMessage());
         }
         if (ansible.host.isPresent()) {
             String name = ansible.host.get();
             return line(inventory
                     .host(name)
-                    .orElseThrow(() -> new Failure(
-                            Exit.NOT_FOUND,
+                    .orElseThrow(() -> new CommandException(
+                            ExitCode.NOT_FOUND,
                             "Node \"" + Formatting.clean(name)
                                     + "\" not found. To list the nodes, run: carrel nodes")));
         }
@@ -120,7 +120,7 @@ final class NodesCommand implements Callable<Integer> {
     }
 
     private static List<String> row(NodeInfo node) {
-        // The last measurements of a node that is not responding say nothing about the present.
+        // The measurements of an unreachable node are stale, so they are not shown.
         boolean measured = !node.state().equals("unreachable");
         return List.of(
                 node.name(),

@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiWords;
-import org.carrel.web.api.GrantRequest;
 import org.carrel.base.json.Json;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiProtocol;
+import org.carrel.web.api.GrantRequest;
 import org.carrel.web.api.Me;
 import org.carrel.web.api.QuotaInfo;
 import picocli.CommandLine.Command;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `carrel quota`
+/// Implements `carrel quota`, which shows quotas and manages temporary increases (grants).
 @Command(
         name = "quota",
         description = {
@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
             "  carrel quota end ada 1f00ba4d             end a temporary increase early"
         })
 final class QuotaCommand implements Callable<Integer> {
-    private static final Pattern MORE = Pattern.compile("\\+(\\d{1,4})([mhd]?)");
+    private static final Pattern INCREASE = Pattern.compile("\\+(\\d{1,4})([mhd]?)");
     private static final String USAGE = "Use one of: carrel quota, carrel quota USER, carrel"
             + " quota grant USER +10h, carrel quota end USER GRANT";
 
@@ -53,7 +53,7 @@ final class QuotaCommand implements Callable<Integer> {
             arity = "0..4",
             description = "Give a user name to show that user's quota. Use `grant` to increase a quota temporarily,"
                     + " or `end` to cancel an increase. Without arguments, the command shows your own quota.")
-    List<String> words = List.of();
+    List<String> arguments = List.of();
 
     @Option(
             names = "--all",
@@ -72,62 +72,65 @@ final class QuotaCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure {
+    public Integer call() throws IOException, CommandException {
         ApiClient client = server.client(environment);
-        if ((all || client.isLocal()) && words.isEmpty()) return show(client.list(ApiWords.QUOTAS, QuotaInfo.class));
-        if (words.isEmpty())
-            return show(of(client, client.get(ApiWords.ME, Me.class).user()));
-        if (words.size() == 1 && !all) return show(of(client, words.getFirst()));
-        if (words.size() >= 3 && words.getFirst().equals("grant")) return grant(client, words.get(1));
-        if (words.size() == 3 && words.getFirst().equals("end")) {
-            client.delete(path(words.get(1)) + "/grants/" + id(words.get(2)));
+        if ((all || client.isLocal()) && arguments.isEmpty())
+            return show(client.list(ApiProtocol.QUOTAS, QuotaInfo.class));
+        if (arguments.isEmpty())
+            return show(fetchQuota(client, client.get(ApiProtocol.ME, Me.class).user()));
+        if (arguments.size() == 1 && !all) return show(fetchQuota(client, arguments.getFirst()));
+        if (arguments.size() >= 3 && arguments.getFirst().equals("grant")) return grant(client, arguments.get(1));
+        if (arguments.size() == 3 && arguments.getFirst().equals("end")) {
+            client.delete(path(arguments.get(1)) + "/grants/" + checkGrantId(arguments.get(2)));
             environment.err().println("Ended the temporary quota increase.");
-            return Exit.OK.code();
+            return ExitCode.OK.code();
         }
-        throw new Failure(Exit.USAGE, USAGE);
+        throw new CommandException(ExitCode.USAGE, USAGE);
     }
 
-    private static List<QuotaInfo> of(ApiClient client, String user) throws IOException, Failure {
+    private static List<QuotaInfo> fetchQuota(ApiClient client, String user) throws IOException, CommandException {
         return List.of(client.get(path(user), QuotaInfo.class));
     }
 
-    private static String path(String user) throws Failure {
+    private static String path(String user) throws CommandException {
         if (!user.matches("[a-z0-9_][a-z0-9_.@-]{0,63}"))
-            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(user) + "\" is not a valid user name. " + USAGE);
-        return ApiWords.QUOTAS + "/" + user;
+            throw new CommandException(
+                    ExitCode.USAGE, "\"" + Formatting.clean(user) + "\" is not a valid user name. " + USAGE);
+        return ApiProtocol.QUOTAS + "/" + user;
     }
 
-    private static String id(String text) throws Failure {
+    private static String checkGrantId(String text) throws CommandException {
         if (!text.matches("[a-z0-9]{1,16}"))
-            throw new Failure(
-                    Exit.USAGE,
+            throw new CommandException(
+                    ExitCode.USAGE,
                     "\"" + Formatting.clean(text)
                             + "\" is not a valid grant ID. A grant is a temporary quota increase. To"
                             + " list a user's grants and their IDs, run: carrel quota USER");
         return text;
     }
 
-    private int grant(ApiClient client, String user) throws IOException, Failure {
+    private int grant(ApiClient client, String user) throws IOException, CommandException {
         long seconds = 0;
         int sessions = 0;
-        for (String word : words.subList(2, words.size())) {
-            Matcher more = MORE.matcher(word);
-            if (!more.matches())
-                throw new Failure(
-                        Exit.USAGE,
-                        "\"" + Formatting.clean(word) + "\" is not a valid amount. Use a value such as +10h (10 more"
+        for (String argument : arguments.subList(2, arguments.size())) {
+            Matcher increase = INCREASE.matcher(argument);
+            if (!increase.matches())
+                throw new CommandException(
+                        ExitCode.USAGE,
+                        "\"" + Formatting.clean(argument)
+                                + "\" is not a valid amount. Use a value such as +10h (10 more"
                                 + " hours a week) or +2 (2 more sessions at a time).");
-            int number = Integer.parseInt(more.group(1));
-            switch (more.group(2)) {
+            int number = Integer.parseInt(increase.group(1));
+            switch (increase.group(2)) {
                 case "m" -> seconds += Duration.ofMinutes(number).toSeconds();
                 case "h" -> seconds += Duration.ofHours(number).toSeconds();
                 case "d" -> seconds += Duration.ofDays(number).toSeconds();
                 default -> sessions += number;
             }
         }
-        GrantRequest wanted = new GrantRequest(
-                seconds, sessions, expires.map(TokenCommand::seconds).orElse(null));
-        return show(List.of(client.post(path(user) + "/grants", wanted, QuotaInfo.class)));
+        GrantRequest request = new GrantRequest(
+                seconds, sessions, expires.map(TokenCommand::parseSeconds).orElse(null));
+        return show(List.of(client.post(path(user) + "/grants", request, QuotaInfo.class)));
     }
 
     private int show(List<QuotaInfo> quotas) {
@@ -135,7 +138,7 @@ final class QuotaCommand implements Callable<Integer> {
             environment
                     .out()
                     .println(Json.pretty(quotas.size() == 1 && !all ? quotas.getFirst() : Map.of("items", quotas)));
-            return Exit.OK.code();
+            return ExitCode.OK.code();
         }
         List<List<String>> rows = new ArrayList<>();
         for (QuotaInfo quota : quotas) rows.addAll(rows(quota));
@@ -150,22 +153,22 @@ final class QuotaCommand implements Callable<Integer> {
                         .err()
                         .println(
                                 Formatting.clean(node) + " did not respond, so usage on that server is not included."));
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 
     private List<List<String>> rows(QuotaInfo quota) {
         Instant now = environment.clock().instant();
         List<List<String>> rows = new ArrayList<>();
         for (QuotaInfo.LimitInfo limit : quota.sessions()) {
-            String what = switch (limit.of()) {
+            String label = switch (limit.of()) {
                 case "user" -> "sessions";
                 case "user-in-app" -> "sessions of " + limit.name();
                 case "app" -> "all users' sessions of " + limit.name();
                 case "group" -> "all sessions of group " + limit.name();
-                default -> "sessions, " + limit.of(); // of a newer server
+                default -> "sessions, " + limit.of(); // A newer server may report other kinds of limits.
             };
             String full = limit.used() >= limit.most() ? "full" : "";
-            rows.add(List.of(quota.user(), what, "" + limit.used(), "" + limit.most(), full));
+            rows.add(List.of(quota.user(), label, "" + limit.used(), "" + limit.most(), full));
         }
         for (QuotaInfo.BudgetInfo budget : quota.time()) {
             boolean spent = budget.usedSeconds() >= budget.mostSeconds();

@@ -9,29 +9,30 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.base.file.CaFile;
+import org.carrel.base.file.TextFile;
+import org.carrel.base.http.client.ServerAddress;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiException;
-import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.Me;
-import org.carrel.base.http.client.ServerAddress;
-import org.carrel.base.file.TextFile;
-import org.carrel.base.file.CaFile;
 import picocli.CommandLine.Option;
 
-/// Options of every command that speaks to a server, and how it is found:
+/// The options shared by all commands that connect to a server.
 ///
-/// - token: `CARREL_TOKEN_FILE`, else `CARREL_TOKEN`, else ~/.config/carrel/token
-/// - address: `--url`, else `CARREL_URL`, else, without a token, the socket of a Carrel on this machine that this user
-///   may use, else http://localhost:8080
+/// The token comes from `CARREL_TOKEN_FILE`, `CARREL_TOKEN` or ~/.config/carrel/token, in that order.
+///
+/// The address comes from `--url` or `CARREL_URL`, in that order. If neither is set and there is no token, the command
+/// uses the socket of a local Carrel process that this user can access. The final fallback is http://localhost:8080.
 public final class ServerOptions {
-    public static final String USUAL = "http://localhost:8080";
-    private static final int MAX_TOKEN_FILE = 4096;
+    public static final String DEFAULT_URL = "http://localhost:8080";
+    private static final int MAX_TOKEN_FILE_BYTES = 4096;
 
     @Option(
             names = "--url",
             paramLabel = "URL",
-            description =
-                    "URL of Carrel, or `unix:/path/to/socket` (default: CARREL_URL if set, otherwise " + USUAL + ").")
+            description = "URL of Carrel, or `unix:/path/to/socket` (default: CARREL_URL if set, otherwise "
+                    + DEFAULT_URL + ").")
     Optional<String> url = Optional.empty();
 
     @Option(names = "--json", description = "Print the output as JSON.")
@@ -43,129 +44,138 @@ public final class ServerOptions {
             description = "PEM file with the CA certificates to trust (default: CARREL_CA if set, otherwise"
                     + " ~/.config/carrel/ca.pem). These certificates are used instead of the system's CA"
                     + " certificates. If Carrel's certificate is self-signed, specify that certificate.")
-    Optional<Path> authorities = Optional.empty();
+    Optional<Path> caFile = Optional.empty();
 
-    /// where the token stands that was sent
-    private Optional<String> sent = Optional.empty();
+    /// The file or environment variable that supplied the token sent to the server.
+    private Optional<String> tokenSource = Optional.empty();
 
-    /// what a new token needs, as words of `carrel token`
-    private String scopes = "";
+    /// The `--scope` argument to include when an error message suggests running `carrel token`.
+    private String scopeArgument = "";
 
-    /// @param from where it stands, for messages
-    private record Token(String text, String from) {}
+    /// An API token and its source.
+    /// @param source the file or environment variable that contains the token, for use in messages
+    private record Token(String text, String source) {}
 
-    /// Takes what was given before the name of a subcommand.
+    /// Inherits the options that were given before the subcommand's name.
     public void inherit(ServerOptions outer) {
         url = url.or(() -> outer.url);
-        authorities = authorities.or(() -> outer.authorities);
+        caFile = caFile.or(() -> outer.caFile);
         json |= outer.json;
     }
 
     public ApiClient client(CommandEnvironment environment) throws IOException {
         Optional<Token> token = token(environment);
         ServerAddress address = address(environment, token.isEmpty());
-        if (token.isEmpty()) return trusting(ApiClient.anonymous(address), environment);
-        sent = token.map(Token::from);
-        warnIfReadable(address, environment);
-        return trusting(ApiClient.withToken(address, token.get().text()), environment);
+        if (token.isEmpty()) return configureTrust(ApiClient.anonymous(address), environment);
+        tokenSource = token.map(Token::source);
+        warnIfUnencrypted(address, environment);
+        return configureTrust(ApiClient.withToken(address, token.get().text()), environment);
     }
 
-    /// For requests that a node accepts only on its local socket. No token is sent, since none would help.
-    /// @param command for the error message
-    /// @throws Failure if only a web address responds. If the user named that address, the local socket is not used
-    ///     in its place, because the address may belong to another cluster
-    public ApiClient localClient(CommandEnvironment environment, String command) throws IOException, Failure {
-        ApiClient client = trusting(ApiClient.anonymous(address(environment, true)), environment);
+    /// Returns a client for requests that a node accepts only on its local socket. The client sends no token,
+    /// because no token can authorize these requests.
+    /// @param command the name of the command, for the error message
+    /// @throws CommandException if only a web address responds. If the user specified that address, the local
+    ///     socket is not used instead, because the address may belong to another cluster
+    public ApiClient localClient(CommandEnvironment environment, String command) throws IOException, CommandException {
+        ApiClient client = configureTrust(ApiClient.anonymous(address(environment, true)), environment);
         if (client.isLocal()) return client;
         try {
-            client.get(ApiWords.ME, Me.class);
+            client.get(ApiProtocol.ME, Me.class);
         } catch (ApiException running) {
-            // any response will do: a Carrel that is not running has another message and exit code
+            // Any response shows that Carrel is running. If it is not running, the connection error produces a
+            // different message and exit code.
         }
-        throw new Failure(
-                Exit.NOT_SIGNED_IN,
+        throw new CommandException(
+                ExitCode.NOT_SIGNED_IN,
                 "\"" + command + "\" works only through Carrel's local socket. Run the command on a node, as root or as"
                         + " the user that Carrel runs as"
-                        + (named(environment).isPresent()
+                        + (explicitUrl(environment).isPresent()
                                 ? ", without --url or CARREL_URL."
                                 : ". If the settings file is not in the default location, set CARREL_CONFIG."));
     }
 
-    /// Pipelines name server and key by `CONNECT_SERVER` and `CONNECT_API_KEY`. These count only as a pair, and where
-    /// no other server is named: they may be a real Posit Connect's, and a key goes to its own server alone.
+    /// Returns a client for publishing. CI pipelines can specify the server and key with `CONNECT_SERVER` and
+    /// `CONNECT_API_KEY`. These variables apply only if both are set and no other server is specified. They may
+    /// belong to a real Posit Connect server, and a key must never be sent to a different server.
     public ApiClient publishingClient(CommandEnvironment environment) throws IOException {
-        scopes = " --scope use,publish";
+        scopeArgument = " --scope use,publish";
         Optional<String> server = environment.variable("CONNECT_SERVER").map(it -> it.replaceAll("/__api__/?$", ""));
         Optional<String> key = environment.variable("CONNECT_API_KEY");
-        if (named(environment).isPresent() || server.isEmpty() || key.isEmpty()) return client(environment);
+        if (explicitUrl(environment).isPresent() || server.isEmpty() || key.isEmpty()) return client(environment);
         url = server;
-        sent = Optional.of("CONNECT_API_KEY");
+        tokenSource = Optional.of("CONNECT_API_KEY");
         ServerAddress address = address(environment);
-        warnIfReadable(address, environment);
-        return trusting(ApiClient.withToken(address, key.get().strip()), environment);
+        warnIfUnencrypted(address, environment);
+        return configureTrust(ApiClient.withToken(address, key.get().strip()), environment);
     }
 
-    public ApiClient trusting(ApiClient client, CommandEnvironment environment) throws IOException {
-        Optional<Path> file = authorities(authorities, environment);
+    public ApiClient configureTrust(ApiClient client, CommandEnvironment environment) throws IOException {
+        Optional<Path> file = caFile(caFile, environment);
         boolean encrypted = client.address() instanceof ServerAddress.Web web && web.tls();
         return encrypted ? client.trusting(CaFile.trusting(file)) : client;
     }
 
-    /// @param given on the command line
-    public static Optional<Path> authorities(Optional<Path> given, CommandEnvironment environment) {
+    /// Returns the file of CA certificates to trust, if one is configured.
+    /// @param given the file specified on the command line
+    public static Optional<Path> caFile(Optional<Path> given, CommandEnvironment environment) {
         return given.or(() -> environment.variable("CARREL_CA").map(Path::of))
                 .or(() -> Optional.of(tokenFile(environment).resolveSibling("ca.pem"))
                         .filter(Files::exists));
     }
 
-    /// Whether this token is shown everybody's. To one that isn't the server answers with the asker's own.
-    /// @throws Failure when an administrator asks with a lesser token: they would take their own for all there is
-    public boolean seesAll(ApiClient client, CommandEnvironment environment) throws IOException, Failure {
+    /// Returns whether the client may see the data of all users. Other clients receive only their own user's data.
+    /// @throws CommandException if an administrator uses a token without the admin scope, because they could
+    ///     mistake their own data for the complete list
+    public boolean canSeeAllUsers(ApiClient client, CommandEnvironment environment)
+            throws IOException, CommandException {
         if (client.isLocal()) return true;
-        Me me = client.get(ApiWords.ME, Me.class);
+        Me me = client.get(ApiProtocol.ME, Me.class);
         if (!me.admin() && me.groups().contains("admin"))
-            throw new Failure(
-                    Exit.NOT_SIGNED_IN,
+            throw new CommandException(
+                    ExitCode.NOT_SIGNED_IN,
                     "Showing data for all users requires a token with the scope"
                             + " \"admin\". Your token does not have this scope.\n"
-                            + ErrorSentences.withRight(
-                                    "admin", asked(environment).get()));
+                            + CommandErrorMessages.scopeHint(
+                                    "admin", errorContext(environment).tokenCommand()));
         return me.admin();
     }
 
-    /// For messages, so it doesn't fail where the address itself is what is wrong.
-    public ErrorSentences.Asked asked(CommandEnvironment environment) {
-        String get = "carrel token --save"
-                + url.map(it -> " --url " + Formatting.clean(it)).orElse("") + scopes;
+    /// Describes the request for use in error messages. This method does not fail even if the address is malformed.
+    public CommandErrorMessages.RequestContext errorContext(CommandEnvironment environment) {
+        String tokenCommand = "carrel token --save"
+                + url.map(it -> " --url " + Formatting.clean(it)).orElse("") + scopeArgument;
         try {
-            return new ErrorSentences.Asked(address(environment).text(), sent, get);
+            return new CommandErrorMessages.RequestContext(address(environment).text(), tokenSource, tokenCommand);
         } catch (IllegalArgumentException malformed) {
-            return new ErrorSentences.Asked("the configured address", sent, get);
+            return new CommandErrorMessages.RequestContext("the configured address", tokenSource, tokenCommand);
         }
     }
 
-    /// for messages
+    /// Returns the configured or default address, for use in messages. This method does not look for a local
+    /// socket.
     ServerAddress address(CommandEnvironment environment) {
         return address(environment, false);
     }
 
     private ServerAddress address(CommandEnvironment environment, boolean local) {
-        Optional<String> given = named(environment);
-        if (given.isPresent() || !local) return ServerAddress.parse(given.orElse(USUAL));
-        for (Path socket : environment.locals().get()) if (answers(socket)) return new ServerAddress.Local(socket);
-        return ServerAddress.parse(USUAL);
+        Optional<String> given = explicitUrl(environment);
+        if (given.isPresent() || !local) return ServerAddress.parse(given.orElse(DEFAULT_URL));
+        for (Path socket : environment.localSockets().get())
+            if (isListening(socket)) return new ServerAddress.Local(socket);
+        return ServerAddress.parse(DEFAULT_URL);
     }
 
-    private Optional<String> named(CommandEnvironment environment) {
+    private Optional<String> explicitUrl(CommandEnvironment environment) {
         return url.or(() -> environment.variable("CARREL_URL"));
     }
 
-    /// One may have stayed of a program that was killed.
-    private static boolean answers(Path socket) {
+    /// Returns whether a process is listening on the socket. A killed process can leave a stale socket file behind.
+    private static boolean isListening(Path socket) {
         if (!Files.isWritable(socket)) return false;
         try (SocketChannel _ = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
             return true;
-        } catch (IOException nobody) {
+        } catch (IOException notListening) {
             return false;
         }
     }
@@ -178,7 +188,7 @@ public final class ServerOptions {
                 .resolve("carrel/token");
     }
 
-    public static void warnIfReadable(ServerAddress address, CommandEnvironment environment) {
+    public static void warnIfUnencrypted(ServerAddress address, CommandEnvironment environment) {
         if (address instanceof ServerAddress.Web web && !web.tls() && !web.isLoopback())
             environment
                     .err()
@@ -191,12 +201,13 @@ public final class ServerOptions {
         Optional<Path> file = tokenFile(environment, Optional.empty());
         return file.isPresent()
                 ? Optional.of(
-                        new Token(read(file.get(), environment), file.get().toString()))
+                        new Token(readToken(file.get(), environment), file.get().toString()))
                 : environment.variable("CARREL_TOKEN").map(text -> new Token(text.strip(), "CARREL_TOKEN"));
     }
 
-    /// @param given on the command line
-    /// @return where the token stands; empty when there is none, or in a variable
+    /// Finds the file that contains the token.
+    /// @param given the file specified on the command line
+    /// @return empty if there is no token, or if the token is in an environment variable
     public static Optional<Path> tokenFile(CommandEnvironment environment, Optional<Path> given) {
         Optional<Path> named =
                 given.or(() -> environment.variable("CARREL_TOKEN_FILE").map(Path::of));
@@ -204,8 +215,8 @@ public final class ServerOptions {
         return Optional.of(tokenFile(environment)).filter(Files::exists);
     }
 
-    public static String read(Path file, CommandEnvironment environment) throws IOException {
-        String token = read(file);
+    public static String readToken(Path file, CommandEnvironment environment) throws IOException {
+        String token = readToken(file);
         Set<PosixFilePermission> others = EnumSet.of(PosixFilePermission.GROUP_READ, PosixFilePermission.OTHERS_READ);
         others.retainAll(Files.getPosixFilePermissions(file));
         if (!others.isEmpty())
@@ -215,7 +226,7 @@ public final class ServerOptions {
         return token;
     }
 
-    public static String read(Path file) throws IOException {
-        return TextFile.read(file, MAX_TOKEN_FILE).strip();
+    public static String readToken(Path file) throws IOException {
+        return TextFile.read(file, MAX_TOKEN_FILE_BYTES).strip();
     }
 }

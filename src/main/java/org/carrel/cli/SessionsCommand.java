@@ -11,11 +11,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.carrel.base.json.Json;
 import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.EventReader;
 import org.carrel.web.api.GuestInfo;
-import org.carrel.base.json.Json;
 import org.carrel.web.api.SessionGone;
 import org.carrel.web.api.SessionInfo;
 import org.jspecify.annotations.Nullable;
@@ -23,13 +23,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `carrel sessions`
+/// Implements `carrel sessions`, which lists or watches sessions.
 @Command(
         name = "sessions",
         description = "List your sessions.",
         footer = {"", "Example:", "  carrel sessions --app faithful --watch"})
 final class SessionsCommand implements Callable<Integer> {
-    private static final String CLEAR = "\u001b[H\u001b[2J";
+    private static final String CLEAR_SCREEN = "\u001b[H\u001b[2J";
 
     private final CommandEnvironment environment;
 
@@ -53,28 +53,28 @@ final class SessionsCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure {
+    public Integer call() throws IOException, CommandException {
         ApiClient client = server.client(environment);
-        if (all && !server.seesAll(client, environment))
-            throw new Failure(
-                    Exit.NOT_SIGNED_IN,
+        if (all && !server.canSeeAllUsers(client, environment))
+            throw new CommandException(
+                    ExitCode.NOT_SIGNED_IN,
                     "Only administrators can list the sessions of all users."
                             + " To list your own sessions, run: carrel sessions");
-        all |= client.isLocal(); // who asks there has none of their own
+        all |= client.isLocal(); // Callers on the local socket own no sessions.
         if (watch) return follow(client);
         List<SessionInfo> sessions =
-                client.list(ApiWords.SESSIONS + (all ? "?all=true" : ""), SessionInfo.class).stream()
-                        .filter(this::isWanted)
+                client.list(ApiProtocol.SESSIONS + (all ? "?all=true" : ""), SessionInfo.class).stream()
+                        .filter(this::matchesFilter)
                         .toList();
         if (server.json) environment.out().println(Json.pretty(Map.of("items", sessions)));
         else {
             print(sessions, client);
-            if (all) printGuests(client.list(ApiWords.GUESTS, GuestInfo.class));
+            if (all) printGuests(client.list(ApiProtocol.GUESTS, GuestInfo.class));
         }
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 
-    /// They take room, and are no sessions.
+    /// Prints the users who signed in to RStudio Server directly. They consume capacity but have no Carrel session.
     private void printGuests(List<GuestInfo> guests) {
         if (guests.isEmpty()) return;
         Instant now = environment.clock().instant();
@@ -96,17 +96,18 @@ final class SessionsCommand implements Callable<Integer> {
 
     private int follow(ApiClient client) throws IOException {
         Map<String, SessionInfo> sessions = new LinkedHashMap<>();
-        try (EventReader events = client.follow(ApiWords.EVENTS + (all ? "?all=true" : ""))) {
+        try (EventReader events = client.follow(ApiProtocol.EVENTS + (all ? "?all=true" : ""))) {
             for (Optional<EventReader.Event> event = events.next(); event.isPresent(); event = events.next()) {
                 byte[] data = event.get().data().getBytes(StandardCharsets.UTF_8);
                 switch (event.get().name()) {
                     case "session" -> {
-                        SessionInfo session = Json.readAnswer(data, SessionInfo.class);
+                        SessionInfo session = Json.readResponse(data, SessionInfo.class);
                         sessions.put(session.id(), session);
                     }
                     case "gone" ->
-                        sessions.remove(Json.readAnswer(data, SessionGone.class).id());
-                    default -> {} // nodes, and what newer servers tell
+                        sessions.remove(
+                                Json.readResponse(data, SessionGone.class).id());
+                    default -> {} // Ignore node events and unknown events from newer servers.
                 }
                 if (server.json)
                     environment
@@ -122,14 +123,14 @@ final class SessionsCommand implements Callable<Integer> {
 
     private void redraw(Map<String, SessionInfo> sessions, ApiClient client) {
         List<SessionInfo> wanted = sessions.values().stream()
-                .filter(this::isWanted)
+                .filter(this::matchesFilter)
                 .sorted(Comparator.comparing(SessionInfo::since).reversed())
                 .toList();
-        environment.out().print(environment.terminal() ? CLEAR : "\n");
+        environment.out().print(environment.terminal() ? CLEAR_SCREEN : "\n");
         print(wanted, client);
     }
 
-    private boolean isWanted(SessionInfo session) {
+    private boolean matchesFilter(SessionInfo session) {
         return (ended || !session.state().equals("ended"))
                 && (app.isEmpty() || session.app().equals(app.get()));
     }
@@ -166,12 +167,14 @@ final class SessionsCommand implements Callable<Integer> {
             rows.add(row);
         }
         Formatting.table(titles, rows, environment.colours()).forEach(environment.out()::println);
-        sessions.stream().filter(session -> "warn".equals(session.verdict())).forEach(session -> warn(session, now));
-        sessions.forEach(session -> silence(session, now));
+        sessions.stream()
+                .filter(session -> "warn".equals(session.verdict()))
+                .forEach(session -> warnOfPendingStop(session, now));
+        sessions.forEach(session -> warnIfUnreachable(session, now));
     }
 
-    /// What has become of a session whose machine fell silent, and what to do.
-    private void silence(SessionInfo session, Instant now) {
+    /// If the session's node is or was unreachable, prints the session's status and what the user can do.
+    private void warnIfUnreachable(SessionInfo session, Instant now) {
         Instant since = session.silentSince();
         String name = session.name().equals("default") ? "" : " --name " + session.name();
         if (since != null)
@@ -191,7 +194,7 @@ final class SessionsCommand implements Callable<Integer> {
                             + ", is also running. To stop the session that you do not need, run: carrel stop ID");
     }
 
-    private void warn(SessionInfo session, Instant now) {
+    private void warnOfPendingStop(SessionInfo session, Instant now) {
         Instant stopsAt = session.stopsAt();
         if (stopsAt == null) return;
         String what = session.id() + " will be stopped " + Formatting.ago(stopsAt, now) + ": "

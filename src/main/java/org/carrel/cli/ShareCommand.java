@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiWords;
 import org.carrel.base.json.Json;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.ParticipantInfo;
 import org.carrel.web.api.SessionInfo;
 import org.carrel.web.api.ShareLinkInfo;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `carrel share ID|APP`
+/// Implements `carrel share ID|APP`, which creates, lists and revokes a session's sharing links.
 @Command(
         name = "share",
         description = {
@@ -36,7 +36,7 @@ final class ShareCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "ID|APP",
             description = "Session ID, or the app name if you have only one session of that app.")
-    String word = "";
+    String idOrApp = "";
 
     @Option(
             names = "--name",
@@ -48,20 +48,20 @@ final class ShareCommand implements Callable<Integer> {
             names = "--look",
             description = "Give view-only access: users see what you see but cannot"
                     + " change anything. Available only for Shiny apps.")
-    boolean look;
+    boolean viewOnly;
 
     @Option(
             names = "--for",
             paramLabel = "TIME",
             description = "Lifetime of the link, such as 15m or 2h (default: 1h, maximum:"
                     + " 1d). When the link expires, users who joined lose access.")
-    Optional<String> time = Optional.empty();
+    Optional<String> lifetime = Optional.empty();
 
     @Option(
             names = "--people",
             paramLabel = "N",
             description = "Number of users who can join with the link (default: 1, maximum: 20).")
-    Optional<Integer> people = Optional.empty();
+    Optional<Integer> maxParticipants = Optional.empty();
 
     @Option(names = "--list", description = "List the users and links that have access to the session.")
     boolean list;
@@ -74,26 +74,26 @@ final class ShareCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure {
+    public Integer call() throws IOException, CommandException {
         ApiClient client = server.client(environment);
-        SessionInfo session = SessionChoice.find(client, word, name, false);
-        String sharing = ApiWords.SESSIONS + "/" + session.id() + "/sharing";
+        SessionInfo session = SessionArgumentResolver.find(client, idOrApp, name, false);
+        String sharing = ApiProtocol.SESSIONS + "/" + session.id() + "/sharing";
         if (list) return show(client.get(sharing, SharingInfo.class));
         if (end) return show(client.delete(sharing, SharingInfo.class));
-        Integer minutes = time.map(TokenCommand::seconds)
+        Integer minutes = lifetime.map(TokenCommand::parseSeconds)
                 .map(seconds -> Math.toIntExact(Math.min(Integer.MAX_VALUE, (seconds + 59) / 60)))
                 .orElse(null);
-        ShareRequest wanted = new ShareRequest(look ? "view" : "work", minutes, people.orElse(null));
-        ShareLinkInfo link = client.post(sharing + "/links", wanted, ShareLinkInfo.class);
+        ShareRequest request = new ShareRequest(viewOnly ? "view" : "work", minutes, maxParticipants.orElse(null));
+        ShareLinkInfo link = client.post(sharing + "/links", request, ShareLinkInfo.class);
         if (server.json) environment.out().println(Json.pretty(link));
         else environment.out().println(link.url());
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 
     private int show(SharingInfo sharing) {
         if (server.json) {
             environment.out().println(Json.pretty(sharing));
-            return Exit.OK.code();
+            return ExitCode.OK.code();
         }
         List<List<String>> rows = new ArrayList<>();
         for (ParticipantInfo each : sharing.participants())
@@ -106,6 +106,6 @@ final class ShareCommand implements Callable<Integer> {
         else
             Formatting.table(List.of("WHO", "MAY", "UNTIL", ""), rows, environment.colours())
                     .forEach(environment.out()::println);
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 }

@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.carrel.base.json.Json;
-import org.carrel.feature.homes.cli.HomeCopies;
+import org.carrel.feature.homes.cli.HomeReplicaActions;
 import org.carrel.feature.homes.web.HomeInfo;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiException;
-import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.EventReader;
 import org.carrel.web.api.Me;
 import org.carrel.web.api.Problem;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `carrel start APP`
+/// Implements `carrel start APP`, which starts a session and prints its URL.
 @Command(
         name = "start",
         description = {
@@ -47,8 +47,8 @@ import picocli.CommandLine.Parameters;
             "  carrel start faithful --instead notebook  stop your notebook session first"
         })
 final class StartCommand implements Callable<Integer> {
-    private static final String HOLDER_SILENT = "urn:carrel:holder-silent";
-    private static final String HOME_AWAY = "urn:carrel:home-away";
+    private static final String HOLDER_UNREACHABLE = "urn:carrel:holder-silent";
+    private static final String HOME_UNAVAILABLE = "urn:carrel:home-away";
 
     private final CommandEnvironment environment;
 
@@ -71,7 +71,7 @@ final class StartCommand implements Callable<Integer> {
             names = "--on",
             paramLabel = "NODE",
             description = "Start the session on this server (default: the server with the most free capacity).")
-    Optional<String> on = Optional.empty();
+    Optional<String> node = Optional.empty();
 
     @Option(
             names = "--queue",
@@ -99,41 +99,45 @@ final class StartCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure, InterruptedException {
+    public Integer call() throws IOException, CommandException, InterruptedException {
         ApiClient client = server.client(environment);
-        Instant asked = environment.clock().instant();
-        if (instead.isPresent()) makeRoom(client, instead.get());
-        SessionInfo begun = begin(client);
-        if (begun.state().equals("ready")) say("The session is already running." + otherwise(begun));
-        if (noWait || begun.state().equals("ready")) return finish(begun, client);
-        waitUntilReady(begun.id(), client);
-        SessionInfo now = client.get(ApiWords.SESSIONS + "/" + begun.id(), SessionInfo.class);
-        if (now.state().equals("ended")) throw failure(Optional.ofNullable(now.reason()), now.log());
-        say("Ready after "
+        Instant requestedAt = environment.clock().instant();
+        if (instead.isPresent()) stopOtherSession(client, instead.get());
+        SessionInfo session = requestStart(client);
+        if (session.state().equals("ready"))
+            printProgress("The session is already running." + optionMismatchNotice(session));
+        if (noWait || session.state().equals("ready")) return printResult(session, client);
+        waitUntilReady(session.id(), client);
+        SessionInfo current = client.get(ApiProtocol.SESSIONS + "/" + session.id(), SessionInfo.class);
+        if (current.state().equals("ended")) throw failure(Optional.ofNullable(current.reason()), current.log());
+        printProgress("Ready after "
                 + Formatting.seconds(
-                        Duration.between(asked, environment.clock().instant()).toMillis()) + ".");
-        return finish(now, client);
+                        Duration.between(requestedAt, environment.clock().instant())
+                                .toMillis()) + ".");
+        return printResult(current, client);
     }
 
-    /// A session keeps what it was begun with.
-    private String otherwise(SessionInfo begun) {
-        Map<String, String> has = Optional.ofNullable(begun.choices()).orElse(Map.of());
-        return has.entrySet().containsAll(choices.entrySet())
+    /// Returns a notice if the running session has different options than requested, or an empty string otherwise.
+    /// A session's options cannot change after it starts.
+    private String optionMismatchNotice(SessionInfo session) {
+        Map<String, String> actual = Optional.ofNullable(session.choices()).orElse(Map.of());
+        return actual.entrySet().containsAll(choices.entrySet())
                 ? ""
-                : " The session was started with the options " + Formatting.clean(has.toString())
+                : " The session was started with the options " + Formatting.clean(actual.toString())
                         + ". To use other options, stop the session first or choose a different --name.";
     }
 
-    private void makeRoom(ApiClient client, String word) throws IOException, Failure {
-        SessionInfo old = SessionChoice.find(client, word, Optional.empty(), false);
-        client.delete(ApiWords.SESSIONS + "/" + old.id(), SessionInfo.class);
-        say("Stopping " + old.app() + " (" + old.id() + ").");
-        queue = true; // until that one has ended
+    private void stopOtherSession(ApiClient client, String idOrApp) throws IOException, CommandException {
+        SessionInfo old = SessionArgumentResolver.find(client, idOrApp, Optional.empty(), false);
+        client.delete(ApiProtocol.SESSIONS + "/" + old.id(), SessionInfo.class);
+        printProgress("Stopping " + old.app() + " (" + old.id() + ").");
+        queue = true; // Wait in the queue until the old session has ended.
     }
 
-    /// One who has all that is allowed can make room.
-    private Failure limited(ApiException no, List<OwnSession> own) {
-        StringBuilder text = new StringBuilder(ErrorSentences.said(no)).append(". Your sessions:");
+    /// Builds the error for a user who has reached the session limit. The message lists the sessions that the user
+    /// could stop.
+    private CommandException sessionLimitFailure(ApiException refusal, List<OwnSession> own) {
+        StringBuilder text = new StringBuilder(CommandErrorMessages.serverMessage(refusal)).append(". Your sessions:");
         for (OwnSession session : own)
             text.append("\n  ")
                     .append(Formatting.clean(session.id()))
@@ -145,12 +149,12 @@ final class StartCommand implements Callable<Integer> {
         text.append("\nTo stop one of these sessions and start the new one, run: carrel start ")
                 .append(app)
                 .append(" --instead ID");
-        return new Failure(Exit.UNAVAILABLE, text.toString());
+        return new CommandException(ExitCode.UNAVAILABLE, text.toString());
     }
 
-    private SessionInfo begin(ApiClient client) throws IOException, InterruptedException, Failure {
+    private SessionInfo requestStart(ApiClient client) throws IOException, InterruptedException, CommandException {
         String ticket = null;
-        String said = "";
+        String lastMessage = "";
         String type = "";
         String next = "";
         while (true) {
@@ -158,44 +162,46 @@ final class StartCommand implements Callable<Integer> {
                 StartRequest request = new StartRequest(
                         app,
                         name.orElse(null),
-                        on.orElse(null),
+                        node.orElse(null),
                         queue,
                         ticket,
                         elsewhere,
                         choices.isEmpty() ? null : choices);
-                return client.post(ApiWords.SESSIONS, request, SessionInfo.class);
-            } catch (ApiException no) {
-                ticket = no.problem().map(Problem::ticket).orElse(null);
-                List<OwnSession> own = no.problem().map(Problem::instead).orElse(List.of());
-                if (!own.isEmpty()) throw limited(no, own);
+                return client.post(ApiProtocol.SESSIONS, request, SessionInfo.class);
+            } catch (ApiException refusal) {
+                ticket = refusal.problem().map(Problem::ticket).orElse(null);
+                List<OwnSession> own = refusal.problem().map(Problem::instead).orElse(List.of());
+                if (!own.isEmpty()) throw sessionLimitFailure(refusal, own);
                 String before = type;
-                type = no.problem().map(Problem::type).orElse("");
+                type = refusal.problem().map(Problem::type).orElse("");
                 if (!type.equals(before)) next = nextStep(type, client);
                 if (ticket == null && !next.isEmpty())
-                    throw new Failure(Exit.UNAVAILABLE, ErrorSentences.said(no) + "." + next);
-                if (ticket == null) throw no;
-                String why = "Waiting: " + ErrorSentences.said(no) + "." + next
-                        + no.problem()
+                    throw new CommandException(
+                            ExitCode.UNAVAILABLE, CommandErrorMessages.serverMessage(refusal) + "." + next);
+                if (ticket == null) throw refusal;
+                String message = "Waiting: " + CommandErrorMessages.serverMessage(refusal) + "." + next
+                        + refusal.problem()
                                 .map(Problem::expected)
-                                .map(StartCommand::expected)
+                                .map(StartCommand::describeWait)
                                 .orElse("");
-                if (!why.equals(said)) say(why);
-                said = why;
+                if (!message.equals(lastMessage)) printProgress(message);
+                lastMessage = message;
                 TimeUnit.SECONDS.sleep(1);
             }
         }
     }
 
-    /// For who doesn't want to wait for a machine that is silent; else empty.
+    /// Returns advice on how to proceed without waiting for an unreachable node, or an empty string if there is
+    /// none.
     private String nextStep(String type, ApiClient client) throws IOException {
         return switch (type) {
-            case HOLDER_SILENT ->
+            case HOLDER_UNREACHABLE ->
                 " To start a new session on another server, run: carrel start " + app
                         + name.map(it -> " --name " + it).orElse("") + " --elsewhere";
-            case HOME_AWAY -> {
-                String user = client.get(ApiWords.ME, Me.class).user();
-                HomeInfo home = client.get(ApiWords.HOMES + "/" + user, HomeInfo.class);
-                yield HomeCopies.newest(home)
+            case HOME_UNAVAILABLE -> {
+                String user = client.get(ApiProtocol.ME, Me.class).user();
+                HomeInfo home = client.get(ApiProtocol.HOMES + "/" + user, HomeInfo.class);
+                yield HomeReplicaActions.describeNewest(home)
                         .filter(copy -> home.silentSince() != null)
                         .map(copy -> " A replica of your home directory is on server " + copy
                                 + ". To use the replica, run: carrel home restore " + Formatting.clean(user))
@@ -205,36 +211,36 @@ final class StartCommand implements Callable<Integer> {
         };
     }
 
-    private static String expected(WaitInfo wait) {
-        return " The expected wait is about " + Formatting.span(Duration.ofSeconds(wait.likelySeconds()))
-                + ", and is unlikely to exceed " + Formatting.span(Duration.ofSeconds(wait.lateSeconds())) + ".";
+    private static String describeWait(WaitInfo wait) {
+        return " The expected wait is about " + Formatting.duration(Duration.ofSeconds(wait.likelySeconds()))
+                + ", and is unlikely to exceed " + Formatting.duration(Duration.ofSeconds(wait.lateSeconds())) + ".";
     }
 
-    private int finish(SessionInfo session, ApiClient client) {
+    private int printResult(SessionInfo session, ApiClient client) {
         environment
                 .out()
                 .println(server.json ? Json.pretty(session) : client.address().absolute(session.url()));
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 
-    private void waitUntilReady(String id, ApiClient client) throws IOException, Failure {
-        String said = "";
-        try (EventReader events = client.follow(ApiWords.SESSIONS + "/" + id + "/events")) {
+    private void waitUntilReady(String id, ApiClient client) throws IOException, CommandException {
+        String lastMessage = "";
+        try (EventReader events = client.follow(ApiProtocol.SESSIONS + "/" + id + "/events")) {
             for (Optional<EventReader.Event> event = events.next(); event.isPresent(); event = events.next()) {
                 if (!event.get().name().equals("progress")) continue;
                 ProgressInfo progress =
-                        Json.readAnswer(event.get().data().getBytes(StandardCharsets.UTF_8), ProgressInfo.class);
+                        Json.readResponse(event.get().data().getBytes(StandardCharsets.UTF_8), ProgressInfo.class);
                 if (progress.stage().equals("ready")) return;
                 if (progress.stage().equals("failed"))
                     throw failure(Optional.ofNullable(progress.sentence()), progress.log());
-                String sentence = sentence(progress);
-                if (!sentence.equals(said)) say(sentence);
-                said = sentence;
+                String message = progressMessage(progress);
+                if (!message.equals(lastMessage)) printProgress(message);
+                lastMessage = message;
             }
         }
     }
 
-    private static String sentence(ProgressInfo progress) {
+    private static String progressMessage(ProgressInfo progress) {
         return switch (progress.stage()) {
             case "reserved" -> "Reserved resources for the session.";
             case "queued" ->
@@ -244,22 +250,23 @@ final class StartCommand implements Callable<Integer> {
             case "fetching" -> "Downloading the app's image: " + progress.percent() + "%.";
             case "starting" -> "Starting the app.";
             case "answering" -> "Waiting for the app to respond.";
-            default -> "Stage: " + Formatting.clean(progress.stage()) + "."; // of a newer server
+            // A newer server may report other stages.
+            default -> "Stage: " + Formatting.clean(progress.stage()) + ".";
         };
     }
 
-    private static Failure failure(Optional<String> cause, @Nullable List<String> log) {
+    private static CommandException failure(Optional<String> cause, @Nullable List<String> log) {
         StringBuilder text = new StringBuilder(
                 "The session failed to start: " + Formatting.clean(cause.orElse("no reason was reported")));
         if (log != null && !log.isEmpty()) {
             text.append("\nLast log lines:");
             for (String line : log) text.append("\n    ").append(Formatting.clean(line));
         }
-        return new Failure(Exit.FAILED, text.toString());
+        return new CommandException(ExitCode.FAILED, text.toString());
     }
 
-    /// stages are for people; the address alone is the output
-    private void say(String sentence) {
-        environment.err().println(sentence);
+    /// Prints a progress message to standard error, so that standard output contains only the session's URL.
+    private void printProgress(String message) {
+        environment.err().println(message);
     }
 }

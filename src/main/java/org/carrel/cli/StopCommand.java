@@ -5,17 +5,17 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiWords;
-import org.carrel.web.api.EventReader;
 import org.carrel.base.json.Json;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiProtocol;
+import org.carrel.web.api.EventReader;
 import org.carrel.web.api.SessionInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `carrel stop ID|APP`
+/// Implements `carrel stop ID|APP`, which stops a session.
 @Command(
         name = "stop",
         description = "Stop a session. Unsaved work is lost.",
@@ -29,7 +29,7 @@ final class StopCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "ID|APP",
             description = "Session ID, or the app name if you have only one session of that app.")
-    String word = "";
+    String idOrApp = "";
 
     @Option(
             names = "--name",
@@ -54,35 +54,39 @@ final class StopCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure {
+    public Integer call() throws IOException, CommandException {
         ApiClient client = server.client(environment);
-        SessionInfo session = SessionChoice.find(client, word, name, false);
-        if (environment.terminal() && !yes && !confirmed(session))
-            throw new Failure(Exit.FAILED, "Canceled. The session was not stopped.");
+        SessionInfo session = SessionArgumentResolver.find(client, idOrApp, name, false);
+        if (environment.terminal() && !yes && !confirm(session))
+            throw new CommandException(ExitCode.FAILED, "Canceled. The session was not stopped.");
         String query = reason.map(it -> "?reason=" + URLEncoder.encode(it, StandardCharsets.UTF_8))
                 .orElse("");
-        SessionInfo now = client.delete(ApiWords.SESSIONS + "/" + session.id() + query, SessionInfo.class);
-        if (!environment.terminal() && !yes) environment.err().println(lost(session));
-        if (!noWait && !now.state().equals("ended")) now = waitForEnd(session.id(), client);
-        if (server.json) environment.out().println(Json.pretty(now));
-        else environment.out().println((now.state().equals("ended") ? "Stopped " : "Stopping ") + title(session) + ".");
-        return Exit.OK.code();
+        SessionInfo current = client.delete(ApiProtocol.SESSIONS + "/" + session.id() + query, SessionInfo.class);
+        if (!environment.terminal() && !yes) environment.err().println(dataLossWarning(session));
+        if (!noWait && !current.state().equals("ended")) current = waitForEnd(session.id(), client);
+        if (server.json) environment.out().println(Json.pretty(current));
+        else
+            environment
+                    .out()
+                    .println((current.state().equals("ended") ? "Stopped " : "Stopping ") + title(session) + ".");
+        return ExitCode.OK.code();
     }
 
-    /// Scripts that were written before there was a question go on; their log says what they did.
-    private String lost(SessionInfo session) {
-        return "Stopping " + whose(session) + ". Unsaved work is lost. Use --yes to suppress this warning.";
+    /// Returns the warning that replaces the confirmation prompt when there is no terminal. Scripts that predate
+    /// the prompt keep working, and their logs show which session was stopped.
+    private String dataLossWarning(SessionInfo session) {
+        return "Stopping " + describe(session) + ". Unsaved work is lost. Use --yes to suppress this warning.";
     }
 
-    private String whose(SessionInfo session) {
+    private String describe(SessionInfo session) {
         return Formatting.clean(session.owner()) + "'s session " + title(session) + ", started "
                 + Formatting.ago(session.since(), environment.clock().instant());
     }
 
-    private boolean confirmed(SessionInfo session) {
-        String question = "Stop " + whose(session) + "? [y/N] ";
+    private boolean confirm(SessionInfo session) {
+        String question = "Stop " + describe(session) + "? [y/N] ";
         return environment
-                .ask()
+                .prompt()
                 .apply(question)
                 .map(String::strip)
                 .filter(answer -> answer.equalsIgnoreCase("y") || answer.equalsIgnoreCase("yes"))
@@ -90,10 +94,10 @@ final class StopCommand implements Callable<Integer> {
     }
 
     private static SessionInfo waitForEnd(String id, ApiClient client) throws IOException {
-        try (EventReader events = client.follow(ApiWords.SESSIONS + "/" + id + "/events")) {
-            while (events.next().isPresent()) {} // the stream ends with the session
+        try (EventReader events = client.follow(ApiProtocol.SESSIONS + "/" + id + "/events")) {
+            while (events.next().isPresent()) {} // The event stream closes when the session ends.
         }
-        return client.get(ApiWords.SESSIONS + "/" + id, SessionInfo.class);
+        return client.get(ApiProtocol.SESSIONS + "/" + id, SessionInfo.class);
     }
 
     private static String title(SessionInfo session) {

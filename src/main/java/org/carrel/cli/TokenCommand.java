@@ -9,20 +9,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.carrel.base.file.AtomicFile;
+import org.carrel.base.http.client.ServerAddress;
+import org.carrel.base.json.Json;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiException;
-import org.carrel.web.api.ApiWords;
-import org.carrel.base.json.Json;
-import org.carrel.base.http.client.ServerAddress;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.TokenAnswer;
 import org.carrel.web.api.TokenInfo;
 import org.carrel.web.api.TokenRequest;
-import org.carrel.base.file.AtomicFile;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `carrel token`
+/// Implements `carrel token`, which creates, lists and revokes API tokens.
 @Command(
         name = "token",
         description = {
@@ -80,57 +80,64 @@ public final class TokenCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure, InterruptedException {
+    public Integer call() throws IOException, CommandException, InterruptedException {
         if (list) return list();
         if (revoke.isPresent()) return revoke(revoke.get());
         ServerAddress address = server.address(environment);
-        ServerOptions.warnIfReadable(address, environment);
-        TokenRequest wanted = new TokenRequest(
+        ServerOptions.warnIfUnencrypted(address, environment);
+        TokenRequest request = new TokenRequest(
                 scopes.isEmpty() ? null : scopes,
-                expires.map(TokenCommand::seconds).orElse(null),
+                expires.map(TokenCommand::parseSeconds).orElse(null),
                 null);
-        TokenAnswer made =
-                browser ? new BrowserToken(server, environment).make(address, wanted) : byPassword(address, wanted);
-        if (!save) environment.out().println(server.json ? Json.pretty(made) : made.token());
-        else save(made);
-        return Exit.OK.code();
+        TokenAnswer created = browser
+                ? new BrowserTokenFlow(server, environment).requestToken(address, request)
+                : createWithPassword(address, request);
+        if (!save) environment.out().println(server.json ? Json.pretty(created) : created.token());
+        else save(created);
+        return ExitCode.OK.code();
     }
 
-    private TokenAnswer byPassword(ServerAddress address, TokenRequest wanted) throws IOException, Failure {
+    private TokenAnswer createWithPassword(ServerAddress address, TokenRequest request)
+            throws IOException, CommandException {
         String name = user.or(() -> environment.variable("USER"))
-                .orElseThrow(
-                        () -> new Failure(Exit.USAGE, "Could not determine your user name. Specify it with --user."));
+                .orElseThrow(() -> new CommandException(
+                        ExitCode.USAGE, "Could not determine your user name. Specify it with --user."));
         String password = environment
-                .askSecret()
+                .promptSecret()
                 .apply("Password for " + name + ": ")
                 .filter(text -> !text.isEmpty())
-                .orElseThrow(() -> new Failure(Exit.USAGE, "A password is required."));
-        ApiClient client = server.trusting(ApiClient.withPassword(address, name, password.toCharArray()), environment);
+                .orElseThrow(() -> new CommandException(ExitCode.USAGE, "A password is required."));
+        ApiClient client =
+                server.configureTrust(ApiClient.withPassword(address, name, password.toCharArray()), environment);
         try {
-            return client.post(ApiWords.TOKENS, wanted, TokenAnswer.class);
+            return client.post(ApiProtocol.TOKENS, request, TokenAnswer.class);
         } catch (ApiException refused) {
             if (refused.status() == 401)
-                throw new Failure(
-                        Exit.NOT_SIGNED_IN,
-                        ErrorSentences.said(refused) + "\nIf you sign in through an identity provider and have"
+                throw new CommandException(
+                        ExitCode.NOT_SIGNED_IN,
+                        CommandErrorMessages.serverMessage(refused)
+                                + "\nIf you sign in through an identity provider and have"
                                 + " no Carrel password, run: carrel token --browser");
             throw refused;
         }
     }
 
-    private void save(TokenAnswer made) throws IOException {
+    private void save(TokenAnswer created) throws IOException {
         Path file = ServerOptions.tokenFile(environment);
         Path directory = file.toAbsolutePath().getParent();
         if (directory == null) throw new IOException("Could not determine the parent directory of " + file);
         Files.createDirectories(directory);
-        AtomicFile.replace(file, (made.token() + "\n").getBytes(StandardCharsets.US_ASCII));
+        AtomicFile.replace(file, (created.token() + "\n").getBytes(StandardCharsets.US_ASCII));
         if (server.json)
-            environment.out().println(Json.pretty(Map.of("file", file.toString(), "expires", made.expires())));
-        else environment.out().println("Saved the token to " + file + ". The token expires at " + made.expires() + ".");
+            environment.out().println(Json.pretty(Map.of("file", file.toString(), "expires", created.expires())));
+        else
+            environment
+                    .out()
+                    .println("Saved the token to " + file + ". The token expires at " + created.expires() + ".");
     }
 
     private int list() throws IOException {
-        List<TokenInfo> tokens = server.client(environment).list(ApiWords.TOKENS, TokenInfo.class);
+        List<TokenInfo> tokens = server.client(environment).list(ApiProtocol.TOKENS, TokenInfo.class);
         if (server.json) environment.out().println(Json.pretty(Map.of("items", tokens)));
         else if (tokens.isEmpty()) environment.out().println("You have no tokens.");
         else
@@ -139,7 +146,7 @@ public final class TokenCommand implements Callable<Integer> {
                             tokens.stream().map(this::row).toList(),
                             environment.colours())
                     .forEach(environment.out()::println);
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 
     private List<String> row(TokenInfo token) {
@@ -150,16 +157,18 @@ public final class TokenCommand implements Callable<Integer> {
                 Formatting.ago(token.expires(), environment.clock().instant()));
     }
 
-    private int revoke(String id) throws IOException, Failure {
+    private int revoke(String id) throws IOException, CommandException {
         if (!id.matches("[a-zA-Z0-9_-]{1,64}"))
-            throw new Failure(Exit.USAGE, "Invalid token ID. To list your tokens, run: carrel token --list");
-        server.client(environment).delete(ApiWords.TOKENS + "/" + id);
+            throw new CommandException(
+                    ExitCode.USAGE, "Invalid token ID. To list your tokens, run: carrel token --list");
+        server.client(environment).delete(ApiProtocol.TOKENS + "/" + id);
         if (!server.json) environment.out().println("Revoked the token.");
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 
-    /// @param text a whole number and one of `s m h d`
-    public static Long seconds(String text) {
+    /// Parses a duration and returns it in seconds.
+    /// @param text an integer followed by the unit s, m, h or d
+    public static Long parseSeconds(String text) {
         if (!text.matches("[0-9]{1,9}[smhd]"))
             throw new IllegalArgumentException("\"" + Formatting.clean(text)
                     + "\" is not a valid duration. Use a value such as 90s, 15m, 12h or 30d.");

@@ -13,29 +13,30 @@ import org.carrel.base.audit.AuditQuery;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
 
-/// The audit logs of all machines as one. One whose disk was copied from another has that one's entries, too: each is
-/// told once.
+/// Queries the audit logs of all nodes as one log. Duplicates are removed, because a node whose disk was cloned also
+/// has the original node's entries.
 public record AuditTrail(Views views, Nodes nodes) {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /// @param node in whose log it stands
+    /// @param node the node whose log contains the entry
     public record Written(NodeName node, AuditLine line) {}
 
-    /// @param entries the newest first
-    /// @param older   before which there may be more
-    /// @param silent  machines that didn't tell, also those of a version that can't: theirs are missing
-    public record Found(List<Written> entries, Optional<Mark> older, Set<NodeName> silent) {}
+    /// @param entries the entries, newest first
+    /// @param older the position before which there may be more entries
+    /// @param unreachable the nodes whose entries are missing, because they did not respond or run a version
+    ///     without this query
+    public record Found(List<Written> entries, Optional<Mark> older, Set<NodeName> unreachable) {}
 
     public Found find(AuditQuery query) throws InterruptedException {
-        Nodes.Heard<List<AuditLine>> heard = nodes.all(views.current(), PATIENCE, node -> node.audit(query));
+        Nodes.Responses<List<AuditLine>> responses = nodes.all(views.current(), TIMEOUT, node -> node.audit(query));
         SortedMap<Mark, Written> all = new TreeMap<>(Comparator.reverseOrder());
-        heard.answers().forEach((node, lines) -> {
-            for (AuditLine line : lines) if (query.wants(line)) all.putIfAbsent(line.mark(), new Written(node, line));
+        responses.answers().forEach((node, lines) -> {
+            for (AuditLine line : lines) if (query.matches(line)) all.putIfAbsent(line.mark(), new Written(node, line));
         });
-        List<Written> entries = all.values().stream().limit(query.most()).toList();
-        Optional<Mark> older = entries.size() < query.most()
+        List<Written> entries = all.values().stream().limit(query.limit()).toList();
+        Optional<Mark> older = entries.size() < query.limit()
                 ? Optional.empty()
                 : Optional.of(entries.getLast().line().mark());
-        return new Found(entries, older, heard.silent());
+        return new Found(entries, older, responses.unreachable());
     }
 }

@@ -17,43 +17,43 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ended;
 
-/// The sessions that have ended, as all machines remember them for a month. One whose disk was copied from another
-/// remembers that one's, too.
+/// Queries all nodes for ended sessions, which each node keeps for a month. Duplicates are removed, because a node
+/// whose disk was cloned also has the original node's sessions.
 public record History(Views views, Nodes nodes) {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_PAGES = 25;
 
-    /// @param sessions all ended, the newest end first
-    /// @param silent   machines that didn't tell: theirs are missing
-    public record Found(List<Session> sessions, Set<NodeName> silent) {}
+    /// @param sessions the ended sessions, most recently ended first
+    /// @param unreachable the nodes that did not respond, whose sessions are missing
+    public record Found(List<Session> sessions, Set<NodeName> unreachable) {}
 
     public Found find(HistoryQuery query) throws InterruptedException {
-        Nodes.Heard<List<Session>> heard = nodes.all(views.current(), PATIENCE, node -> node.history(query));
-        Set<SessionId> told = new HashSet<>();
-        List<Session> sessions = heard.answers().values().stream()
+        Nodes.Responses<List<Session>> responses = nodes.all(views.current(), TIMEOUT, node -> node.history(query));
+        Set<SessionId> seen = new HashSet<>();
+        List<Session> sessions = responses.answers().values().stream()
                 .flatMap(List::stream)
-                .filter(past -> query.wants(past) && told.add(past.id()))
+                .filter(past -> query.matches(past) && seen.add(past.id()))
                 .sorted(Comparator.comparing(History::endOf).reversed())
-                .limit(query.most())
+                .limit(query.limit())
                 .toList();
-        return new Found(sessions, heard.silent());
+        return new Found(sessions, responses.unreachable());
     }
 
     /// Reads up to `MAX_PAGES` pages of the query, until `limit` sessions have passed the filter.
     public Found search(HistoryQuery query, Predicate<Session> filter, int limit) throws InterruptedException {
         Map<SessionId, Session> found = new LinkedHashMap<>();
-        Set<NodeName> silent = new HashSet<>();
+        Set<NodeName> unreachable = new HashSet<>();
         Instant until = query.until();
         for (int pages = 0; pages < MAX_PAGES && found.size() < limit; pages++) {
             Found page = find(query.pageBefore(until));
             page.sessions().stream().filter(filter).forEach(it -> found.put(it.id(), it));
-            silent.addAll(page.silent());
-            if (page.sessions().size() < HistoryQuery.MOST) break;
+            unreachable.addAll(page.unreachable());
+            if (page.sessions().size() < HistoryQuery.MAX_LIMIT) break;
             // Other sessions may have ended at the same instant as the last one.
             Instant last = endOf(page.sessions().getLast());
             until = last.plusNanos(1).equals(until) ? last : last.plusNanos(1);
         }
-        return new Found(found.values().stream().limit(limit).toList(), silent);
+        return new Found(found.values().stream().limit(limit).toList(), unreachable);
     }
 
     public Optional<Session> find(SessionId id) throws InterruptedException {

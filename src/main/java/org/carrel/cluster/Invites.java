@@ -4,21 +4,20 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
 
-/// How a machine that hasn't the cluster's key is let in.
+/// Issues the tokens with which a machine that does not have the cluster key can join the cluster.
 public interface Invites {
-    /// @param life  of the token, from 1 minute to 24 hours
-    /// @param roles that the machine may have, in words, at least one
-    Invited invite(Duration life, Set<String> roles);
+    /// @param lifetime the token's lifetime, from 1 minute to 24 hours
+    /// @param roles the names of the roles that the machine may have, at least one
+    Invited invite(Duration lifetime, Set<String> roles);
 
     sealed interface Invited {
-        /// @param text to be typed at the other machine; secret
-        /// @param id   names it in logs; no secret
+        /// @param text the secret token to enter on the joining machine
+        /// @param id a non-secret ID that identifies the token in logs
         record Token(String text, String id, Instant expires) implements Invited {}
 
-        /// too many are alive
-        record Crowded() implements Invited {}
+        /// Too many unexpired tokens exist.
+        record TooManyTokens() implements Invited {}
 
-        /// @param why a sentence
-        record Impossible(String why) implements Invited {}
+        record Impossible(String reason) implements Invited {}
     }
 }

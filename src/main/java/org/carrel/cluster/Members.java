@@ -2,17 +2,18 @@ package org.carrel.cluster;
 
 import org.carrel.domain.machine.NodeName;
 
-/// Who belongs to the cluster. How they are stands in the view.
+/// Changes the cluster's membership. The members' current states are available in the view.
 public interface Members {
-    /// Takes a machine that never comes back off everybody's list. Returns before all have heard of it.
-    Forgot forget(NodeName name);
+    /// Removes a permanently lost node from every node's member list. The call returns before all nodes have
+    /// received the change.
+    ForgetResult forget(NodeName name);
 
-    sealed interface Forgot {
-        record Done() implements Forgot {}
+    sealed interface ForgetResult {
+        record Done() implements ForgetResult {}
 
-        /// it isn't out of reach for everybody: it would be back at once
-        record Reachable() implements Forgot {}
+        /// Some nodes can still reach the node, so it would rejoin immediately.
+        record Reachable() implements ForgetResult {}
 
-        record Unknown() implements Forgot {}
+        record Unknown() implements ForgetResult {}
     }
 }

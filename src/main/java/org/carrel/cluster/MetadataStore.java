@@ -3,7 +3,7 @@ package org.carrel.cluster;
 import java.io.IOException;
 import org.carrel.domain.node.Metadata;
 
-/// What this machine remembers of itself, on its own disk. See `Node.change`.
+/// Stores this node's metadata on its own disk; see `Node.change`.
 public interface MetadataStore {
     Metadata change(Metadata.Change change) throws IOException;
 }

@@ -1,7 +1,6 @@
 package org.carrel.cluster;
 
 import java.io.IOException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.auth.identity.FileUsers;
@@ -19,77 +18,68 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.backup.service.BackupDesk;
-import org.carrel.feature.homes.service.HomeDesk;
-import org.carrel.feature.homes.service.ReplicaDesk;
-import org.carrel.feature.pools.service.Pools;
-import org.carrel.feature.publishing.service.PublishDesk;
-import org.carrel.feature.usage.api.Tally;
-import org.carrel.feature.usage.api.UsageQuery;
-import org.carrel.feature.usage.model.MachineFacts;
-import org.carrel.feature.usage.model.MachinePeriods.Ran;
 import org.carrel.session.ServiceStatus;
 import org.carrel.session.WrittenFiles;
-import org.carrel.session.agent.Connections;
 import org.carrel.session.sharing.SharingAnswer;
 
-/// What one machine can be asked, this one or another: whoever asks can't tell which. A call may block for some
-/// seconds, and throws `IOException` when that machine doesn't answer.
+/// The operations of one node, which work the same whether the node is local or remote. A call may block for several
+/// seconds, and throws `IOException` if the node does not respond.
 public interface Node {
-    /// One step of a placement: whether there is room, a reservation, a lock, a quota. To be asked again where it
-    /// could not decide in time.
+    /// Performs one placement step: a capacity query, a reservation, a lock or a quota check. The caller must retry
+    /// if the node could not decide in time.
     PlacementReply place(PlacementCall call) throws IOException, InterruptedException;
 
-    /// As in `Sessions`.
-    Optional<Session> stop(SessionId id, End because) throws IOException, InterruptedException;
+    /// Stops a session; see [Sessions#stop].
+    Optional<Session> stop(SessionId id, End reason) throws IOException, InterruptedException;
 
-    /// As in `Sessions`.
+    /// Resets a session's idle time; see [Sessions#extend].
     Optional<Session> extend(SessionId id, Owner by) throws IOException, InterruptedException;
 
-    /// As in `Sessions`.
+    /// Changes a session's participants; see [Sessions#share].
     SharingAnswer share(SessionId id, UserId by, SharingChange change) throws IOException, InterruptedException;
 
-    /// Puts an access token of its user's provider where the session looks for it, if it does.
-    /// @param token empty: there is none any more
+    /// Gives a session its user's access token from the identity provider, if the session uses such tokens.
+    /// @param token the token, or an empty string to remove it
     void accessToken(SessionId id, String token) throws IOException, InterruptedException;
 
-    /// As in `Sessions`.
+    /// Returns the last lines of a session's log; see [Sessions#log].
     List<String> log(SessionId id, int lines) throws IOException, InterruptedException;
 
-    /// Its calls fail if the node runs a version without working copies.
+    /// Returns the files that the node's sessions wrote. Calls on the result fail if the node's version has no
+    /// working copies.
     WrittenFiles writtenFiles() throws IOException;
 
-    /// No new sessions there, or again some; the present ones go on.
+    /// Starts or stops draining the node. Existing sessions keep running.
     void drain(boolean on) throws IOException, InterruptedException;
 
-    /// A change is made as a whole and is on that machine's disk when this returns.
-    /// @return all of it, as it is then
-    /// @throws IllegalArgumentException when there would be too many entries
+    /// Changes the node's metadata atomically. The change is on the node's disk when this method returns.
+    /// @return the complete metadata after the change
+    /// @throws IllegalArgumentException if there would be too many entries
     Metadata change(Metadata.Change change) throws IOException, InterruptedException;
 
-    /// How a service stands there. What is to run where stands in the metadata.
-    /// @param from which line of what its installation says is wanted first; 0 at the beginning
+    /// Returns the actual status of a service on the node. The desired state is stored in the metadata.
+    /// @param from the first line of installation output to return, starting at 0
     ServiceStatus service(AppId app, long from) throws IOException, InterruptedException;
 
-    /// Its own sessions that have ended, the newest end first.
+    /// Returns the node's ended sessions, most recently ended first.
     List<Session> history(HistoryQuery query) throws IOException, InterruptedException;
 
-    /// Of its own audit log, the newest first.
-    /// @throws IOException also when it is of a version that doesn't tell them
+    /// Returns entries from the node's audit log, newest first.
+    /// @throws IOException if the node does not respond or its version does not support this call
     List<AuditLine> audit(AuditQuery query) throws IOException, InterruptedException;
 
-    /// Whom its own users file names.
-    /// @param known digest of such a file; of the same one no users are told
+    /// Returns a summary of the node's users file.
+    /// @param known the digest of the caller's file; if it matches, the result lists no users
     FileUsers fileUsers(String known) throws IOException, InterruptedException;
 
-    /// As which account of that machine somebody's sessions would run, or why as none.
-    /// @return words for administrators
+    /// Returns a message for administrators that names the user's system account on the node, or explains why the
+    /// user has none.
     String account(UserId user) throws IOException, InterruptedException;
 
     /// @throws IOException also if the node runs a version that does not report its clock
     ClockReading clock() throws IOException, InterruptedException;
 
     /// Returns the node's implementation of an interface that a feature defines.
-/// @throws IOException also if the node does not offer the interface, or is still starting
-<T> T api(Class<T> type) throws IOException;
+    /// @throws IOException also if the node does not offer the interface, or is still starting
+    <T> T api(Class<T> type) throws IOException;
 }

@@ -18,44 +18,44 @@ import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.machine.NodeName;
 
-/// The machines of the cluster, this one among them; who they are stands in the view. One that is alone is a cluster of
-/// one.
+/// Provides access to the cluster's nodes, including this one. The view lists the nodes. A standalone node is treated
+/// as a cluster of one.
 public interface Nodes {
-    /// @throws IOException when it isn't known where that machine is
+    /// @throws IOException if the node's address is unknown
     Node at(NodeName name) throws IOException;
 
-    interface Question<T> {
+    interface Query<T> {
         T of(Node node) throws IOException, InterruptedException;
     }
 
-    /// @param answers this node's first
-    /// @param silent  the nodes that are unreachable or absent, or did not respond in time, sorted by name
-    record Heard<T>(Map<NodeName, T> answers, Set<NodeName> silent) {}
+    /// @param answers the responses by node, with this node's first
+    /// @param unreachable the nodes that are unreachable or absent, or did not respond in time, sorted by name
+    record Responses<T>(Map<NodeName, T> answers, Set<NodeName> unreachable) {}
 
-    /// Asks all machines of the view at once, but for those that are out of reach.
-    default <T> Heard<T> all(View view, Duration patience, Question<T> question) throws InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
+    /// Queries all nodes in the view concurrently, except those that are unreachable.
+    default <T> Responses<T> all(View view, Duration timeout, Query<T> query) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         Map<NodeName, T> answers = new LinkedHashMap<>();
-        Set<NodeName> silent = new TreeSet<>(Comparator.comparing(NodeName::value));
-        silent.addAll(view.absent());
+        Set<NodeName> unreachable = new TreeSet<>(Comparator.comparing(NodeName::value));
+        unreachable.addAll(view.absent());
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         try {
-            Map<NodeName, Future<T>> asked = new LinkedHashMap<>();
-            for (NodeFacts own : view.nodes()) asked.put(own.name(), threads.submit(() -> question.of(at(own.name()))));
+            Map<NodeName, Future<T>> pending = new LinkedHashMap<>();
+            for (NodeFacts own : view.nodes()) pending.put(own.name(), threads.submit(() -> query.of(at(own.name()))));
             for (OtherNode other : view.others().values())
-                // what this one was before it was installed anew is no other
-                if (asked.containsKey(other.name())) continue;
-                else if (other.state() == OtherNode.State.UNREACHABLE) silent.add(other.name());
-                else asked.put(other.name(), threads.submit(() -> question.of(at(other.name()))));
-            for (var one : asked.entrySet())
+                // Skip an entry with this node's own name, which is left over from before the node was reinstalled.
+                if (pending.containsKey(other.name())) continue;
+                else if (other.state() == OtherNode.State.UNREACHABLE) unreachable.add(other.name());
+                else pending.put(other.name(), threads.submit(() -> query.of(at(other.name()))));
+            for (var one : pending.entrySet())
                 try {
                     answers.put(one.getKey(), one.getValue().get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
                 } catch (ExecutionException | TimeoutException failed) {
-                    silent.add(one.getKey());
+                    unreachable.add(one.getKey());
                 }
         } finally {
             threads.shutdownNow();
         }
-        return new Heard<>(answers, silent);
+        return new Responses<>(answers, unreachable);
     }
 }

@@ -3,8 +3,9 @@ package org.carrel.cluster;
 import java.net.SocketAddress;
 import java.util.List;
 
-/// Where other nodes' doors may be. Only a hint: who is behind one is proved when it is entered.
+/// Provides possible addresses of other nodes' peer ports. The addresses are only hints, and each node is authenticated
+/// when a connection is opened.
 public interface Peers {
-    /// of the moment, at most 1000; this node's own may be among them
-    List<? extends SocketAddress> doors();
+    /// Returns at most 1000 current addresses, which may include this node's own.
+    List<? extends SocketAddress> peerAddresses();
 }

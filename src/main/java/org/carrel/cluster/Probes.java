@@ -4,18 +4,18 @@ import java.io.IOException;
 import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.membership.MembershipClaim;
 
-/// The direct question between two nodes that don't share a cluster yet. Both prove that they have the
-/// cluster key, and both learn from it: the one who asks says who it is first.
+/// Exchanges membership information directly between two nodes that are not yet in the same cluster. Both nodes prove
+/// that they have the cluster key. The caller sends its own information first, so that both learn about each other.
 public interface Probes {
-    /// Blocks for at most 3 s.
-    /// @param door that may be one
-    /// @throws IOException when nobody answers there, or nobody with a certificate of this cluster
-    MembershipClaim ask(Candidate door, MembershipClaim mine) throws IOException, InterruptedException;
+    /// Probes a node, and blocks for at most 3 seconds.
+    /// @param peer a possible peer address
+    /// @throws IOException if no node with a certificate of this cluster responds at the address
+    MembershipClaim ask(Candidate peer, MembershipClaim mine) throws IOException, InterruptedException;
 
-    /// The other side of it.
-    interface Answerer {
-        /// Any thread; never blocks.
-        /// @param asker proved by its certificate; what it says of itself is to be believed
-        MembershipClaim answer(MembershipClaim asker);
+    /// Responds to the probes of other nodes.
+    interface Responder {
+        /// Returns this node's membership information. This method is thread-safe and never blocks.
+        /// @param caller the caller's information, which is trusted because its certificate was verified
+        MembershipClaim answer(MembershipClaim caller);
     }
 }

@@ -8,9 +8,9 @@ import java.util.regex.Pattern;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
 
-/// Which users of an OpenID Connect provider may sign in. A user must meet every condition.
-/// @param domains the email address must be in one of these, in lower case; empty: no condition
-/// @param claims  each of these claims must have one of its listed values
+/// Restricts which users of an OpenID Connect provider may sign in. A user must meet every condition.
+/// @param domains the allowed email domains, in lower case, or empty to allow every domain
+/// @param claims the required claims, each of which must have one of its listed values
 public record AllowRule(List<String> domains, Map<String, List<String>> claims) {
     public static final AllowRule EVERYBODY = new AllowRule(List.of(), Map.of());
     private static final int MAX_CLAIMS = 16;
@@ -34,13 +34,13 @@ public record AllowRule(List<String> domains, Map<String, List<String>> claims) 
             refuseEmpty(section, name);
             claims.put(name, section.list(name, String::strip).orElse(List.of()));
         }
-        allow.done();
+        allow.rejectUnknownKeys();
         return new AllowRule(domains, claims);
     }
 
-    /// Deleting the last value must not open the portal to everybody.
+    /// Reports an empty setting as an error, so that deleting its last value does not open the portal to everybody.
     private static void refuseEmpty(SectionReader section, String key) {
-        if (section.isEmptied(key))
+        if (section.isPresentButEmpty(key))
             section.error(key, "is empty; add a value, or remove the key to lift the restriction");
     }
 

@@ -41,10 +41,11 @@ import org.carrel.domain.machine.Resources;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.service.PoolSettings;
 
-/// Reads one app, from `apps:` or from the `carrel.yaml` in a dropped directory.
+/// Reads the settings of one app, either from the `apps:` section or from the `carrel.yaml` file in the app's
+/// directory.
 public final class AppReader {
     public static final Resources DEFAULT_DEMAND = new Resources(50, 1L << 30);
-    /// all keys of an app, for names of variables
+    /// All settings keys of an app. The list is used to map environment variable names to settings.
     static final List<String> KEYS = List.of(
             "kind",
             "path",
@@ -111,8 +112,9 @@ public final class AppReader {
             "env",
             "pool");
 
-    /// of an app whose users get a machine of a pool, which says all the rest
-    private static final Set<String> OF_MACHINES =
+    /// The keys that are allowed for an app that gives each user a machine from a pool. The pool defines everything
+    /// else.
+    private static final Set<String> MACHINE_APP_KEYS =
             Set.of("pool", "title", "description", "category", "users", "groups");
 
     private static final List<String> FRONT_KEYS = List.of(
@@ -126,9 +128,10 @@ public final class AppReader {
             "grace",
             "tls-port",
             "client-ca");
-    private static final Optional<Duration> VISITORS_IDLE = Optional.of(Duration.ofMinutes(15));
-    private static final String PERSONAL = "cannot be used when a volume contains {user}, because the volume would"
-            + " be mounted before Carrel knows who the user is";
+    private static final Optional<Duration> VISITOR_IDLE_TIMEOUT = Optional.of(Duration.ofMinutes(15));
+    private static final String PERSONAL_VOLUME_ERROR =
+            "cannot be used when a volume contains {user}, because the volume would"
+                    + " be mounted before Carrel knows who the user is";
     private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,127}");
     private static final Pattern SECRET = Pattern.compile("(?i).*(SECRET|PASSWORD|PASSWD|TOKEN|API_?KEY).*");
     private static final Pattern GROUP = Pattern.compile("[A-Za-z0-9_.@-]{1,64}");
@@ -138,7 +141,7 @@ public final class AppReader {
     private final ContainerReader containers;
     private final boolean hasSessionTokens;
 
-    /// @param hosts shared by all readers of one configuration
+    /// @param hosts the host names in use, shared by all readers of one configuration
     public AppReader(AppKinds kinds, HostClaims hosts, ContainerReader containers, List<ProviderSettings> providers) {
         this.kinds = kinds;
         this.hosts = hosts;
@@ -146,22 +149,26 @@ public final class AppReader {
         this.hasSessionTokens = providers.stream().anyMatch(ProviderSettings::givesSessionTokens);
     }
 
-    /// @param base what a relative path begins at
-    /// @param given what a dropped directory says by itself
-    /// @return empty when findings now hold an error about it
-    Optional<App> read(AppId id, SectionReader section, Path base, Given given) {
-        boolean contained = section.has("image") || section.has("container");
+    /// Reads and validates an app.
+    /// @param base the directory against which relative paths are resolved
+    /// @param inferred the values inferred from the app's directory
+    /// @return the app, or empty if a reported error prevents creating it
+    Optional<App> read(AppId id, SectionReader section, Path base, InferredSettings inferred) {
+        boolean isContainerApp = section.has("image") || section.has("container");
         Optional<KindId> kind = section.value("kind", this::kind)
-                .or(given::kind)
-                .or(() -> contained && !section.has("kind") ? kinds.only(KindTrait.RUNS_ANY_IMAGE) : Optional.empty());
-        Optional<String> path = section.file("path", base).map(Path::toString).or(given::path);
-        List<String> command = section.words("command");
-        String title = section.value("title", AppReader::title).or(given::title).orElseGet(() -> titleOf(id));
+                .or(inferred::kind)
+                .or(() -> isContainerApp && !section.has("kind")
+                        ? kinds.kindWith(KindTrait.RUNS_ANY_IMAGE)
+                        : Optional.empty());
+        Optional<String> path = section.file("path", base).map(Path::toString).or(inferred::path);
+        List<String> command = section.arguments("command");
+        String title =
+                section.value("title", AppReader::title).or(inferred::title).orElseGet(() -> titleOf(id));
         String description = description(section);
         Optional<String> category = category(section);
         ResourceReader resources = ResourceReader.read(section, DEFAULT_DEMAND);
         Resources demand = resources.demand(DEFAULT_DEMAND);
-        IdlePolicy idle = idle(section, section.has("visitors") ? VISITORS_IDLE : IdlePolicy.DEFAULT.after());
+        IdlePolicy idle = idle(section, section.has("visitors") ? VISITOR_IDLE_TIMEOUT : IdlePolicy.DEFAULT.after());
         Quota quota = QuotaReader.read(section);
         Duration startTimeout = section.duration(
                 "start-timeout", Duration.ofSeconds(1), Duration.ofHours(1), App.DEFAULT_START_TIMEOUT);
@@ -173,50 +180,53 @@ public final class AppReader {
                 .managedBy(
                         new HashSet<>(section.list("managers", AppReader::group).orElse(List.of())));
         boolean isDetected = command.isEmpty()
-                && !contained
+                && !isContainerApp
                 && kind.stream().allMatch(it -> kinds.has(it, KindTrait.DETECTS_FRAMEWORKS));
         Map<String, String> environment =
                 FrameworkReader.read(section, isDetected).addedTo(environment(section));
         App.Where where = new App.Where(
-                Labels.read(section, "needs"),
+                LabelsReader.read(section, "needs"),
                 section.has("files") ? Optional.of(section.flag("files")) : Optional.empty());
         Optional<Service> service = service(id, section, base);
         Optional<Source> source = SourceReader.read(section, base);
         Launching launching = new LaunchingReader(section, kinds, kind, service.isPresent())
-                .read(Launching.ORDINARY.by(start(section, kind, service.isPresent())), command, environment);
+                .read(
+                        Launching.ORDINARY.withStartMode(start(section, kind, service.isPresent())),
+                        command,
+                        environment);
         Optional<Attachment> attachment = AttachmentReader.read(section, kinds, kind, service.isPresent());
         Optional<Container> container = containers.read(section);
         for (String key : List.of("rserver", "install"))
-            if (contained && section.has(key))
+            if (isContainerApp && section.has(key))
                 section.error(
                         key,
                         "cannot be used for a container app; the image must include everything that the app needs");
-        if (contained && section.has("prepare"))
+        if (isContainerApp && section.has("prepare"))
             section.error(
                     "prepare",
                     "cannot be used for a container app, because the command would run outside"
                             + " the container; build an image that includes what the app needs");
-        if (contained && launching.start() == StartMode.FORK)
+        if (isContainerApp && launching.start() == StartMode.FORK)
             section.error(
                     "start", "cannot be \"fork\" for a container app; set it to \"ordinary\", or remove the image");
         Choices choices =
-                new ChoicesReader(demand, contained ? Optional.of(containers) : Optional.empty()).read(section);
-        boolean isOnesOwn = launching.start() == StartMode.ORDINARY && launching.seats() == 1;
+                new ChoicesReader(demand, isContainerApp ? Optional.of(containers) : Optional.empty()).read(section);
+        boolean hasOwnProcess = launching.start() == StartMode.ORDINARY && launching.seats() == 1;
         if (section.has("choices") && (service.isPresent() || attachment.isPresent()))
             section.error(
                     "choices",
                     "cannot be used for a service or for an app with the `rserver` setting. It applies only when"
                             + " Carrel starts a separate process for each user");
         for (String key : List.of("choices", "gpus"))
-            if (section.has(key) && !isOnesOwn)
+            if (section.has(key) && !hasOwnProcess)
                 section.error(
                         key,
                         "cannot be used with forked or shared sessions;"
                                 + " check the app's `start` and `seats` settings");
         boolean personal =
                 container.stream().flatMap(box -> box.volumes().stream()).anyMatch(Volume::isPersonal);
-        if (personal && launching.warm().isPresent()) section.error("warm", PERSONAL);
-        if (personal && launching.seats() > 1) section.error("seats", PERSONAL);
+        if (personal && launching.warm().isPresent()) section.error("warm", PERSONAL_VOLUME_ERROR);
+        if (personal && launching.seats() > 1) section.error("seats", PERSONAL_VOLUME_ERROR);
         boolean hasUsersFiles = personal
                 || where.files().orElse(false)
                 || kind.filter(it -> kinds.has(it, KindTrait.KEEPS_FILES)).isPresent();
@@ -225,7 +235,7 @@ public final class AppReader {
                 path.map(Path::of),
                 HostingReader.conflict(launching, service.isPresent(), hasUsersFiles),
                 hasSessionTokens);
-        section.done();
+        section.rejectUnknownKeys();
         if (kind.isEmpty() && !section.has("kind"))
             section.error("kind", "is missing; set it to one of " + String.join(", ", kinds.names()));
         if (path.isPresent() && section.has("path") && !Files.isDirectory(Path.of(path.get())))
@@ -252,20 +262,20 @@ public final class AppReader {
                 where,
                 service,
                 attachment,
-                container.map(limited::in).orElse(limited),
+                container.map(limited::withContainer).orElse(limited),
                 quota,
                 source,
                 category,
                 choices));
     }
 
-    /// An app with `pool: NAME`.
-    /// @param pools of this file; another node may manage the one that is named
-    static Optional<MachineApp> machine(AppId id, SectionReader section, List<PoolSettings> pools) {
-        List<String> misfits = KEYS.stream()
-                .filter(key -> section.has(key) && !OF_MACHINES.contains(key))
+    /// Reads an app that has the setting `pool: NAME`.
+    /// @param pools the pools defined in this settings file; the app may also name a pool that another node manages
+    static Optional<MachineApp> readMachineApp(AppId id, SectionReader section, List<PoolSettings> pools) {
+        List<String> unsupportedKeys = KEYS.stream()
+                .filter(key -> section.has(key) && !MACHINE_APP_KEYS.contains(key))
                 .toList();
-        for (String key : misfits)
+        for (String key : unsupportedKeys)
             section.error(
                     key,
                     "cannot be used with the `pool` setting, because each user"
@@ -275,7 +285,7 @@ public final class AppReader {
         if (pool.isPresent() && !names.isEmpty() && !names.contains(pool.get()))
             section.warning(
                     "pool",
-                    "refers to the pool \"" + SettingsTree.shown(pool.get())
+                    "refers to the pool \"" + SettingsTree.forDisplay(pool.get())
                             + "\", which is not in this file; check that the pool is defined on another node"
                             + Suggestion.hint(pool.get(), names));
         MachineApp app = new MachineApp(
@@ -285,7 +295,7 @@ public final class AppReader {
                 description(section),
                 audience(section, Optional.empty()),
                 category(section));
-        if (misfits.isEmpty()) section.done();
+        if (unsupportedKeys.isEmpty()) section.rejectUnknownKeys();
         return pool.map(_ -> app);
     }
 
@@ -301,12 +311,13 @@ public final class AppReader {
         return section.value("category", text -> {
             if (!App.isCategory(text.strip()))
                 throw new IllegalArgumentException(
-                        "must have 1 to " + App.CATEGORY_MOST + " characters, not " + text.length());
+                        "must have 1 to " + App.MAX_CATEGORY_LENGTH + " characters, not " + text.length());
             return text.strip();
         });
     }
 
-    /// Who takes the last name out of a list doesn't open the app to everybody: that is said by having no list.
+    /// Reads who may use the app. An empty list allows only administrators, so that removing the last name does not
+    /// open the app to everybody. Omitting the lists allows all signed-in users.
     static Audience audience(SectionReader section, Optional<Visitors> visitors) {
         Set<UserId> users = new HashSet<>(section.list("users", AppReader::user).orElse(List.of()));
         Set<String> groups =
@@ -314,7 +325,7 @@ public final class AppReader {
         if (!users.isEmpty() || !groups.isEmpty() || !section.has("users") && !section.has("groups"))
             return new Audience(users, groups, visitors);
         for (String key : List.of("users", "groups"))
-            if (section.isEmptied(key))
+            if (section.isPresentButEmpty(key))
                 section.warning(
                         key,
                         "is empty, so only administrators can use the app;"
@@ -329,10 +340,10 @@ public final class AppReader {
         return new SharingRules(!section.has("share") || section.flag("share"), section.flag("admins-enter"));
     }
 
-    /// `true`, or how many at once.
+    /// Reads the `visitors` setting, which is a boolean or the maximum number of concurrent visitors.
     private Optional<Visitors> visitors(SectionReader section, Optional<KindId> kind) {
-        Optional<Integer> most = section.value("visitors", AppReader::visitors);
-        if (most.orElse(0) == 0) return Optional.empty();
+        Optional<Integer> maxVisitors = section.value("visitors", AppReader::visitors);
+        if (maxVisitors.orElse(0) == 0) return Optional.empty();
         if (section.flag("service") || section.has("per-node"))
             section.error(
                     "visitors",
@@ -348,28 +359,29 @@ public final class AppReader {
                     "visitors",
                     "allows anyone to use the app without signing in; the `users`"
                             + " and `groups` settings do not apply to anonymous visitors");
-        return Optional.of(new Visitors(most.get()));
+        return Optional.of(new Visitors(maxVisitors.get()));
     }
 
     private List<String> sites(SectionReader section, Optional<KindId> kind) {
         List<String> sites = section.list("embed", AppReader::site).orElse(List.of());
-        if (sites.size() > Embedding.SITES_MOST)
-            section.error("embed", "can have at most " + Embedding.SITES_MOST + " sites");
+        if (sites.size() > Embedding.MAX_SITES)
+            section.error("embed", "can have at most " + Embedding.MAX_SITES + " sites");
         if (!sites.isEmpty() && (section.flag("service") || section.has("per-node")))
             section.error(
                     "embed", "cannot be used for a service; a service controls embedding with its own HTTP headers");
         kind.filter(it -> !sites.isEmpty() && kinds.has(it, KindTrait.NEEDS_ACCOUNT))
                 .ifPresent(it -> section.error(
                         "embed", "is not supported for apps of kind " + it + "; link to the app instead"));
-        return sites.stream().limit(Embedding.SITES_MOST).toList();
+        return sites.stream().limit(Embedding.MAX_SITES).toList();
     }
 
     private static int visitors(String word) {
-        if (word.equals("true")) return Visitors.MOST;
+        if (word.equals("true")) return Visitors.MAX_VISITORS;
         if (word.equals("false")) return 0;
-        if (!word.matches("[1-9]\\d{0,4}") || Integer.parseInt(word) > Visitors.MOST)
+        if (!word.matches("[1-9]\\d{0,4}") || Integer.parseInt(word) > Visitors.MAX_VISITORS)
             throw new InvalidValueException(
-                    "must be `true`, `false` or the number of concurrent visitors to allow, up to " + Visitors.MOST,
+                    "must be `true`, `false` or the number of concurrent visitors to allow, up to "
+                            + Visitors.MAX_VISITORS,
                     word);
         return Integer.parseInt(word);
     }
@@ -407,13 +419,15 @@ public final class AppReader {
     }
 
     private Optional<Service> service(AppId id, SectionReader section, Path base) {
-        int perNode = section.number("per-node", 0, Service.PER_NODE_MOST, 0);
+        int perNode = section.number("per-node", 0, Service.MAX_PER_NODE, 0);
         boolean service = section.flag("service") || perNode > 0;
-        List<String> install = section.words("install");
+        List<String> install = section.arguments("install");
         boolean anonymous = section.flag("anonymous");
         boolean trusted = section.flag("trusted");
-        List<String> own = section.list("host", text -> hosts.claim(id, text)).orElse(List.of());
-        if (own.size() > HostClaims.MOST) section.error("host", "can have at most " + HostClaims.MOST + " host names");
+        List<String> hostNames =
+                section.list("host", text -> hosts.claim(id, text)).orElse(List.of());
+        if (hostNames.size() > HostClaims.MAX_HOSTS)
+            section.error("host", "can have at most " + HostClaims.MAX_HOSTS + " host names");
         if (anonymous && (section.has("users") || section.has("groups")))
             section.warning(
                     "anonymous",
@@ -441,17 +455,19 @@ public final class AppReader {
             for (String key : FRONT_KEYS)
                 if (section.has(key)) section.error(key, "can only be used when `port` is set");
         Optional<FrontRules> front = section.has("port") ? Optional.of(front(section, base)) : Optional.empty();
-        return service ? Optional.of(new Service(install, anonymous, own, trusted, perNode, front)) : Optional.empty();
+        return service
+                ? Optional.of(new Service(install, anonymous, hostNames, trusted, perNode, front))
+                : Optional.empty();
     }
 
     private static FrontRules front(SectionReader section, Path base) {
         FrontRules rules = new FrontRules(
                 section.number("port", 1, 65_535, FrontRules.DEFAULT_PORT),
                 section.list("allow", Settings::network).orElse(List.of()),
-                section.number("connections", 1, FrontRules.MOST, FrontRules.DEFAULT_CONNECTIONS),
-                section.number("per-client", 1, FrontRules.MOST, FrontRules.DEFAULT_PER_CLIENT),
-                section.number("waiting", 0, FrontRules.MOST, FrontRules.DEFAULT_WAITING),
-                section.duration("wait", Duration.ofSeconds(1), Duration.ofHours(1), FrontRules.DEFAULT_PATIENCE),
+                section.number("connections", 1, FrontRules.MAX_CONNECTIONS, FrontRules.DEFAULT_CONNECTIONS),
+                section.number("per-client", 1, FrontRules.MAX_CONNECTIONS, FrontRules.DEFAULT_PER_CLIENT),
+                section.number("waiting", 0, FrontRules.MAX_CONNECTIONS, FrontRules.DEFAULT_WAITING),
+                section.duration("wait", Duration.ofSeconds(1), Duration.ofHours(1), FrontRules.DEFAULT_QUEUE_TIMEOUT),
                 section.durationOrNever("idle", FrontRules.DEFAULT_IDLE),
                 section.durationOrNever("max-life", FrontRules.DEFAULT_MAX_LIFE),
                 section.duration("stall", Duration.ofSeconds(1), Duration.ofHours(1), FrontRules.DEFAULT_STALL),
@@ -482,9 +498,10 @@ public final class AppReader {
         return Optional.of(new FrontRules.Encrypted(port, clients));
     }
 
-    /// @param path absolute
-    record Given(Optional<KindId> kind, Optional<String> path, Optional<String> title) {
-        static final Given NOTHING = new Given(Optional.empty(), Optional.empty(), Optional.empty());
+    /// The settings inferred from an app's directory.
+    /// @param path the absolute path of the directory
+    record InferredSettings(Optional<KindId> kind, Optional<String> path, Optional<String> title) {
+        static final InferredSettings NONE = new InferredSettings(Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     private KindId kind(String word) {
@@ -493,18 +510,18 @@ public final class AppReader {
         return new KindId(word);
     }
 
-    private static IdlePolicy idle(SectionReader section, Optional<Duration> otherwise) {
-        Optional<Duration> after = section.durationOrNever("idle", otherwise);
-        Duration least = after.orElse(IdlePolicy.DEFAULT.warning());
-        Duration usual = IdlePolicy.DEFAULT.warning().compareTo(least.dividedBy(2)) > 0
-                ? least.dividedBy(2)
+    private static IdlePolicy idle(SectionReader section, Optional<Duration> defaultTimeout) {
+        Optional<Duration> after = section.durationOrNever("idle", defaultTimeout);
+        Duration idleTimeout = after.orElse(IdlePolicy.DEFAULT.warning());
+        Duration defaultWarning = IdlePolicy.DEFAULT.warning().compareTo(idleTimeout.dividedBy(2)) > 0
+                ? idleTimeout.dividedBy(2)
                 : IdlePolicy.DEFAULT.warning();
-        Duration warning = section.duration("idle-warning", Duration.ZERO, Duration.ofDays(1), usual);
+        Duration warning = section.duration("idle-warning", Duration.ZERO, Duration.ofDays(1), defaultWarning);
         if (section.has("idle-warning") && after.isPresent() && warning.compareTo(after.get()) >= 0)
             section.error(
                     "idle-warning",
-                    "must be shorter than `idle` (" + Quantities.words(after.get()) + "), not \""
-                            + Quantities.words(warning) + "\"");
+                    "must be shorter than `idle` (" + Quantities.format(after.get()) + "), not \""
+                            + Quantities.format(warning) + "\"");
         return new IdlePolicy(
                 after, warning, section.durationOrNever("max-life", Optional.empty()), !section.has("idle"));
     }
@@ -512,10 +529,10 @@ public final class AppReader {
     private static Optional<Duration> resumeWindow(String word) {
         if (word.equals("never")) return Optional.empty();
         Duration window = Quantities.duration(word);
-        if (window.compareTo(App.LEAST_RESUME_WINDOW) < 0 || window.compareTo(App.MOST_RESUME_WINDOW) > 0)
+        if (window.compareTo(App.MIN_RESUME_WINDOW) < 0 || window.compareTo(App.MAX_RESUME_WINDOW) > 0)
             throw new InvalidValueException(
-                    "must be from " + Quantities.words(App.LEAST_RESUME_WINDOW) + " to "
-                            + Quantities.words(App.MOST_RESUME_WINDOW) + ", or `never`",
+                    "must be from " + Quantities.format(App.MIN_RESUME_WINDOW) + " to "
+                            + Quantities.format(App.MAX_RESUME_WINDOW) + ", or `never`",
                     word);
         return Optional.of(window);
     }
@@ -523,10 +540,10 @@ public final class AppReader {
     private static Optional<Duration> grace(String word) {
         if (word.equals("never")) return Optional.empty();
         Duration grace = Quantities.duration(word);
-        if (grace.compareTo(FrontRules.LEAST_GRACE) < 0 || grace.compareTo(FrontRules.MOST_GRACE) > 0)
+        if (grace.compareTo(FrontRules.MIN_GRACE) < 0 || grace.compareTo(FrontRules.MAX_GRACE) > 0)
             throw new InvalidValueException(
-                    "must be from " + Quantities.words(FrontRules.LEAST_GRACE) + " to "
-                            + Quantities.words(FrontRules.MOST_GRACE) + ", or `never`",
+                    "must be from " + Quantities.format(FrontRules.MIN_GRACE) + " to "
+                            + Quantities.format(FrontRules.MAX_GRACE) + ", or `never`",
                     word);
         return Optional.of(grace);
     }
@@ -536,12 +553,12 @@ public final class AppReader {
     }
 
     static Map<String, String> environment(SectionReader section) {
-        Map<String, String> environment = section.texts("env");
+        Map<String, String> environment = section.stringMap("env");
         for (String name : environment.keySet()) {
             if (!isVariable(name))
                 section.error(
                         "env",
-                        "contains \"" + SettingsTree.shown(name)
+                        "contains \"" + SettingsTree.forDisplay(name)
                                 + "\", which is not a valid environment variable name");
             else if (SECRET.matcher(name).matches())
                 section.warning(
@@ -584,9 +601,9 @@ public final class AppReader {
         return titleOf(id.value());
     }
 
-    /// `old-faithful` becomes "Old faithful"
+    /// Derives a title from a name. For example, `old-faithful` becomes "Old faithful".
     static String titleOf(String name) {
-        String words = name.replace('-', ' ').replace('_', ' ').strip();
-        return words.substring(0, 1).toUpperCase(java.util.Locale.ROOT) + words.substring(1);
+        String title = name.replace('-', ' ').replace('_', ' ').strip();
+        return title.substring(0, 1).toUpperCase(java.util.Locale.ROOT) + title.substring(1);
     }
 }

@@ -19,8 +19,8 @@ import org.carrel.base.yaml.SectionReader;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.base.yaml.SourcePosition;
-import org.carrel.base.yaml.YamlTree;
-import org.carrel.config.AppReader.Given;
+import org.carrel.base.yaml.YamlTreeParser;
+import org.carrel.config.AppReader.InferredSettings;
 import org.carrel.config.catalog.ShinyFiles;
 import org.carrel.config.detection.DirectoryManifest;
 import org.carrel.domain.app.App;
@@ -29,12 +29,12 @@ import org.carrel.domain.kind.AppKinds;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
 
-/// The directories in the apps directory. The files of each decide which kind of app it is, and an optional
-/// `carrel.yaml` holds its settings. An error in one directory does not affect the others.
+/// Scans the apps directory, in which each subdirectory is an app. The files in a subdirectory determine the kind of
+/// app, and an optional `carrel.yaml` holds its settings. An error in one subdirectory does not affect the others.
 final class AppsDirectory {
-    static final String FRAGMENT = "carrel.yaml";
-    private static final Pattern SET_ASIDE = Pattern.compile("(?i).*(~|\\.(old|bak|backup|orig|off|disabled))");
-    private static final int LOOKED_AT_MOST = 1_000;
+    static final String APP_SETTINGS_FILE = "carrel.yaml";
+    private static final Pattern IGNORED_NAME = Pattern.compile("(?i).*(~|\\.(old|bak|backup|orig|off|disabled))");
+    private static final int MAX_DIRECTORIES = 1_000;
 
     private final Path directory;
     private final List<App> configured;
@@ -52,12 +52,12 @@ final class AppsDirectory {
         this.providers = settings.providers();
     }
 
-    /// @param app empty when the directory was meant as an app and is wrong
-    record Found(AppId id, Optional<App> app) {}
+    /// @param app the app, or empty if the directory looks like an app but has errors
+    record FoundApp(AppId id, Optional<App> app) {}
 
-    /// @param taken ids that are defined elsewhere and win
-    List<Found> scan(Set<AppId> taken, SettingsReport.Collector findings) {
-        List<Found> all = new ArrayList<>();
+    /// @param taken the IDs of apps that are defined elsewhere and take precedence
+    List<FoundApp> scan(Set<AppId> taken, SettingsReport.Collector findings) {
+        List<FoundApp> all = new ArrayList<>();
         findings.addFile(directory);
         Map<AppId, Path> claimed = new HashMap<>();
         // A directory whose name is already a valid app name keeps that name.
@@ -71,7 +71,7 @@ final class AppsDirectory {
                 .toList();
         for (Path child : children) {
             String name = child.getFileName().toString();
-            if (SET_ASIDE.matcher(name).matches()) continue;
+            if (IGNORED_NAME.matcher(name).matches()) continue;
             // A second app with the same files would bypass the `users` and `groups` of the configured app.
             Path real = realPath(child);
             if (inUse.stream().anyMatch(path -> path.startsWith(real)) && !isExplicitApp(child)) continue;
@@ -79,7 +79,7 @@ final class AppsDirectory {
                 findings.warning(
                         SourcePosition.of(child.toString()),
                         "this directory is not an app: it contains no Shiny app, Python web app, plumber.R,"
-                                + " document, notebook, index.html or " + FRAGMENT);
+                                + " document, notebook, index.html or " + APP_SETTINGS_FILE);
                 continue;
             }
             Optional<AppId> id = id(name, child, findings);
@@ -95,26 +95,28 @@ final class AppsDirectory {
                         SourcePosition.of(child.toString()),
                         "this directory is ignored, because the settings file already defines an app named "
                                 + id.get());
-            else all.add(new Found(id.get(), app(id.get(), child, findings)));
+            else all.add(new FoundApp(id.get(), app(id.get(), child, findings)));
         }
         return all;
     }
 
-    /// Changes when anything changes that `scan` looks at: names, times and sizes.
+    /// Returns a string that changes whenever the name, modification time or size of a file that `scan` examines
+    /// changes.
     String fingerprint() {
         StringBuilder text = new StringBuilder();
         for (Path child : children(new SettingsReport.Collector())) {
             text.append(child.getFileName()).append('\n');
-            text.append(stamp(child.resolve(FRAGMENT)));
+            text.append(stamp(child.resolve(APP_SETTINGS_FILE)));
             for (Path file : decidingFiles(child))
                 text.append(file.getFileName()).append(' ').append(stamp(file));
         }
         return text.toString();
     }
 
-    /// This runs every second, so the directory of an ordinary Shiny app is not listed.
+    /// Returns the files that determine the app's kind. This method runs every second, so it avoids listing the
+    /// directory of an ordinary Shiny app.
     private static List<Path> decidingFiles(Path child) {
-        List<Path> shiny = ShinyFiles.deciding(child);
+        List<Path> shiny = ShinyFiles.relevantFiles(child);
         boolean isCode = shiny.stream()
                 .anyMatch(file -> file.toString().toLowerCase(Locale.ROOT).endsWith(".r"));
         return isCode
@@ -124,34 +126,36 @@ final class AppsDirectory {
                         .toList();
     }
 
-    /// Time, size and inode of a file; `-` when there is none.
+    /// Returns the modification time, size and inode of a file, or `-;` if the file does not exist.
     static String stamp(Path file) {
         try {
-            BasicFileAttributes facts = Files.readAttributes(file, BasicFileAttributes.class);
-            return facts.lastModifiedTime().toMillis() + " " + facts.size() + " " + facts.fileKey() + ";";
+            BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+            return attributes.lastModifiedTime().toMillis() + " " + attributes.size() + " " + attributes.fileKey()
+                    + ";";
         } catch (IOException absent) {
             return "-;";
         }
     }
 
     private Optional<App> app(AppId id, Path child, SettingsReport.Collector findings) {
-        SettingsReport.Collector own = new SettingsReport.Collector();
-        Path fragment = child.resolve(FRAGMENT);
+        SettingsReport.Collector appFindings = new SettingsReport.Collector();
+        Path fragment = child.resolve(APP_SETTINGS_FILE);
         SettingsTree.Fields tree = SettingsTree.Fields.empty(SourcePosition.of(child.toString()));
         if (Files.exists(fragment))
-            tree = YamlTree.file(fragment, fragment.toString(), own).orElse(tree);
+            tree = YamlTreeParser.file(fragment, fragment.toString(), appFindings)
+                    .orElse(tree);
         if (tree.get("path").isPresent())
-            own.error(
-                    new SectionReader(tree, "", own).keyWhere("path"),
+            appFindings.error(
+                    new SectionReader(tree, "", appFindings).keyPosition("path"),
                     "`path` cannot be set in this file; the app's path is the directory that contains the file");
         Optional<String> title = Optional.of(child.getFileName().toString())
                 .filter(name -> !name.equals(id.value()) && name.length() <= 80 && name.matches("\\P{Cc}+"));
-        Given given = new Given(kind(child, tree), Optional.of(child.toString()), title);
-        Optional<App> app = own.hasErrors()
+        InferredSettings given = new InferredSettings(kind(child, tree), Optional.of(child.toString()), title);
+        Optional<App> app = appFindings.hasErrors()
                 ? Optional.empty()
                 : new AppReader(kinds, hosts, containers, providers)
-                        .read(id, new SectionReader(tree, "", own), child, given);
-        SettingsReport report = own.report();
+                        .read(id, new SectionReader(tree, "", appFindings), child, given);
+        SettingsReport report = appFindings.report();
         findings.addAll(report);
         // The directory may be a symbolic link. The paths that its settings name are not recorded, because a backup
         // follows recorded paths, and the app's author could name any path.
@@ -170,19 +174,19 @@ final class AppsDirectory {
 
     private List<Path> children(SettingsReport.Collector findings) {
         if (!Files.isDirectory(directory)) return List.of();
-        warnWhenAnybodyMayWrite(findings);
+        warnIfWorldWritable(findings);
         try (Stream<Path> all = Files.list(directory)) {
             List<Path> children = all.filter(
                             child -> !child.getFileName().toString().startsWith("."))
                     .filter(Files::isDirectory)
                     .sorted()
-                    .limit(LOOKED_AT_MOST + 1L)
+                    .limit(MAX_DIRECTORIES + 1L)
                     .toList();
-            if (children.size() <= LOOKED_AT_MOST) return children;
+            if (children.size() <= MAX_DIRECTORIES) return children;
             findings.error(
                     SourcePosition.of(directory.toString()),
-                    "the apps directory can contain at most " + LOOKED_AT_MOST + " directories");
-            return children.subList(0, LOOKED_AT_MOST);
+                    "the apps directory can contain at most " + MAX_DIRECTORIES + " directories");
+            return children.subList(0, MAX_DIRECTORIES);
         } catch (IOException | java.io.UncheckedIOException unreadable) {
             findings.error(
                     SourcePosition.of(directory.toString()),
@@ -191,7 +195,7 @@ final class AppsDirectory {
         }
     }
 
-    private void warnWhenAnybodyMayWrite(SettingsReport.Collector findings) {
+    private void warnIfWorldWritable(SettingsReport.Collector findings) {
         try {
             if (Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_WRITE))
                 findings.warning(
@@ -199,7 +203,7 @@ final class AppsDirectory {
                         "the apps directory is world-writable, so any account on this"
                                 + " machine can add an app to Carrel");
         } catch (IOException | UnsupportedOperationException unknown) {
-            // reading it will say more
+            // Any real problem is reported when the directory is listed.
         }
     }
 
@@ -211,32 +215,34 @@ final class AppsDirectory {
         }
     }
 
-    /// Released versions serve these directories even if a configured app uses them too.
+    /// Returns whether the directory is served as an app even if a configured app also uses it, as released
+    /// versions do.
     private static boolean isExplicitApp(Path child) {
         ShinyFiles.Kind kind = ShinyFiles.in(child).kind();
         return AppId.isWellFormed(child.getFileName().toString())
                 && (kind == ShinyFiles.Kind.CODE
                         || kind == ShinyFiles.Kind.DOCUMENT
-                        || Files.exists(child.resolve(FRAGMENT)));
+                        || Files.exists(child.resolve(APP_SETTINGS_FILE)));
     }
 
     private static boolean looksLikeAnApp(Path child) {
         return ShinyFiles.in(child).kind() != ShinyFiles.Kind.NONE
-                || Files.exists(child.resolve(FRAGMENT))
+                || Files.exists(child.resolve(APP_SETTINGS_FILE))
                 || DirectoryManifest.isApp(child);
     }
 
-    /// What the files say where the fragment doesn't. A document beside an image is about it, and not what it runs.
+    /// Infers the app's kind from its files, for use when its settings name no kind. If the settings name a
+    /// container image, a document in the directory is treated as documentation and not as the app.
     private Optional<KindId> kind(Path child, SettingsTree.Fields fragment) {
         if (FrameworkReader.KEYS.stream().anyMatch(key -> fragment.get(key).isPresent()))
-            return kinds.only(KindTrait.DETECTS_FRAMEWORKS);
+            return kinds.kindWith(KindTrait.DETECTS_FRAMEWORKS);
         boolean shiny = switch (ShinyFiles.in(child).kind()) {
             case CODE -> true;
             case DOCUMENT ->
                 fragment.get("image").isEmpty() && fragment.get("container").isEmpty();
             case QUARTO, NONE -> false;
         };
-        if (shiny) return kinds.only(KindTrait.RUNS_SHINY_FILES);
-        return DirectoryManifest.isApp(child) ? kinds.only(KindTrait.DETECTS_FRAMEWORKS) : Optional.empty();
+        if (shiny) return kinds.kindWith(KindTrait.RUNS_SHINY_FILES);
+        return DirectoryManifest.isApp(child) ? kinds.kindWith(KindTrait.DETECTS_FRAMEWORKS) : Optional.empty();
     }
 }

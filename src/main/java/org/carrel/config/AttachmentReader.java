@@ -11,19 +11,21 @@ import org.carrel.domain.kind.AppKinds;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.machine.Endpoint;
-import org.carrel.domain.user.AccountRule;
+import org.carrel.domain.user.SystemAccountMapping;
 
-/// Reads what an app says of a server that runs already: `rserver`, `secure-cookie-key` and `accounts`.
+/// Reads the settings that attach an app to a server that is already running: `rserver`, `secure-cookie-key` and
+/// `accounts`.
 final class AttachmentReader {
     private static final Pattern LOOPBACK = Pattern.compile("(?:(?:127\\.0\\.0\\.1|localhost):)?([0-9]{1,5})");
 
     private AttachmentReader() {}
 
-    /// @return empty where there is none, or not a whole one: then findings hold an error
+    /// Returns the attachment, or empty if the settings are absent or incomplete. Incomplete settings are reported
+    /// as an error.
     static Optional<Attachment> read(SectionReader section, AppKinds kinds, Optional<KindId> kind, boolean service) {
         Optional<Endpoint> server = section.value("rserver", AttachmentReader::server);
         Optional<String> key = section.value("secure-cookie-key", AttachmentReader::keyFile);
-        Optional<AccountRule> accounts = AccountReader.read(section);
+        Optional<SystemAccountMapping> accounts = AccountReader.read(section);
         if (!section.has("rserver")) {
             for (String other : List.of("secure-cookie-key", "accounts"))
                 if (section.has(other))
@@ -44,7 +46,7 @@ final class AttachmentReader {
                     "requires the setting `secure-cookie-key`. Set it to the key file that"
                             + " RStudio Server uses to authenticate users, usually"
                             + " /var/lib/rstudio-server/secure-cookie-key. The file must be the same on all nodes");
-        if (accounts.filter(AccountRule::isEmpty).isPresent())
+        if (accounts.filter(SystemAccountMapping::isEmpty).isPresent())
             section.error(
                     "rserver",
                     "requires the setting `accounts`, which maps users to system accounts. Example: {ada:"

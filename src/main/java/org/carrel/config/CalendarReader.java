@@ -12,16 +12,17 @@ import org.carrel.base.yaml.SectionReader;
 import org.carrel.domain.app.ExpectedUsers;
 import org.carrel.feature.pools.model.SlotToken;
 
-/// When users will come: `calendar` of a pool, and of an app's warm sessions.
+/// Reads the `calendar` setting of a pool or of an app's warm sessions, which lists the times when users are expected.
 public final class CalendarReader {
-    private static final int ENTRIES_MOST = 1000;
-    private static final int WEEKS_MOST = 53;
+    private static final int MAX_ENTRIES = 1000;
+    private static final int MAX_WEEKS = 53;
 
     private CalendarReader() {}
 
-    /// `Statistics 1: {from: 2026-10-05T09:00, until: 2026-10-05T12:00, users: 40, weeks: 14}`
-    public static List<ExpectedUsers> read(SectionReader holder) {
-        SectionReader calendar = holder.sectionOrEmpty("calendar");
+    /// Reads entries such as `Statistics 1: {from: 2026-10-05T09:00, until: 2026-10-05T12:00, users: 40, weeks:
+    /// 14}`.
+    public static List<ExpectedUsers> read(SectionReader parent) {
+        SectionReader calendar = parent.sectionOrEmpty("calendar");
         List<ExpectedUsers> all = new ArrayList<>();
         for (String title : List.copyOf(calendar.keys())) {
             Optional<SectionReader> entry = calendar.section(title);
@@ -29,13 +30,13 @@ public final class CalendarReader {
             SectionReader section = entry.get();
             Optional<LocalDateTime> from = section.value("from", CalendarReader::time);
             Optional<LocalDateTime> until = section.value("until", CalendarReader::time);
-            int users = section.number("users", 1, SlotToken.SLOTS_MOST, 1);
-            int weeks = section.number("weeks", 1, WEEKS_MOST, 1);
+            int users = section.number("users", 1, SlotToken.MAX_SLOTS, 1);
+            int weeks = section.number("weeks", 1, MAX_WEEKS, 1);
             for (String key : List.of("from", "until", "users"))
                 if (!section.has(key))
                     section.error(
                             key, "is missing; each calendar entry requires the settings `from`, `until` and `users`");
-            section.done();
+            section.rejectUnknownKeys();
             if (from.isEmpty() || until.isEmpty()) continue;
             if (!from.get().isBefore(until.get())) {
                 section.error("until", "must be later than the time in `from`");
@@ -48,17 +49,17 @@ public final class CalendarReader {
                         local(until.get().plusWeeks(week)),
                         users));
         }
-        if (all.size() <= ENTRIES_MOST) return all;
-        holder.error(
+        if (all.size() <= MAX_ENTRIES) return all;
+        parent.error(
                 "calendar",
-                "can have at most " + ENTRIES_MOST + " entries; each week of a repeating entry counts as one entry");
+                "can have at most " + MAX_ENTRIES + " entries; each week of a repeating entry counts as one entry");
         return List.of();
     }
 
     private static LocalDateTime time(String text) {
         try {
             return LocalDateTime.parse(text.replace(' ', 'T'));
-        } catch (DateTimeParseException notOne) {
+        } catch (DateTimeParseException invalid) {
             throw new InvalidValueException("must be a local date and time such as 2026-10-05T09:00", text);
         }
     }
@@ -67,7 +68,8 @@ public final class CalendarReader {
         return local(time(text));
     }
 
-    /// By the wall clock: a class begins at nine in winter too.
+    /// Interprets the time in the local time zone, so that a weekly class keeps its hour across daylight saving
+    /// changes.
     private static Instant local(LocalDateTime time) {
         return time.atZone(ZoneId.systemDefault()).toInstant();
     }

@@ -13,21 +13,21 @@ import org.carrel.domain.app.Choices;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.machine.Resources;
 
-/// Reads what users may choose of an app: `choices`.
+/// Reads an app's `choices` setting, which defines what users can select when they start a session.
 final class ChoicesReader {
-    private static final String SHAPE = "1 to 60 characters (letters, digits, \".\", \"_\" and \"-\")";
+    private static final String NAME_FORMAT = "1 to 60 characters (letters, digits, \".\", \"_\" and \"-\")";
 
     private final Resources demand;
     private final Optional<ContainerReader> containers;
 
-    /// @param demand     of the app
-    /// @param containers where the app comes as an image
+    /// @param demand the resources that the app requests
+    /// @param containers the reader for image names, or empty if the app does not run in a container
     ChoicesReader(Resources demand, Optional<ContainerReader> containers) {
         this.demand = demand;
         this.containers = containers;
     }
 
-    /// What is wrong is reported and left out.
+    /// Reads the choices. Invalid choices are reported and omitted.
     Choices read(SectionReader app) {
         Optional<SectionReader> section = app.section("choices");
         if (section.isEmpty()) return Choices.NONE;
@@ -41,8 +41,8 @@ final class ChoicesReader {
                                         + " with a letter. The names \"to\", \"on\" and \"ticket\" are reserved");
             else section.get().section(name).flatMap(one -> choice(name, one)).ifPresent(choices::add);
         }
-        if (choices.size() <= Choices.MOST) return new Choices(choices, Selection.NONE);
-        app.error("choices", "can have at most " + Choices.MOST + " choices");
+        if (choices.size() <= Choices.MAX_CHOICES) return new Choices(choices, Selection.NONE);
+        app.error("choices", "can have at most " + Choices.MAX_CHOICES + " choices");
         return Choices.NONE;
     }
 
@@ -50,8 +50,8 @@ final class ChoicesReader {
         String title = section.value("title", AppReader::title).orElseGet(() -> AppReader.titleOf(name));
         List<Option> options = section.isSection("options")
                 ? options(section.sectionOrEmpty("options"))
-                : section.list("options", ChoicesReader::plain).orElse(List.of());
-        section.done();
+                : section.list("options", ChoicesReader::plainOption).orElse(List.of());
+        section.rejectUnknownKeys();
         if (options.isEmpty()) {
             section.error(
                     "options",
@@ -59,8 +59,8 @@ final class ChoicesReader {
                             + " as a section with one entry for each option");
             return Optional.empty();
         }
-        if (options.size() > Choice.OPTIONS_MOST)
-            section.error("options", "can have at most " + Choice.OPTIONS_MOST + " options");
+        if (options.size() > Choice.MAX_OPTIONS)
+            section.error("options", "can have at most " + Choice.MAX_OPTIONS + " options");
         else if (options.stream().map(Option::name).distinct().count() < options.size())
             section.error("options", "contains a duplicate option");
         else if (!options.getFirst().audience().equals(Audience.EVERYBODY))
@@ -72,16 +72,17 @@ final class ChoicesReader {
         return Optional.empty();
     }
 
-    /// One that only the app makes something of.
-    private static Option plain(String name) {
-        if (!Choice.isOption(name)) throw new InvalidValueException("must contain only names that have " + SHAPE, name);
+    /// Creates an option that changes no settings. Only the app itself interprets such an option.
+    private static Option plainOption(String name) {
+        if (!Choice.isOption(name))
+            throw new InvalidValueException("must contain only names that have " + NAME_FORMAT, name);
         return new Option(name, name, Audience.EVERYBODY, AppChanges.NONE);
     }
 
     private List<Option> options(SectionReader section) {
         List<Option> options = new ArrayList<>();
         for (String name : section.keys())
-            if (!Choice.isOption(name)) section.error(name, "is not a valid option name; use " + SHAPE);
+            if (!Choice.isOption(name)) section.error(name, "is not a valid option name; use " + NAME_FORMAT);
             else section.section(name).ifPresent(one -> options.add(option(name, one)));
         return options;
     }
@@ -99,9 +100,9 @@ final class ChoicesReader {
                 resources.cpuLimit(),
                 resources.memoryLimit(),
                 containers.flatMap(images -> section.value("image", images::image)),
-                Labels.read(section, "needs"),
+                LabelsReader.read(section, "needs"),
                 AppReader.environment(section));
-        section.done();
+        section.rejectUnknownKeys();
         return new Option(name, title, audience, changes);
     }
 }

@@ -10,109 +10,112 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.base.yaml.SettingsTree;
-import org.carrel.cluster.DoorUrl;
+import org.carrel.cluster.PeerUrl;
 import org.carrel.domain.membership.Candidate;
-import org.carrel.domain.placement.Strategy;
+import org.carrel.domain.placement.PlacementStrategy;
 
-/// How this node finds others. Nothing of it counts until there is a cluster key.
-/// @param name      so that two clusters on one network keep apart; 1 to 40 of `a-z 0-9 -`
-/// @param key       directory of the cluster key; without it this node is alone
-/// @param address   under which other nodes reach this one; empty: chosen among the machine's own
-/// @param door      port of this node's door, 1 to 65535
-/// @param port      of membership, 1 to 65535
-/// @param peers     doors to ask, at most 1000
-/// @param peersFile more of them, one a line, read again whenever it changes
-/// @param strategy  of this node's gateway: which machine with room comes first
-/// @param web       ways through HTTP proxies
-/// @param elsewhereAfter how long a machine is silent before links to its sessions start anew on another; empty: never
+/// The settings with which this node finds other nodes. They have no effect until the node has a cluster key.
+/// @param name the name that distinguishes clusters on the same network, 1 to 40 characters from `a-z 0-9 -`
+/// @param key the directory of the cluster key; without a key, this node runs standalone
+/// @param address the address at which other nodes reach this node, or empty to select one of the machine's addresses
+/// @param peerPort this node's peer port, from 1 to 65535
+/// @param port the port of the membership protocol, from 1 to 65535
+/// @param peers the peer addresses to contact, at most 1000
+/// @param peersFile a file with further peer addresses, one per line, which is reread whenever it changes
+/// @param strategy the order in which this node's gateway tries the nodes that have free capacity
+/// @param web the settings for peer connections through HTTP proxies
+/// @param failoverDelay how long a node must be unreachable before links to its sessions start a new session on another
+///     node, or empty for never
 public record ClusterSettings(
         String name,
         Path key,
         Optional<InetAddress> address,
-        int door,
+        int peerPort,
         int port,
         List<Candidate> peers,
         Optional<Path> peersFile,
         Mdns mdns,
-        Strategy strategy,
+        PlacementStrategy strategy,
         Web web,
-        Optional<Duration> elsewhereAfter) {
-    public static final int PORT = 7444;
-    static final Optional<Duration> ELSEWHERE_AFTER = Optional.of(Duration.ofMinutes(2));
-    static final String NAME = "carrel";
-    private static final Pattern NAME_SHAPE = Pattern.compile("[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?");
+        Optional<Duration> failoverDelay) {
+    public static final int DEFAULT_MEMBERSHIP_PORT = 7444;
+    static final Optional<Duration> DEFAULT_FAILOVER_DELAY = Optional.of(Duration.ofMinutes(2));
+    static final String DEFAULT_NAME = "carrel";
+    private static final Pattern NAME_PATTERN = Pattern.compile("[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?");
 
     public ClusterSettings {
         require(
-                NAME_SHAPE.matcher(name).matches(),
-                "must have 1 to 40 characters (a-z, 0-9 and -), not \"" + SettingsTree.shown(name) + "\"");
-        require(door > 0 && door < 65536, "invalid port: " + door);
+                NAME_PATTERN.matcher(name).matches(),
+                "must have 1 to 40 characters (a-z, 0-9 and -), not \"" + SettingsTree.forDisplay(name) + "\"");
+        require(peerPort > 0 && peerPort < 65536, "invalid port: " + peerPort);
         require(port > 0 && port < 65536, "invalid port: " + port);
         peers = List.copyOf(peers);
     }
 
-    /// Without ways through HTTP proxies.
+    /// Creates settings without peer connections through HTTP proxies.
     public ClusterSettings(
             String name,
             Path key,
             Optional<InetAddress> address,
-            int door,
+            int peerPort,
             int port,
             List<Candidate> peers,
             Optional<Path> peersFile,
             Mdns mdns,
-            Strategy strategy) {
-        this(name, key, address, door, port, peers, peersFile, mdns, strategy, Web.NONE, ELSEWHERE_AFTER);
+            PlacementStrategy strategy) {
+        this(name, key, address, peerPort, port, peers, peersFile, mdns, strategy, Web.NONE, DEFAULT_FAILOVER_DELAY);
     }
 
-    /// Nodes that are reached by HTTP only. They are no members on that account: only what runs there is reached.
-    /// @param door  this node's door is a path of its public listener too
-    /// @param doors of other nodes, at most 1000
-    public record Web(boolean door, List<DoorUrl> doors) {
+    /// The settings for nodes that are reachable only over HTTP. Such a connection gives access to what runs on a
+    /// node, but does not make the node a cluster member.
+    /// @param acceptsPeers whether this node also accepts peer connections at a path of its public listener
+    /// @param peerUrls the peer URLs of other nodes, at most 1000
+    public record Web(boolean acceptsPeers, List<PeerUrl> peerUrls) {
         public static final Web NONE = new Web(false, List.of());
 
         public Web {
-            doors = List.copyOf(doors);
+            peerUrls = List.copyOf(peerUrls);
         }
     }
 
     public enum Mdns {
-        /// wherever the address is one that other machines can reach
+        /// Uses mDNS if other machines can reach this node's address.
         AUTO,
-        /// on loopback too
+        /// Uses mDNS even on a loopback address.
         ON,
         OFF
     }
 
-    /// The same under the name that stands in the cluster key.
-    public ClusterSettings named(String other) {
+    /// Returns a copy with the given cluster name, which comes from the cluster key.
+    public ClusterSettings withName(String other) {
         return new ClusterSettings(
-                other, key, address, door, port, peers, peersFile, mdns, strategy, web, elsewhereAfter);
+                other, key, address, peerPort, port, peers, peersFile, mdns, strategy, web, failoverDelay);
     }
 
-    /// The same under another address.
-    public ClusterSettings at(InetAddress other) {
+    /// Returns a copy with the given address.
+    public ClusterSettings withAddress(InetAddress other) {
         return new ClusterSettings(
-                name, key, Optional.of(other), door, port, peers, peersFile, mdns, strategy, web, elsewhereAfter);
+                name, key, Optional.of(other), peerPort, port, peers, peersFile, mdns, strategy, web, failoverDelay);
     }
 
-    /// The same, with more doors to ask.
-    public ClusterSettings asking(List<Candidate> more) {
+    /// Returns a copy with additional peer addresses.
+    public ClusterSettings withAdditionalPeers(List<Candidate> more) {
         List<Candidate> all =
                 Stream.concat(peers.stream(), more.stream()).distinct().toList();
-        return new ClusterSettings(name, key, address, door, port, all, peersFile, mdns, strategy, web, elsewhereAfter);
+        return new ClusterSettings(
+                name, key, address, peerPort, port, all, peersFile, mdns, strategy, web, failoverDelay);
     }
 
-    static ClusterSettings usual(Path key) {
+    static ClusterSettings defaults(Path key) {
         return new ClusterSettings(
-                NAME,
+                DEFAULT_NAME,
                 key,
                 Optional.empty(),
-                Candidate.DOOR_PORT,
-                PORT,
+                Candidate.DEFAULT_PEER_PORT,
+                DEFAULT_MEMBERSHIP_PORT,
                 List.of(),
                 Optional.empty(),
                 Mdns.AUTO,
-                Strategy.SPREAD);
+                PlacementStrategy.SPREAD);
     }
 }

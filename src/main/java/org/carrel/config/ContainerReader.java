@@ -11,11 +11,11 @@ import org.carrel.domain.app.Container;
 import org.carrel.domain.app.Container.Pull;
 import org.carrel.domain.app.Container.Volume;
 
-/// Reads what an app runs in: `image`, or `container` where there is more to say.
+/// Reads an app's container settings, from either the short form `image` or the full `container` section.
 public final class ContainerReader {
-    /// Begins the name of an image that an import couldn't know. No registry has it (RFC 2606), so nothing of a
-    /// stranger's is ever fetched by it.
-    public static final String TO_BE_COMPLETED = "to-be-completed.invalid/";
+    /// The prefix of the placeholder for an image name that an import could not determine. The domain is reserved
+    /// by RFC 2606, so the placeholder can never pull somebody else's image.
+    public static final String PLACEHOLDER_PREFIX = "to-be-completed.invalid/";
 
     private final Optional<List<String>> allowed;
 
@@ -23,43 +23,46 @@ public final class ContainerReader {
         this.allowed = allowed;
     }
 
-    /// For apps of the settings file: whoever writes that may say which images run.
+    /// Returns a reader that allows every image. It is used for the settings file, whose author is trusted to
+    /// choose images.
     static ContainerReader ofAnyImage() {
         return new ContainerReader(Optional.empty());
     }
 
-    /// For apps that others put there.
-    /// @param allowed patterns, as in `DockerSettings`
+    /// Returns a reader that restricts images. It is used for apps that other people add.
+    /// @param allowed the patterns of allowed images, as in `DockerSettings`
     static ContainerReader of(List<String> allowed) {
         return new ContainerReader(Optional.of(allowed));
     }
 
-    /// @return empty where there is none, or a wrong one: then findings hold an error
+    /// Returns the container, or empty if the settings are absent or invalid. Invalid settings are reported as an
+    /// error.
     Optional<Container> read(SectionReader section) {
-        Optional<String> brief = section.value("image", this::image);
-        if (brief.filter(name -> name.startsWith(TO_BE_COMPLETED)).isPresent())
+        Optional<String> shortForm = section.value("image", this::image);
+        if (shortForm.filter(name -> name.startsWith(PLACEHOLDER_PREFIX)).isPresent())
             section.warning(
                     "image", "is a placeholder left by `carrel import`; replace it with the name of the app's image");
         Optional<SectionReader> container = section.section("container");
-        if (container.isEmpty()) return brief.map(Container::new);
-        SectionReader more = container.get();
-        Optional<String> image = more.value("image", this::image).or(() -> brief);
-        if (section.has("image") && more.has("image"))
-            more.error("image", "duplicates the app's own `image` setting; remove one of the two settings");
-        else if (!section.has("image") && !more.has("image")) section.error("container", "requires an image");
-        Pull pull = more.value("pull", ContainerReader::pull).orElse(Pull.MISSING);
-        int port = more.number("port", 1, 65_535, Container.DEFAULT_PORT);
-        Optional<String> network = more.value("network", ContainerReader::network);
-        List<Volume> volumes = more.list("volumes", Volume::of).orElse(List.of());
-        if (volumes.size() > Container.VOLUMES_MOST)
-            more.error("volumes", "can have at most " + Container.VOLUMES_MOST + " volumes");
-        Optional<Map<String, String>> labels = labels(more);
-        more.done();
-        if (volumes.size() > Container.VOLUMES_MOST || labels.isEmpty()) return Optional.empty();
+        if (container.isEmpty()) return shortForm.map(Container::new);
+        SectionReader containerSection = container.get();
+        Optional<String> image = containerSection.value("image", this::image).or(() -> shortForm);
+        if (section.has("image") && containerSection.has("image"))
+            containerSection.error("image", "duplicates the app's own `image` setting; remove one of the two settings");
+        else if (!section.has("image") && !containerSection.has("image"))
+            section.error("container", "requires an image");
+        Pull pull = containerSection.value("pull", ContainerReader::pull).orElse(Pull.MISSING);
+        int port = containerSection.number("port", 1, 65_535, Container.DEFAULT_PORT);
+        Optional<String> network = containerSection.value("network", ContainerReader::network);
+        List<Volume> volumes = containerSection.list("volumes", Volume::of).orElse(List.of());
+        if (volumes.size() > Container.MAX_VOLUMES)
+            containerSection.error("volumes", "can have at most " + Container.MAX_VOLUMES + " volumes");
+        Optional<Map<String, String>> labels = labels(containerSection);
+        containerSection.rejectUnknownKeys();
+        if (volumes.size() > Container.MAX_VOLUMES || labels.isEmpty()) return Optional.empty();
         return image.map(name -> new Container(name, pull, port, network, volumes, labels.get()));
     }
 
-    /// One that an app may name here.
+    /// Returns the image name after checking that it is valid and allowed.
     String image(String name) {
         if (!Container.isImage(name))
             throw new InvalidValueException("must be an image name such as rocker/shiny:4", name);
@@ -73,20 +76,20 @@ public final class ContainerReader {
         return name;
     }
 
-    /// @return empty when there is a wrong one
+    /// Returns the labels, or empty if any label is invalid or there are too many.
     private static Optional<Map<String, String>> labels(SectionReader section) {
-        Map<String, String> labels = section.texts("labels");
-        boolean tooMany = labels.size() > Container.LABELS_MOST;
-        if (tooMany) section.error("labels", "can have at most " + Container.LABELS_MOST + " labels");
+        Map<String, String> labels = section.stringMap("labels");
+        boolean tooMany = labels.size() > Container.MAX_LABELS;
+        if (tooMany) section.error("labels", "can have at most " + Container.MAX_LABELS + " labels");
         Optional<String> wrong = labels.entrySet().stream()
                 .filter(label -> !Container.isLabel(label.getKey(), label.getValue()))
                 .map(Map.Entry::getKey)
                 .findFirst();
         wrong.ifPresent(name -> section.error(
                 "labels",
-                "contains the invalid label \"" + SettingsTree.shown(name)
+                "contains the invalid label \"" + SettingsTree.forDisplay(name)
                         + "\"; label names cannot contain spaces or `=`. Each"
-                        + " value must be a single line. The prefix " + Container.OUR_LABELS
+                        + " value must be a single line. The prefix " + Container.RESERVED_LABEL_PREFIX
                         + " is reserved for Carrel"));
         return tooMany || wrong.isPresent() ? Optional.empty() : Optional.of(labels);
     }

@@ -5,30 +5,30 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/// Where things lie unless the settings say otherwise. As root `/etc/carrel`, `/var/lib/carrel` and `/run/carrel`;
-/// else below the user's own directories. Source: XDG Base Directory Specification 0.8.
-/// `$HOME` comes before the home in the password file.
-/// @param settings directory of `carrel.yaml` and `users`
-/// @param state    what must outlive a restart
-/// @param run      sockets
+/// The default locations of Carrel's files. For root, they are `/etc/carrel`, `/var/lib/carrel` and `/run/carrel`. For
+/// other users, they follow the XDG Base Directory Specification 0.8, and `$HOME` takes precedence over the home
+/// directory in the password file.
+/// @param settings the directory that contains `carrel.yaml` and `users`
+/// @param state the directory for data that must survive a restart
+/// @param run the directory for sockets
 public record DefaultPaths(Path settings, Path state, Path run) {
-    public static DefaultPaths here() {
+    public static DefaultPaths forCurrentUser() {
         return of(System.getenv(), System.getProperty("user.home", "/"), isRoot());
     }
 
     public static DefaultPaths of(Map<String, String> environment, String home, boolean root) {
         if (root) return new DefaultPaths(Path.of("/etc/carrel"), Path.of("/var/lib/carrel"), Path.of("/run/carrel"));
         Path state = xdg(environment, "XDG_STATE_HOME", home, ".local/state");
-        // without a directory of the login session sockets lie with the state
+        // If the login session has no runtime directory, sockets are stored in the state directory.
         Path run = environment.getOrDefault("XDG_RUNTIME_DIR", "").startsWith("/")
                 ? Path.of(environment.getOrDefault("XDG_RUNTIME_DIR", "")).resolve("carrel")
                 : state.resolve("run");
         return new DefaultPaths(xdg(environment, "XDG_CONFIG_HOME", home, ".config"), state, run);
     }
 
-    /// The demo's own places, apart from everything real. Root's lie below `/var/lib` too: sessions have users of their
-    /// own, and none of them may enter `/root`.
-    /// @param node `n1` and so on
+    /// Returns the paths of a demo node, which are separate from those of a real installation. Root's demo also
+    /// uses `/var/lib`, because sessions run as other system users, who cannot access `/root`.
+    /// @param node the name of the node, such as `n1`
     public DefaultPaths demo(String node) {
         Path own = state.resolve("demo").resolve(node);
         return new DefaultPaths(own, own, run.resolve("demo").resolve(node));
@@ -38,15 +38,16 @@ public record DefaultPaths(Path settings, Path state, Path run) {
         return settings.resolve("carrel.yaml");
     }
 
-    private static Path xdg(Map<String, String> environment, String variable, String home, String otherwise) {
+    private static Path xdg(Map<String, String> environment, String variable, String home, String fallback) {
         String given = environment.getOrDefault(variable, "");
         if (given.startsWith("/")) return Path.of(given).resolve("carrel");
-        Path known = Path.of(home).resolve(otherwise).resolve("carrel");
-        String said = environment.getOrDefault("HOME", "");
-        if (!said.startsWith("/")) return known;
-        Path wanted = Path.of(said).resolve(otherwise).resolve("carrel");
-        // what an older Carrel kept there, which only knew the home in the password file, is still found
-        return !Files.exists(wanted) && Files.exists(known) ? known : wanted;
+        Path legacy = Path.of(home).resolve(fallback).resolve("carrel");
+        String homeVariable = environment.getOrDefault("HOME", "");
+        if (!homeVariable.startsWith("/")) return legacy;
+        Path preferred = Path.of(homeVariable).resolve(fallback).resolve("carrel");
+        // Older versions used only the home directory in the password file, so keep using the files that they stored
+        // there.
+        return !Files.exists(preferred) && Files.exists(legacy) ? legacy : preferred;
     }
 
     public static boolean isRoot() {

@@ -10,42 +10,42 @@ import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.domain.app.Container;
 
-/// This node's container engine, and what it may run.
-/// @param socket where its API is
-/// @param images that apps of the apps directory may use, besides none: names in which `*` stands for anything, and
-///               without a tag for all of them. Images named in the settings file itself need no leave
-/// @param login  a file as `docker login` writes it, for registries that ask who fetches; empty: nobody says who
+/// The settings for this node's container engine and the images that it may run.
+/// @param socket the engine's API socket
+/// @param images the patterns of the images that apps in the apps directory may use. A `*` matches any text, and a
+///     pattern without a tag matches every tag. Images named in the settings file are always allowed
+/// @param login a registry credentials file as written by `docker login`, or empty to pull anonymously
 public record DockerSettings(Path socket, List<String> images, Optional<Path> login) {
-    public static final DockerSettings USUAL =
+    public static final DockerSettings DEFAULT =
             new DockerSettings(Path.of("/var/run/docker.sock"), List.of(), Optional.empty());
 
-    private static final int IMAGES_MOST = 100;
-    private static final String ANYTHING = "*";
+    private static final int MAX_IMAGES = 100;
+    private static final String WILDCARD = "*";
 
     public DockerSettings {
         images = List.copyOf(images);
     }
 
     static DockerSettings read(SectionReader section, Path base) {
-        Path socket = section.location("socket", base).orElse(USUAL.socket());
+        Path socket = section.location("socket", base).orElse(DEFAULT.socket());
         List<String> images = section.list("images", DockerSettings::pattern).orElse(List.of()).stream()
-                .limit(IMAGES_MOST + 1L)
+                .limit(MAX_IMAGES + 1L)
                 .toList();
-        if (images.size() > IMAGES_MOST) section.error("images", "can have at most " + IMAGES_MOST + " image names");
+        if (images.size() > MAX_IMAGES) section.error("images", "can have at most " + MAX_IMAGES + " image names");
         Optional<Path> login = section.file("login", base);
-        section.done();
+        section.rejectUnknownKeys();
         return new DockerSettings(socket, images, login);
     }
 
     private static String pattern(String text) {
-        if (!Container.isImage(text.replace(ANYTHING, "x")))
+        if (!Container.isImage(text.replace(WILDCARD, "x")))
             throw new InvalidValueException("must contain image names such as rocker/* or python:3.13", text);
         return text;
     }
 
     static boolean allows(List<String> patterns, String image) {
         return patterns.stream().anyMatch(pattern -> {
-            String name = Stream.of(pattern.split(Pattern.quote(ANYTHING), -1))
+            String name = Stream.of(pattern.split(Pattern.quote(WILDCARD), -1))
                     .map(Pattern::quote)
                     .collect(Collectors.joining(".*"));
             return Pattern.matches(name + "(:[A-Za-z0-9_.-]+)?(@[A-Za-z0-9:]+)?", image);

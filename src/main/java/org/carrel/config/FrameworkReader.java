@@ -23,8 +23,8 @@ final class FrameworkReader {
     }
 
     private static String framework(String word) {
-        if (BundleKind.named(word).isEmpty())
-            throw new InvalidValueException("must be one of " + String.join(", ", new BundleKind.Words()), word);
+        if (BundleKind.fromName(word).isEmpty())
+            throw new InvalidValueException("must be one of " + String.join(", ", new BundleKind.OptionNames()), word);
         return word;
     }
 

@@ -8,13 +8,13 @@ import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.domain.machine.AddressRange;
 
-/// A proxy that has signed people in says who they are.
-/// @param user   header with the name
-/// @param groups header with the groups, separated by commas or semicolons
-/// @param from   whose headers count; nobody else's do
-/// @param signOut where a browser goes that signs out here, to be signed out at the proxy too
+/// The settings for signing in through an authenticating proxy, which identifies users in request headers.
+/// @param user the header that contains the user name
+/// @param groups the header that contains the groups, separated by commas or semicolons
+/// @param from the addresses of the trusted proxies; headers from other addresses are ignored
+/// @param signOut the URL to which the browser is redirected after sign-out, to sign out at the proxy too
 public record HeaderSettings(String user, String groups, List<AddressRange> from, Optional<URI> signOut)
-        implements ProviderSettings.Way {
+        implements ProviderSettings.Mechanism {
     private static final Pattern HEADER = Pattern.compile("[A-Za-z][A-Za-z0-9-]{0,63}");
 
     private static final Pattern ADDRESS =

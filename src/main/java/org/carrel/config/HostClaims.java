@@ -12,10 +12,10 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Service;
 import org.carrel.domain.route.Addresses;
 
-/// Host names, and whose they are: each belongs to one service, or to the portal, or to sessions.
+/// Tracks which host names are in use. Each host name belongs to exactly one service, to the portal or to sessions.
 public final class HostClaims {
-    /// of one service
-    static final int MOST = 10;
+    /// The maximum number of host names of one service.
+    static final int MAX_HOSTS = 10;
 
     private static final Pattern HOST =
             Pattern.compile("(?=.{1,253}$)\\w([\\w-]{0,61}\\w)?(\\.\\w([\\w-]{0,61}\\w)?)*");
@@ -24,14 +24,14 @@ public final class HostClaims {
     private final Optional<String> contentDomain;
     private final Map<String, AppId> owners = new HashMap<>();
 
-    /// @param portal        names of the portal, lower case
-    /// @param contentDomain of sessions' own origins, without the star
+    /// @param portal the portal's host names, in lower case
+    /// @param contentDomain the wildcard domain of session origins, without the leading `*.`
     public HostClaims(List<String> portal, Optional<String> contentDomain) {
         this.portal = List.copyOf(portal);
         this.contentDomain = contentDomain.map(domain -> domain.toLowerCase(Locale.ROOT));
     }
 
-    /// with what the apps of the file have
+    /// Returns an instance in which the apps of the settings file have already claimed their host names.
     static HostClaims of(Settings settings) {
         HostClaims claims = new HostClaims(settings.hosts(), settings.contentDomain());
         for (App app : settings.apps())
@@ -40,8 +40,9 @@ public final class HostClaims {
         return claims;
     }
 
-    /// @throws IllegalArgumentException when it is no host name
-    static String host(String text) {
+    /// Returns the host name in lower case.
+    /// @throws IllegalArgumentException if the text is not a host name
+    static String parseHost(String text) {
         String host = text.toLowerCase(Locale.ROOT);
         if (!isHost(host))
             throw new InvalidValueException(
@@ -53,11 +54,13 @@ public final class HostClaims {
         return HOST.matcher(lower).matches();
     }
 
-    /// @return the name, lower case, which is this app's from now on
-    /// @throws IllegalArgumentException when it can't be; a message for the user
+    /// Assigns a host name to an app.
+    /// @return the host name in lower case
+    /// @throws IllegalArgumentException with a message for the user, if the name is invalid, reserved or already in
+    ///     use
     String claim(AppId app, String text) {
-        String host = host(text);
-        if (Addresses.isBareAddress(host))
+        String host = parseHost(text);
+        if (Addresses.isIpAddress(host))
             throw new IllegalArgumentException(
                     "must be a host name, not the IP address " + host + "; requests to an IP address go to the portal");
         if (portal.contains(host) || host.equals("localhost"))

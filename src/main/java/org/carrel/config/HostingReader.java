@@ -13,7 +13,7 @@ import org.carrel.base.yaml.SectionReader;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.base.yaml.SourcePosition;
-import org.carrel.base.yaml.YamlTree;
+import org.carrel.base.yaml.YamlTreeParser;
 import org.carrel.domain.app.Hosting;
 import org.carrel.domain.app.Launching;
 import org.carrel.domain.app.StartMode;
@@ -32,21 +32,23 @@ public final class HostingReader {
     /// @throws IllegalArgumentException if the file is invalid
     public static Hosting ofBundle(Path directory) {
         SettingsReport.Collector findings = new SettingsReport.Collector();
-        Path file = directory.resolve(AppsDirectory.FRAGMENT);
-        SettingsTree.Fields tree = SettingsTree.Fields.empty(SourcePosition.of(AppsDirectory.FRAGMENT));
+        Path file = directory.resolve(AppsDirectory.APP_SETTINGS_FILE);
+        SettingsTree.Fields tree = SettingsTree.Fields.empty(SourcePosition.of(AppsDirectory.APP_SETTINGS_FILE));
         if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
-            tree = YamlTree.file(file, AppsDirectory.FRAGMENT, findings).orElse(tree);
+            tree = YamlTreeParser.file(file, AppsDirectory.APP_SETTINGS_FILE, findings)
+                    .orElse(tree);
         SectionReader section = new SectionReader(tree, "", findings);
         Hosting hosting = read(section, Optional.of(directory), Optional.empty(), false);
         if (findings.hasErrors())
             throw new IllegalArgumentException(findings.report().lines().getFirst());
-        // A published version never changes, so an app that watches its files misses nothing in a copy.
+        // A published version never changes, so a working copy is safe even if the app watches its files.
         return new Hosting(
                 hosting.storage(), hosting.workingCopy() || !section.has("working-copy"), hosting.wholeQuery());
     }
 
     /// @param conflict another setting of the app that rules out storage
-    /// @param hasSessionTokens sessions would lose their access tokens, so storage must be requested explicitly
+    /// @param hasSessionTokens whether sessions get access tokens; storage disables the tokens, so it must then be
+    ///     requested explicitly
     static Hosting read(
             SectionReader section, Optional<Path> directory, Optional<String> conflict, boolean hasSessionTokens) {
         boolean isRequested = section.flag("storage");
@@ -59,7 +61,7 @@ public final class HostingReader {
                     "storage",
                     "is needed for this app's server bookmarks, but turns off `session-tokens` for the app;"
                             + " set it to true or false");
-        // In a copy, an app that watches its data files would silently show old data.
+        // In a working copy, an app that watches its data files would show stale data without warning.
         boolean watchesFiles =
                 directory.filter(it -> codeContains(it, WATCHES_FILES)).isPresent();
         return new Hosting(
@@ -68,7 +70,8 @@ public final class HostingReader {
                 section.flag("whole-query"));
     }
 
-    /// A session with storage must start on the node that has the directory, and with that directory as its home.
+    /// Returns the setting that prevents the app from using storage, if any. A session with storage must start on
+    /// the node that has the storage directory, and must use that directory as its home.
     static Optional<String> conflict(Launching launching, boolean isService, boolean hasUsersFiles) {
         if (isService) return Optional.of("a service");
         if (hasUsersFiles) return Optional.of("an app that works with its users' own files");

@@ -12,9 +12,9 @@ import org.carrel.domain.kind.AppKinds;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
 
-/// Reads how an app's sessions come to run before users ask for them, and for how many: `warm` and `seats`.
+/// Reads an app's settings for warm sessions (`warm`) and shared sessions (`seats`).
 final class LaunchingReader {
-    /// in the command of an app that must know under which path it is reached
+    /// The placeholder in an app's command for the URL path under which the session is served.
     private static final String PREFIX = "{prefix}";
 
     private final SectionReader section;
@@ -29,14 +29,14 @@ final class LaunchingReader {
         this.service = service;
     }
 
-    /// @param launching what else is known of it
-    /// @param command of the app
+    /// @param launching the launch settings read so far
+    /// @param command the app's command
     Launching read(Launching launching, List<String> command, Map<String, String> environment) {
         Optional<Warm> warm = section.section("warm").flatMap(this::warm);
-        if (section.has("warm")) fits("warm", "need a known user and cannot start in advance");
-        int seats = section.number("seats", 1, Launching.SEATS_MOST, 1);
+        if (section.has("warm")) checkSupported("warm", "need a known user and cannot start in advance");
+        int seats = section.number("seats", 1, Launching.MAX_SEATS, 1);
         if (seats > 1) {
-            fits("seats", "cannot be shared between users");
+            checkSupported("seats", "cannot be shared between users");
             if (command.stream().anyMatch(word -> word.contains(PREFIX)))
                 section.error(
                         "seats",
@@ -49,31 +49,31 @@ final class LaunchingReader {
         return warm.map(launching::with).orElse(launching).withSeats(seats);
     }
 
-    /// A wrong value is reported and counts as its default.
+    /// Reads the `warm` section. An invalid value is reported and replaced by its default.
     private Optional<Warm> warm(SectionReader warm) {
-        int most = warm.number("max", 1, Warm.MOST, Warm.MOST);
-        int free = warm.number("min-free", 0, Warm.MOST, 1);
-        Duration ttl = warm.duration("ttl", Warm.LEAST_TTL, Warm.MOST_TTL, Warm.DEFAULT_TTL);
+        int max = warm.number("max", 1, Warm.MAX_SESSIONS, Warm.MAX_SESSIONS);
+        int minFree = warm.number("min-free", 0, Warm.MAX_SESSIONS, 1);
+        Duration ttl = warm.duration("ttl", Warm.MIN_TTL, Warm.MAX_TTL, Warm.DEFAULT_TTL);
         List<ExpectedUsers> calendar = CalendarReader.read(warm);
-        warm.done();
-        if (free <= most) return Optional.of(new Warm(free, most, ttl, calendar));
-        warm.error("min-free", "must be at most `max` (" + most + "), not \"" + free + "\"");
+        warm.rejectUnknownKeys();
+        if (minFree <= max) return Optional.of(new Warm(minFree, max, ttl, calendar));
+        warm.error("min-free", "must be at most `max` (" + max + "), not \"" + minFree + "\"");
         return Optional.empty();
     }
 
-    private void fits(String key, String why) {
+    private void checkSupported(String key, String reason) {
         if (kind.filter(known -> !kinds.has(known, KindTrait.STARTS_FOR_ANYBODY))
                 .isPresent())
             section.error(
                     key,
                     "can only be used for the app kinds " + kinds.namesWith(KindTrait.STARTS_FOR_ANYBODY)
-                            + ", because sessions of other kinds " + why);
+                            + ", because sessions of other kinds " + reason);
         else if (service)
             section.error(
                     key,
                     "cannot be used for a service, because a service runs permanently instead of"
                             + " starting for each user");
         else if (section.has("files") && section.flag("files"))
-            section.error(key, "cannot be used with `files: true`, because sessions with a home directory " + why);
+            section.error(key, "cannot be used with `files: true`, because sessions with a home directory " + reason);
     }
 }

@@ -8,17 +8,17 @@ import java.util.stream.Stream;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
 
-/// A directory: OpenLDAP, Active Directory and others.
-/// @param servers      asked in this order: `ldaps://host`, or `ldap://host` with StartTLS
-/// @param insecure     no StartTLS: everybody on the way can read the passwords
-/// @param caFile       PEM; who signed the servers' certificates; empty: the machine's trust store
-/// @param bind         whom Carrel itself signs in as to search; empty: nobody
-/// @param passwordFile of `bind`
-/// @param base         below which people are
-/// @param groupsFrom   below which groups are
-/// @param filter       who of the people counts, as RFC 4515 writes it; empty: everybody
-/// @param username     attribute that holds people's names; empty: the usual one of this kind of directory
-/// @param id           attribute that tells people apart for ever; empty: the same
+/// The settings for signing in with an LDAP directory, such as OpenLDAP or Active Directory.
+/// @param servers the servers in the order in which they are tried, as `ldaps://host`, or `ldap://host` for StartTLS
+/// @param insecure whether to skip StartTLS, which sends passwords unencrypted
+/// @param caFile a PEM file with the CA of the servers' certificates, or empty to use the system trust store
+/// @param bind the account that Carrel binds as to search, or empty to search anonymously
+/// @param passwordFile the file that contains the password of `bind`
+/// @param base the search base for users
+/// @param groupsFrom the search base for groups
+/// @param filter an RFC 4515 filter that users must match, or empty to allow all users
+/// @param username the attribute that holds the user name, or empty for the directory type's default
+/// @param id the attribute that permanently identifies a user, or empty for the directory type's default
 public record LdapSettings(
         List<String> servers,
         boolean insecure,
@@ -30,8 +30,8 @@ public record LdapSettings(
         Optional<String> filter,
         Optional<String> username,
         Optional<String> id)
-        implements ProviderSettings.Way {
-    private static final int SERVERS_MOST = 8;
+        implements ProviderSettings.Mechanism {
+    private static final int MAX_SERVERS = 8;
     private static final Pattern SERVER = Pattern.compile("ldaps?://[^\\s/@?#]+/?");
     private static final Pattern ATTRIBUTE = Pattern.compile("[A-Za-z][A-Za-z0-9-]{0,63}");
 
@@ -44,7 +44,7 @@ public record LdapSettings(
         return Stream.of(caFile, passwordFile).flatMap(Optional::stream).toList();
     }
 
-    static LdapSettings read(SectionReader section, Path beside) {
+    static LdapSettings read(SectionReader section, Path baseDirectory) {
         for (String needed : List.of("servers", "base")) if (!section.has(needed)) section.error(needed, "is missing");
         if (section.has("bind") != section.has("password-file"))
             section.error(
@@ -52,14 +52,14 @@ public record LdapSettings(
                     "is missing; set both `bind` and `password-file`, or"
                             + " omit both settings to search anonymously");
         List<String> servers = section.list("servers", LdapSettings::server).orElse(List.of());
-        if (servers.size() > SERVERS_MOST) section.error("servers", "can have at most " + SERVERS_MOST + " servers");
+        if (servers.size() > MAX_SERVERS) section.error("servers", "can have at most " + MAX_SERVERS + " servers");
         String base = section.string("base").orElse("");
         return new LdapSettings(
                 servers,
                 section.flag("insecure"),
-                section.file("ca-file", beside),
+                section.file("ca-file", baseDirectory),
                 section.string("bind"),
-                section.file("password-file", beside),
+                section.file("password-file", baseDirectory),
                 base,
                 section.string("groups-from").orElse(base),
                 section.string("filter"),

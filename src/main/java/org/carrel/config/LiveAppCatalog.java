@@ -43,48 +43,51 @@ import org.carrel.feature.notices.Notice;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The apps of the settings file and of the apps directory, and what the portal shows of its house, followed as they
-/// change. One thread looks every second and is the only one that reads; everybody else sees the last good state. A bad
-/// change leaves all where it was and shows in `lastProblem`.
+/// Provides the apps from the settings file and the apps directory, and the portal's branding, and reloads them when
+/// they change.
+///
+/// A single thread polls the files every second. All other threads see the last valid state. An invalid change is not
+/// applied, and is reported by `lastProblem`.
 public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LiveAppCatalog.class);
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
-    /// a file that is being written must look the same twice, so far apart, before it is read
-    private static final Duration SETTLED_FOR = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    /// How long the files must stay unchanged before they are read, to avoid reading a partly written file.
+    private static final Duration SETTLE_TIME = Duration.ofMillis(200);
     private static final int SETTLE_TRIES = 25;
-    private static final Duration OBSTACLE_KEPT = Duration.ofSeconds(30);
+    private static final Duration PROBLEM_CACHE_TTL = Duration.ofSeconds(30);
     private static final Duration DIRECTORY_TIMEOUT = Duration.ofSeconds(2);
-    /// R may be asked, too
-    private static final Duration OBSTACLE_TIMEOUT = Duration.ofSeconds(20);
+    /// The timeout for checking whether an app can start. The check may have to run R.
+    private static final Duration PROBLEM_CHECK_TIMEOUT = Duration.ofSeconds(20);
 
-    private static final Duration RELOAD_PATIENCE = Duration.ofSeconds(20);
+    private static final Duration RELOAD_TIMEOUT = Duration.ofSeconds(20);
 
     private final Configuration configuration;
-    private final Function<App, Optional<String>> obstacles;
+    private final Function<App, Optional<String>> problemCheck;
     private final Function<Owner, Set<String>> groups;
     private final InstantSource time;
     private final Audit audit;
     private final Logos logos;
-    private final BlockingQueue<CompletableFuture<SettingsReport>> asked = new ArrayBlockingQueue<>(16);
-    /// by id: several threads go through all apps each second, and the hash of a whole app is dear
-    private final ConcurrentHashMap<AppId, Known> known = new ConcurrentHashMap<>();
+    private final BlockingQueue<CompletableFuture<SettingsReport>> reloadRequests = new ArrayBlockingQueue<>(16);
+    /// The cached results of checking whether each app can start. The key is the app's ID, because hashing a whole
+    /// app is expensive and several threads look up every app each second.
+    private final ConcurrentHashMap<AppId, CachedCheck> checkCache = new ConcurrentHashMap<>();
     private final FileTimeouts files = new FileTimeouts();
     private final Thread watcher;
     private volatile State state;
     private volatile Inputs inputs = new Inputs(Set.of(), true);
 
-    /// @param settings with apps of the file only
-    /// @param dropped  apps of the directory, by id
-    /// @param problem  with errors; empty when the last reading was good
+    /// @param settings the settings, which include only the apps of the settings file
+    /// @param directoryApps the apps of the apps directory, by ID
+    /// @param problem the report of the last reload if it had errors, otherwise empty
     private record State(
             Settings settings,
-            Map<AppId, App> dropped,
+            Map<AppId, App> directoryApps,
             List<App> apps,
             Map<AppId, App> byId,
             Set<AppId> appIds,
             ServiceAddresses services,
             Optional<SettingsReport> problem) {
-        boolean offersAs(State other) {
+        boolean hasSameApps(State other) {
             return apps.equals(other.apps) && settings.machines().equals(other.settings.machines());
         }
 
@@ -101,12 +104,12 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
     /// @param areValid false while the settings file has errors; the earlier paths are then still included
     public record Inputs(Set<Path> paths, boolean areValid) {}
 
-    private record Known(App app, Optional<String> obstacle, Instant at) {}
+    private record CachedCheck(App app, Optional<String> startProblem, Instant at) {}
 
     private LiveAppCatalog(
             Configuration configuration,
             Settings settings,
-            Function<App, Optional<String>> obstacles,
+            Function<App, Optional<String>> problemCheck,
             Function<Owner, Set<String>> groups,
             InstantSource time,
             Audit audit) {
@@ -114,31 +117,35 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
         this.groups = groups;
         this.configuration = configuration;
         this.logos = new Logos(configuration.path().resolveSibling("logos"));
-        this.obstacles = obstacles;
+        this.problemCheck = problemCheck;
         this.time = time;
         this.state = withDirectory(settings, Map.of(), Optional.empty(), new SettingsReport.Collector());
         this.watcher = Thread.ofPlatform().daemon().name("catalogue").unstarted(this::watch);
     }
 
-    /// @param settings  as loaded just now from the same configuration
-    /// @param obstacles why an app can't be started here; asked at most every 30 s for each app, may block
-    /// @param groups    of a user, now; never blocks
-    /// @param audit     hears of every reading that found a change
+    /// Creates the catalog and starts watching the files.
+    /// @param settings the settings that were just loaded from `configuration`
+    /// @param problemCheck returns the reason why an app cannot start on this node; it may block, and is called at
+    ///     most every 30 seconds for each app
+    /// @param groups returns a user's current groups without blocking
+    /// @param audit records every reload that finds a change
     public static LiveAppCatalog open(
             Configuration configuration,
             Settings settings,
-            Function<App, Optional<String>> obstacles,
+            Function<App, Optional<String>> problemCheck,
             Function<Owner, Set<String>> groups,
             InstantSource time,
             Audit audit) {
-        LiveAppCatalog catalogue = new LiveAppCatalog(configuration, settings, obstacles, groups, time, audit);
-        catalogue.watcher.start();
-        return catalogue;
+        LiveAppCatalog catalog = new LiveAppCatalog(configuration, settings, problemCheck, groups, time, audit);
+        catalog.watcher.start();
+        return catalog;
     }
 
     @Override
     public List<Entry> entries() {
-        return state.apps().stream().map(app -> new Entry(app, obstacle(app))).toList();
+        return state.apps().stream()
+                .map(app -> new Entry(app, startProblem(app)))
+                .toList();
     }
 
     @Override
@@ -153,7 +160,7 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
 
     @Override
     public Optional<Entry> find(AppId id) {
-        return Optional.ofNullable(state.byId().get(id)).map(app -> new Entry(app, obstacle(app)));
+        return Optional.ofNullable(state.byId().get(id)).map(app -> new Entry(app, startProblem(app)));
     }
 
     @Override
@@ -167,8 +174,8 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
     }
 
     @Override
-    public Optional<String> countedWith(Owner user) {
-        return state.settings().groups().countedWith(groups.apply(user));
+    public Optional<String> quotaGroup(Owner user) {
+        return state.settings().groups().accountingGroup(groups.apply(user));
     }
 
     @Override
@@ -182,33 +189,33 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
     }
 
     @Override
-    public Optional<Logo> houseLogo() {
+    public Optional<Logo> portalLogo() {
         return branding().logo().flatMap(file -> Logos.at(Path.of(file)));
     }
 
-    /// What all users are told by the settings, now or at another time.
+    /// Returns the notices for all users from the settings, including past and future notices.
     public List<Notice> notices() {
         return state.settings().notices();
     }
 
-    /// Where the services of the present apps are; one read.
+    /// Returns a consistent snapshot of the current services' addresses.
     public ServiceAddresses services() {
         return state.services();
     }
 
-    /// What is wrong with the present files, while the apps of before stay; empty when all is well.
+    /// Returns the errors that prevent the current files from being applied, or empty if the files are valid.
     public Optional<SettingsReport> lastProblem() {
         return state.problem();
     }
 
-    /// Reads now, whether or not anything seems to have changed.
-    /// @return what there is to say about the files
+    /// Reloads the files immediately, even if they appear unchanged.
+    /// @return the errors and warnings about the files
     public SettingsReport reload() throws InterruptedException {
         CompletableFuture<SettingsReport> answer = new CompletableFuture<>();
-        if (!watcher.isAlive() || !asked.offer(answer))
+        if (!watcher.isAlive() || !reloadRequests.offer(answer))
             throw new IllegalStateException("the app catalog is closed or busy");
         try {
-            return answer.get(RELOAD_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            return answer.get(RELOAD_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException failed) {
             throw new IllegalStateException("could not reload the settings in time", failed);
         }
@@ -230,11 +237,11 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
     }
 
     private void watch() {
-        // what changed between the first reading and now would be missed otherwise: the first look always reads
+        // The first poll always reloads, so that changes made since the initial load are not missed.
         String seen = "";
         while (!Thread.currentThread().isInterrupted()) {
             try {
-                seen = look(seen);
+                seen = check(seen);
             } catch (InterruptedException closed) {
                 return;
             } catch (RuntimeException bug) {
@@ -243,28 +250,31 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
         }
     }
 
-    /// Waits for its time or for somebody's wanted. @return the fingerprint of what was read last
-    private String look(String seen) throws InterruptedException {
-        CompletableFuture<SettingsReport> ask = asked.poll(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+    /// Waits for the poll interval or a reload request, and then reloads if necessary.
+    /// @return the fingerprint of the files that were last read
+    private String check(String seen) throws InterruptedException {
+        CompletableFuture<SettingsReport> request =
+                reloadRequests.poll(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         String now = fingerprint();
-        if (ask == null && now.equals(seen)) return seen;
-        if (ask == null) now = settled(now);
+        if (request == null && now.equals(seen)) return seen;
+        if (request == null) now = awaitStableFingerprint(now);
         try {
             SettingsReport report = read();
-            if (ask != null) ask.complete(report);
-            // asking R what it has takes half a second; done here, nobody's page waits for it
+            if (request != null) request.complete(report);
+            // Fill the cache now, so that no page request has to wait. Querying R for its packages takes half a second.
             entries();
         } finally {
-            // a reader that waits must not wait for nothing when reading failed
-            if (ask != null) ask.completeExceptionally(new IllegalStateException("could not read the settings"));
+            // If reading failed, wake the waiting caller instead of letting it time out.
+            if (request != null)
+                request.completeExceptionally(new IllegalStateException("could not read the settings"));
         }
         return now;
     }
 
-    private String settled(String first) throws InterruptedException {
+    private String awaitStableFingerprint(String first) throws InterruptedException {
         String before = first;
-        for (int look = 0; look < SETTLE_TRIES; look++) {
-            Thread.sleep(SETTLED_FOR);
+        for (int attempt = 0; attempt < SETTLE_TRIES; attempt++) {
+            Thread.sleep(SETTLE_TIME);
             String now = fingerprint();
             if (now.equals(before)) return now;
             before = now;
@@ -279,51 +289,52 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
 
     private SettingsReport read() {
         State before = state;
-        SettingsReport.Collector ofFile = new SettingsReport.Collector();
-        SettingsReport.Collector ofDirectory = new SettingsReport.Collector();
-        Loaded loaded = configuration.load(false, ofFile);
+        SettingsReport.Collector fileFindings = new SettingsReport.Collector();
+        SettingsReport.Collector directoryFindings = new SettingsReport.Collector();
+        Loaded loaded = configuration.load(false, fileFindings);
         Settings settings = switch (loaded) {
             case Loaded.Usable usable -> usable.settings();
             case Loaded.Unusable unusable -> before.settings();
         };
-        State next = withDirectory(settings, before.dropped(), Optional.of(loaded.report()), ofDirectory);
+        State next = withDirectory(settings, before.directoryApps(), Optional.of(loaded.report()), directoryFindings);
         Set<Path> paths = new HashSet<>(next.problem().isPresent() ? inputs.paths() : Set.of());
-        paths.addAll(ofFile.files());
-        paths.addAll(ofDirectory.files());
+        paths.addAll(fileFindings.files());
+        paths.addAll(directoryFindings.files());
         paths.add(logos.directory());
         inputs = new Inputs(Set.copyOf(paths), loaded instanceof Loaded.Usable);
         warnWhenRestartIsNeeded(before.settings(), settings);
         state = next;
-        known.keySet().retainAll(next.appIds());
-        tell(before, next);
-        if (!before.problem().equals(next.problem()) || !before.offersAs(next)) noteReading(next);
+        checkCache.keySet().retainAll(next.appIds());
+        logChanges(before, next);
+        if (!before.problem().equals(next.problem()) || !before.hasSameApps(next)) auditReload(next);
         return next.problem().orElse(loaded.report());
     }
 
-    /// Adds the apps of the directory; a directory that is wrong now keeps the app it gave before.
+    /// Adds the apps of the apps directory. If an app's directory now has errors, the app's previous definition is
+    /// kept.
     private State withDirectory(
             Settings settings,
             Map<AppId, App> before,
-            Optional<SettingsReport> ofFile,
+            Optional<SettingsReport> fileFindings,
             SettingsReport.Collector findings) {
         Set<AppId> taken = new HashSet<>();
         settings.apps().forEach(app -> taken.add(app.id()));
         settings.machines().forEach(app -> taken.add(app.id()));
-        Map<AppId, App> dropped = new HashMap<>();
+        Map<AppId, App> directoryApps = new HashMap<>();
         for (var found : new AppsDirectory(settings, configuration.kinds()).scan(taken, findings))
             found.app()
                     .or(() -> Optional.ofNullable(before.get(found.id())))
-                    .ifPresent(app -> dropped.put(found.id(), app));
+                    .ifPresent(app -> directoryApps.put(found.id(), app));
         List<App> apps = new ArrayList<>(settings.apps());
-        dropped.values().stream()
+        directoryApps.values().stream()
                 .sorted((a, b) -> a.id().compareTo(b.id()))
-                .limit(Math.max(0, SettingsReader.APPS_MOST - apps.size()))
+                .limit(Math.max(0, SettingsReader.MAX_APPS - apps.size()))
                 .forEach(apps::add);
         Map<AppId, App> byId = apps.stream().collect(Collectors.toMap(App::id, app -> app, (first, _) -> first));
-        SettingsReport report = ofFile.orElse(SettingsReport.CLEAN).plus(findings.report());
+        SettingsReport report = fileFindings.orElse(SettingsReport.CLEAN).plus(findings.report());
         return new State(
                 settings,
-                Map.copyOf(dropped),
+                Map.copyOf(directoryApps),
                 List.copyOf(apps),
                 byId,
                 Collections.unmodifiableSet(byId.keySet()),
@@ -331,19 +342,19 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
                 report.hasErrors() ? Optional.of(report) : Optional.empty());
     }
 
-    private void noteReading(State read) {
+    private void auditReload(State read) {
         String outcome = read.problem()
                 .map(problem -> "not applied: " + problem.lines().getFirst())
                 .orElse(Audit.Entry.OK);
-        audit.note(Audit.Entry.of(Audit.What.SETTINGS_READ, "", outcome).with("apps", read.ids()));
+        audit.note(Audit.Entry.of(Audit.EventType.SETTINGS_READ, "", outcome).with("apps", read.ids()));
     }
 
-    private static void tell(State before, State next) {
+    private static void logChanges(State before, State next) {
         next.problem()
                 .filter(problem -> !before.problem().equals(Optional.of(problem)))
                 .ifPresent(problem -> problem.lines().forEach(line -> log.warn("could not apply settings: {}", line)));
         if (before.problem().isPresent() && next.problem().isEmpty()) log.info("settings are valid again");
-        if (!before.offersAs(next)) log.info("apps changed apps={}", next.ids());
+        if (!before.hasSameApps(next)) log.info("apps changed apps={}", next.ids());
         if (!before.settings().branding().equals(next.settings().branding())
                 || !before.settings().notices().equals(next.settings().notices()))
             log.info(
@@ -357,20 +368,20 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
     }
 
     private static void warnWhenRestartIsNeeded(Settings before, Settings after) {
-        if (!before.lasting().equals(after.lasting()))
+        if (!before.withoutReloadable().equals(after.withoutReloadable()))
             log.warn("some changed settings require a restart; only the `apps`, `groups`,"
                     + " `portal` and `notices` sections are reloaded automatically");
     }
 
-    private Optional<String> obstacle(App app) {
+    private Optional<String> startProblem(App app) {
         Instant now = time.instant();
-        Known entry = known.get(app.id());
-        if (entry != null && entry.app().equals(app) && now.isBefore(entry.at().plus(OBSTACLE_KEPT)))
-            return entry.obstacle();
+        CachedCheck entry = checkCache.get(app.id());
+        if (entry != null && entry.app().equals(app) && now.isBefore(entry.at().plus(PROBLEM_CACHE_TTL)))
+            return entry.startProblem();
         try {
-            Optional<String> obstacle = look(app);
-            known.put(app.id(), new Known(app, obstacle, now));
-            return obstacle;
+            Optional<String> startProblem = check(app);
+            checkCache.put(app.id(), new CachedCheck(app, startProblem, now));
+            return startProblem;
         } catch (FileTimeoutException hangs) {
             return Optional.of(String.valueOf(hangs.getMessage()));
         } catch (IOException impossible) {
@@ -381,12 +392,14 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
         }
     }
 
-    /// One app's directory that hangs keeps nobody from the pages that show all apps.
-    private Optional<String> look(App app) throws IOException, InterruptedException {
-        if (app.directory().isEmpty()) return obstacles.apply(app);
+    /// Checks whether the app can start. The timeouts prevent one hanging directory from blocking the pages that
+    /// list all apps.
+    private Optional<String> check(App app) throws IOException, InterruptedException {
+        if (app.directory().isEmpty()) return problemCheck.apply(app);
         Path directory = Path.of(app.directory().get());
         files.run(directory, DIRECTORY_TIMEOUT, () -> Files.exists(directory));
-        // in a turn of its own: it may start R, and who waited behind it for the short time would blame the disk
-        return files.run(directory.resolve("."), OBSTACLE_TIMEOUT, () -> obstacles.apply(app));
+        // Use a different path, so that this check is queued separately. It may start R, and a call with the short
+        // timeout that waited behind it would wrongly report a hanging disk.
+        return files.run(directory.resolve("."), PROBLEM_CHECK_TIMEOUT, () -> problemCheck.apply(app));
     }
 }

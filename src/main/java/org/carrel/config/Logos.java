@@ -6,47 +6,47 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.carrel.domain.app.AppId;
 import org.carrel.config.catalog.AppCatalog.Logo;
+import org.carrel.domain.app.AppId;
 
-/// Pictures of apps: `logos/<app>.svg`, `.png`, `.jpg` or `.webp` beside the settings file, each at most 512 KiB. They
-/// are looked at as they are asked for, so nothing has to be read again when one comes or changes.
+/// Finds app logos, which are stored as `logos/<app>.svg`, `.png`, `.jpg` or `.webp` next to the settings file. A logo
+/// can be at most 512 KiB. Files are looked up on every request, so a new or changed logo needs no reload.
 record Logos(Path directory) {
-    static final int BYTES_MOST = 512 << 10;
-    private static final Map<String, String> TYPES = new LinkedHashMap<>();
+    static final int MAX_BYTES = 512 << 10;
+    private static final Map<String, String> MEDIA_TYPES = new LinkedHashMap<>();
 
     static {
-        TYPES.put("svg", "image/svg+xml");
-        TYPES.put("png", "image/png");
-        TYPES.put("jpg", "image/jpeg");
-        TYPES.put("webp", "image/webp");
+        MEDIA_TYPES.put("svg", "image/svg+xml");
+        MEDIA_TYPES.put("png", "image/png");
+        MEDIA_TYPES.put("jpg", "image/jpeg");
+        MEDIA_TYPES.put("webp", "image/webp");
     }
 
     Optional<Logo> of(AppId app) {
-        for (String ending : TYPES.keySet()) {
-            Optional<Logo> logo = at(directory.resolve(app + "." + ending));
+        for (String extension : MEDIA_TYPES.keySet()) {
+            Optional<Logo> logo = at(directory.resolve(app + "." + extension));
             if (logo.isPresent()) return logo;
         }
         return Optional.empty();
     }
 
-    static boolean isPicture(String name) {
-        return TYPES.containsKey(ending(name));
+    static boolean hasImageExtension(String name) {
+        return MEDIA_TYPES.containsKey(extension(name));
     }
 
-    /// @return empty when it isn't there, can't be read or is too large
+    /// Returns the logo, or empty if the file is missing, unreadable or too large.
     static Optional<Logo> at(Path file) {
-        String type = TYPES.get(ending(file.toString()));
-        return type != null && isFit(file) ? Optional.of(new Logo(file, type)) : Optional.empty();
+        String type = MEDIA_TYPES.get(extension(file.toString()));
+        return type != null && isUsable(file) ? Optional.of(new Logo(file, type)) : Optional.empty();
     }
 
-    private static String ending(String name) {
+    private static String extension(String name) {
         return name.substring(name.lastIndexOf('.') + 1);
     }
 
-    private static boolean isFit(Path file) {
+    private static boolean isUsable(Path file) {
         try {
-            return Files.isRegularFile(file) && Files.isReadable(file) && Files.size(file) <= BYTES_MOST;
+            return Files.isRegularFile(file) && Files.isReadable(file) && Files.size(file) <= MAX_BYTES;
         } catch (IOException gone) {
             return false;
         }

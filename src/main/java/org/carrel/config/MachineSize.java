@@ -7,24 +7,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/// What defaults and shares in the settings refer to.
-/// @param hostName    as the machine calls itself; made fit for the name of a node
-/// @param memoryBytes all of it, or what a surrounding limit leaves
-/// @param cores       at least 1
-/// @param gpus        those that NVIDIA's driver has found
+/// The name and resources of a machine, on which defaults and percentages in the settings are based.
+/// @param hostName the machine's host name, converted to a valid node name
+/// @param memoryBytes the installed memory, or the cgroup limit if that is lower
+/// @param cores the number of cores, at least 1
+/// @param gpus the number of GPUs that the NVIDIA driver has detected
 public record MachineSize(String hostName, long memoryBytes, int cores, int gpus) {
     public MachineSize {
         require(memoryBytes > 0 && cores > 0, "the machine's memory size and core count must both be greater than 0");
-        hostName = fit(hostName);
+        hostName = toNodeName(hostName);
     }
 
-    /// Without GPUs.
+    /// Describes a machine without GPUs.
     public MachineSize(String hostName, long memoryBytes, int cores) {
         this(hostName, memoryBytes, cores, 0);
     }
 
-    /// This machine; a limit of a control group counts when it is lower.
-    public static MachineSize here() {
+    /// Detects this machine's resources. A cgroup memory limit applies if it is lower than the installed memory.
+    public static MachineSize detect() {
         long memory = installedBytes();
         for (String limit : new String[] {"/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"}) {
             String text = firstLine(Path.of(limit));
@@ -38,9 +38,9 @@ public record MachineSize(String hostName, long memoryBytes, int cores, int gpus
     }
 
     private static long installedBytes() {
-        String[] words = firstLine(Path.of("/proc/meminfo")).split("\\s+"); // MemTotal:  24680404 kB
-        return words.length > 1 && words[1].matches("\\d{1,15}")
-                ? Long.parseLong(words[1]) << 10
+        String[] fields = firstLine(Path.of("/proc/meminfo")).split("\\s+"); // Example: "MemTotal:  24680404 kB"
+        return fields.length > 1 && fields[1].matches("\\d{1,15}")
+                ? Long.parseLong(fields[1]) << 10
                 : Runtime.getRuntime().maxMemory();
     }
 
@@ -52,7 +52,7 @@ public record MachineSize(String hostName, long memoryBytes, int cores, int gpus
         }
     }
 
-    private static String fit(String name) {
+    private static String toNodeName(String name) {
         String label =
                 name.strip().toLowerCase(Locale.ROOT).replaceFirst("\\..*", "").replaceAll("[^a-z0-9-]", "-");
         label = label.replaceFirst("^-+", "");

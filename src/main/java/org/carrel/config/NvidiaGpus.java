@@ -9,15 +9,15 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The graphics processors that NVIDIA's driver has found, by the names that its tools, CUDA and container engines know
-/// them by: these stay theirs when one of them fails. Source: NVIDIA driver README, "/proc Interface".
-/// @param directory of the driver, with one for each
+/// Lists the GPUs that the NVIDIA driver has detected, by UUID. NVIDIA's tools, CUDA and container engines accept these
+/// UUIDs, which do not change when another GPU fails. Source: NVIDIA driver README, "/proc Interface".
+/// @param directory the driver's directory, which has one subdirectory for each GPU
 public record NvidiaGpus(Path directory) {
-    /// of one machine
-    public static final int MOST = 64;
+    /// The maximum number of GPUs in one machine.
+    public static final int MAX_GPUS = 64;
 
     private static final String UUID = "GPU UUID:";
-    /// instead of the digits of a GPU that no program has used since the machine started
+    /// The driver prints this character in place of the UUID's digits if no program has used the GPU since boot.
     private static final String UNKNOWN = "?";
 
     public static NvidiaGpus ofThisMachine() {
@@ -25,21 +25,24 @@ public record NvidiaGpus(Path directory) {
     }
 
     int count() {
-        return found().size();
+        return detectUuids().size();
     }
 
-    /// @param count that sessions may have; where the driver doesn't know the names of so many, they are called by
-    ///              numbers, in the order of their slots
+    /// Returns the GPUs' UUIDs, or their indexes in slot order if the driver does not know enough UUIDs.
+    /// @param count the number of GPUs that sessions may use
     public List<String> names(int count) {
-        List<String> found = found();
+        List<String> found = detectUuids();
         return found.size() >= count && found.stream().noneMatch(name -> name.contains(UNKNOWN))
                 ? found.subList(0, count)
                 : IntStream.range(0, count).mapToObj(Integer::toString).toList();
     }
 
-    private List<String> found() {
+    private List<String> detectUuids() {
         try (Stream<Path> all = Files.list(directory)) {
-            return all.sorted().limit(MOST).flatMap(gpu -> uuid(gpu).stream()).toList();
+            return all.sorted()
+                    .limit(MAX_GPUS)
+                    .flatMap(gpu -> uuid(gpu).stream())
+                    .toList();
         } catch (IOException | UncheckedIOException none) {
             return List.of();
         }

@@ -11,16 +11,16 @@ import java.util.stream.Stream;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
 
-/// OpenID Connect.
-/// @param issuer     as the provider writes it; its discovery document lies below
-/// @param secretFile of the client; empty: a public client, which has PKCE alone
-/// @param username   claim that holds the name of a newcomer
-/// @param groups     claim that holds the groups
-/// @param portal     address by which browsers reach the portal, where it can't be told from `hosts`
-/// @param sessionTokens sessions get an access token of their user's
-/// @param caFile     PEM; the CA of the provider's certificate; empty: the machine's trust store
-/// @param parameters added to each authorization request
-/// @param confirmBySignIn a new sign-in confirms a user's identity even without `auth_time` (ADR 61)
+/// The settings for signing in with an OpenID Connect provider.
+/// @param issuer the issuer URL exactly as the provider spells it, which is also the base URL of the discovery document
+/// @param secretFile the file with the client secret, or empty for a public client that relies on PKCE alone
+/// @param username the claim from which a new user's name is taken
+/// @param groups the claim that holds the groups
+/// @param portal the portal's public URL, if it cannot be derived from `hosts`
+/// @param sessionTokens whether sessions receive an access token for their user
+/// @param caFile a PEM file with the CA of the provider's certificate, or empty to use the system trust store
+/// @param parameters additional parameters for each authorization request
+/// @param confirmBySignIn whether a new sign-in confirms a user's identity even without `auth_time` (ADR 61)
 public record OidcSettings(
         URI issuer,
         String clientId,
@@ -34,23 +34,25 @@ public record OidcSettings(
         AllowRule allow,
         Map<String, String> parameters,
         boolean confirmBySignIn)
-        implements ProviderSettings.Way {
+        implements ProviderSettings.Mechanism {
     public static final String DEFAULT_USERNAME = "preferred_username";
     private static final int MAX_PARAMETERS = 16;
-    /// The security of the code flow depends on these.
+    /// The parameters that cannot be overridden, because the security of the authorization code flow depends on
+    /// them.
     private static final Pattern RESERVED_PARAMETER = Pattern.compile(
             "client_id|redirect_uri|response_(type|mode)|scope|state|nonce|code_challenge(_method)?|request(_uri)?|max_age");
-    /// Anybody can get an account at these. The tenant is the one of personal Microsoft accounts.
+    /// The issuers at which anybody can create an account. The Microsoft tenant ID is the one for personal
+    /// accounts.
     private static final Pattern PUBLIC_ISSUER = Pattern.compile(
             "https://(accounts\\.google\\.com|gitlab\\.com|orcid\\.org|cilogon\\.org|appleid\\.apple\\.com"
                     + "|[^/]+\\.auth0\\.com|login\\.microsoftonline\\.com/9188040d-6c67-4c5b-b112-36a304b66dad)(/.*)?");
     private static final Pattern PORTAL = Pattern.compile("https?://[a-z0-9.\\[\\]:-]+");
     private static final Pattern ISSUER = Pattern.compile("https?://[^\\s/@?#]+(/[^\\s?#]*)?");
 
-    /// those of this kind
+    /// Returns the settings of the providers that use OpenID Connect.
     public static Stream<OidcSettings> of(List<ProviderSettings> providers) {
         return providers.stream()
-                .map(ProviderSettings::way)
+                .map(ProviderSettings::mechanism)
                 .filter(OidcSettings.class::isInstance)
                 .map(OidcSettings.class::cast);
     }
@@ -83,7 +85,7 @@ public record OidcSettings(
         return scopes.contains("offline_access") || "offline".equals(parameters.get("access_type"));
     }
 
-    /// Risks of valid settings, for `carrel check`.
+    /// Returns warnings about valid but risky settings, for `carrel check`.
     List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         boolean isGoogle = "accounts.google.com".equals(issuer.getHost());
@@ -103,7 +105,7 @@ public record OidcSettings(
     }
 
     private static Map<String, String> parameters(SectionReader section) {
-        Map<String, String> parameters = section.texts("parameters");
+        Map<String, String> parameters = section.stringMap("parameters");
         if (parameters.size() > MAX_PARAMETERS)
             section.error("parameters", "can have at most " + MAX_PARAMETERS + " parameters");
         for (String name : parameters.keySet())

@@ -4,9 +4,9 @@ import java.util.regex.Pattern;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
 
-/// The accounts of the machine, asked by PAM.
-/// @param service its file below `/etc/pam.d`
-public record PamSettings(String service) implements ProviderSettings.Way {
+/// The settings for signing in with the machine's system accounts through PAM.
+/// @param service the name of the service's file in `/etc/pam.d`
+public record PamSettings(String service) implements ProviderSettings.Mechanism {
     private static final Pattern SERVICE = Pattern.compile("[a-z][a-z0-9_-]{0,63}");
 
     static PamSettings read(SectionReader section) {

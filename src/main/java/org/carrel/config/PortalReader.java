@@ -14,16 +14,16 @@ import org.carrel.base.yaml.SectionReader;
 import org.carrel.domain.portal.AccentColor;
 import org.carrel.domain.portal.Branding;
 
-/// `portal`: the house whose portal it is.
+/// Reads the `portal` section, which defines the organization's branding.
 public final class PortalReader {
-    /// those the pages have words in, by their codes
+    /// The resource that lists, by code, the languages into which the pages are translated.
     private static final String LANGUAGES = "/web/messages/languages.json";
 
     private PortalReader() {}
 
     static Branding read(SectionReader top, Path base) {
         SectionReader section = top.sectionOrEmpty("portal");
-        Branding usual = Branding.USUAL;
+        Branding defaults = Branding.DEFAULT;
         Optional<Path> logo = section.value("logo", text -> section.fileAt(base, logo(text)));
         if (logo.isPresent() && Logos.at(logo.get()).isEmpty())
             section.warning(
@@ -31,18 +31,19 @@ public final class PortalReader {
                     "must be a readable file of at most 512K; check the file " + logo.get()
                             + ". Until this is fixed, pages show the Carrel logo");
         Branding branding = new Branding(
-                section.value("name", text -> text(text, 1, Branding.NAME_MOST)).orElse(usual.name()),
+                section.value("name", text -> text(text, 1, Branding.MAX_NAME_LENGTH))
+                        .orElse(defaults.name()),
                 logo.map(Path::toString),
                 section.value("color", PortalReader::color),
-                section.list("languages", PortalReader::language).orElse(usual.languages()),
-                section.value("contact", text -> text(text, 0, Branding.CONTACT_MOST))
-                        .orElse(usual.contact()));
-        section.done();
+                section.list("languages", PortalReader::language).orElse(defaults.languages()),
+                section.value("contact", text -> text(text, 0, Branding.MAX_CONTACT_LENGTH))
+                        .orElse(defaults.contact()));
+        section.rejectUnknownKeys();
         return branding;
     }
 
     private static String logo(String text) {
-        if (!Logos.isPicture(text))
+        if (!Logos.hasImageExtension(text))
             throw new InvalidValueException("must be a file that ends in .svg, .png, .jpg or .webp", text);
         return text;
     }
@@ -67,7 +68,7 @@ public final class PortalReader {
 
     public static List<String> languages() {
         try (InputStream file = PortalReader.class.getResourceAsStream(LANGUAGES)) {
-            if (file == null) return List.of("en"); // the program was built without its pages
+            if (file == null) return List.of("en"); // Carrel was built without its web pages.
             List<String> codes = new ArrayList<>();
             for (Iterator<String> names = Json.readTree(file.readAllBytes()).fieldNames(); names.hasNext(); )
                 codes.add(names.next());
@@ -77,11 +78,11 @@ public final class PortalReader {
         }
     }
 
-    private static String text(String text, int least, int most) {
+    private static String text(String text, int minLength, int maxLength) {
         String stripped = text.strip();
-        if (stripped.length() < least || stripped.length() > most)
+        if (stripped.length() < minLength || stripped.length() > maxLength)
             throw new IllegalArgumentException(
-                    "must have " + least + " to " + most + " characters, not " + stripped.length());
+                    "must have " + minLength + " to " + maxLength + " characters, not " + stripped.length());
         return stripped;
     }
 }

@@ -14,44 +14,45 @@ import org.carrel.domain.user.GroupMapping;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.RegisteredUser;
 
-/// A way to sign in beside the users file.
-/// @param title  what its button says
-/// @param groups of the provider that count here
-public record ProviderSettings(ProviderId id, String title, GroupMapping groups, Way way) {
-    static final int MOST = 16;
-    private static final int TITLE_MOST = 60;
+/// The settings of an identity provider, with which users can sign in as an alternative to the users file.
+/// @param title the label of the provider's sign-in button
+/// @param groups the mapping from the provider's groups to Carrel's groups
+public record ProviderSettings(ProviderId id, String title, GroupMapping groups, Mechanism mechanism) {
+    static final int MAX_PROVIDERS = 16;
+    private static final int MAX_TITLE_LENGTH = 60;
     private static final List<String> KINDS = List.of("oidc", "ldap", "pam", "header");
 
-    /// How people prove who they are there.
-    public sealed interface Way permits OidcSettings, LdapSettings, PamSettings, HeaderSettings {
-        /// Read again and again while Carrel runs.
+    /// The settings that are specific to the provider's authentication mechanism.
+    public sealed interface Mechanism permits OidcSettings, LdapSettings, PamSettings, HeaderSettings {
+        /// Returns the files that Carrel rereads while it runs.
         default List<Path> files() {
             return List.of();
         }
     }
 
-    /// @param signIn the section `sign-in`
+    /// @param signIn the `sign-in` section
     static List<ProviderSettings> read(SectionReader signIn, Path base) {
         List<ProviderSettings> providers = new ArrayList<>();
         SectionReader section = signIn.sectionOrEmpty("providers");
-        if (section.keys().size() > MOST) signIn.error("providers", "can have at most " + MOST + " providers");
+        if (section.keys().size() > MAX_PROVIDERS)
+            signIn.error("providers", "can have at most " + MAX_PROVIDERS + " providers");
         for (String name : section.keys()) {
             Optional<ProviderId> id = id(section, name);
             Optional<SectionReader> inner = section.section(name);
             if (id.isPresent() && inner.isPresent())
-                one(id.get(), inner.get(), base).ifPresent(providers::add);
+                readProvider(id.get(), inner.get(), base).ifPresent(providers::add);
         }
         return List.copyOf(providers);
     }
 
     public boolean givesSessionTokens() {
-        return way instanceof OidcSettings oidc && oidc.sessionTokens();
+        return mechanism instanceof OidcSettings oidc && oidc.sessionTokens();
     }
 
     private static Optional<ProviderId> id(SectionReader section, String name) {
         try {
             return Optional.of(new ProviderId(name));
-        } catch (IllegalArgumentException unfit) {
+        } catch (IllegalArgumentException invalid) {
             section.error(
                     name,
                     "is not a valid provider name; use 1 to 32 characters (a-z, 0-9 and -), starting with a letter");
@@ -59,43 +60,45 @@ public record ProviderSettings(ProviderId id, String title, GroupMapping groups,
         }
     }
 
-    private static Optional<ProviderSettings> one(ProviderId id, SectionReader section, Path base) {
+    private static Optional<ProviderSettings> readProvider(ProviderId id, SectionReader section, Path base) {
         String title = section.value("title", ProviderSettings::title).orElse(id.value());
         GroupMapping groups = groups(section);
         Optional<String> kind = section.value("kind", ProviderSettings::kind);
         if (!section.has("kind")) section.error("kind", "is missing; set it to one of " + String.join(", ", KINDS));
         if (kind.isEmpty()) return Optional.empty();
-        Way way = switch (kind.get()) {
+        Mechanism mechanism = switch (kind.get()) {
             case "oidc" -> OidcSettings.read(section, base);
             case "ldap" -> LdapSettings.read(section, base);
             case "pam" -> PamSettings.read(section);
             default -> HeaderSettings.read(section);
         };
-        section.done();
-        return Optional.of(new ProviderSettings(id, title, groups, way));
+        section.rejectUnknownKeys();
+        return Optional.of(new ProviderSettings(id, title, groups, mechanism));
     }
 
-    /// `{stats: [CN=Statistics, stats-staff]}`, or `[stats]` where both sides call it the same.
+    /// Reads a group mapping such as `{stats: [CN=Statistics, stats-staff]}`, or a list such as `[stats]` if the
+    /// groups have the same names in Carrel and at the provider.
     private static GroupMapping groups(SectionReader section) {
-        Map<String, Set<String>> theirs = new LinkedHashMap<>();
+        Map<String, Set<String>> providerGroups = new LinkedHashMap<>();
         if (section.isSection("groups")) {
             SectionReader inner = section.sectionOrEmpty("groups");
-            for (String ours : inner.keys()) {
+            for (String localGroup : inner.keys()) {
                 try {
-                    AppReader.group(ours);
+                    AppReader.group(localGroup);
                 } catch (IllegalArgumentException wrong) {
-                    inner.error(ours, String.valueOf(wrong.getMessage()));
+                    inner.error(localGroup, String.valueOf(wrong.getMessage()));
                 }
-                inner.list(ours, String::strip).ifPresent(names -> theirs.put(ours, new HashSet<>(names)));
+                inner.list(localGroup, String::strip)
+                        .ifPresent(names -> providerGroups.put(localGroup, new HashSet<>(names)));
             }
         } else
             section.list("groups", AppReader::group)
-                    .ifPresent(names -> names.forEach(name -> theirs.put(name, Set.of(name))));
-        if (theirs.size() > RegisteredUser.GROUPS_MOST) {
-            section.error("groups", "can have at most " + RegisteredUser.GROUPS_MOST + " groups");
+                    .ifPresent(names -> names.forEach(name -> providerGroups.put(name, Set.of(name))));
+        if (providerGroups.size() > RegisteredUser.MAX_GROUPS) {
+            section.error("groups", "can have at most " + RegisteredUser.MAX_GROUPS + " groups");
             return GroupMapping.NONE;
         }
-        return new GroupMapping(theirs);
+        return new GroupMapping(providerGroups);
     }
 
     private static String kind(String text) {
@@ -105,8 +108,8 @@ public record ProviderSettings(ProviderId id, String title, GroupMapping groups,
     }
 
     private static String title(String text) {
-        if (text.isBlank() || text.length() > TITLE_MOST || text.chars().anyMatch(Character::isISOControl))
-            throw new InvalidValueException("must be 1 to " + TITLE_MOST + " characters on one line", text);
+        if (text.isBlank() || text.length() > MAX_TITLE_LENGTH || text.chars().anyMatch(Character::isISOControl))
+            throw new InvalidValueException("must be 1 to " + MAX_TITLE_LENGTH + " characters on one line", text);
         return text.strip();
     }
 }

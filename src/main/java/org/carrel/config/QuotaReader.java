@@ -12,17 +12,17 @@ import org.carrel.domain.app.Quota;
 import org.carrel.domain.quota.GroupRule;
 import org.carrel.domain.quota.GroupRules;
 
-/// Reads how much may be had, of an app or by a group.
+/// Reads the usage limits of an app or a group.
 final class QuotaReader {
     static final List<String> KEYS = List.of("sessions", "per-user", "weekly");
 
-    private static final int GROUPS_MOST = 500;
-    private static final int SESSIONS_MOST = 100_000;
-    private static final Duration LEAST_TIME = Duration.ofMinutes(1);
-    /// more than eight sessions around the clock
-    private static final Duration MOST_WEEKLY = Duration.ofDays(60);
+    private static final int MAX_GROUPS = 500;
+    private static final int MAX_SESSIONS = 100_000;
+    private static final Duration MIN_TIME = Duration.ofMinutes(1);
+    /// The largest weekly quota, which is enough for more than eight sessions that run all week.
+    private static final Duration MAX_WEEKLY = Duration.ofDays(60);
 
-    private static final Duration MOST_TIME = Duration.ofDays(366);
+    private static final Duration MAX_TIME = Duration.ofDays(366);
     private static final String UNLIMITED = "unlimited";
 
     private QuotaReader() {}
@@ -31,12 +31,12 @@ final class QuotaReader {
         return new Quota(
                 section.value("per-user", QuotaReader::sessions),
                 section.value("sessions", QuotaReader::sessions),
-                section.value("weekly", text -> time(text, UNLIMITED, MOST_WEEKLY)));
+                section.value("weekly", text -> time(text, UNLIMITED, MAX_WEEKLY)));
     }
 
     static GroupRules groups(SectionReader top) {
         SectionReader groups = top.sectionOrEmpty("groups");
-        if (groups.keys().size() > GROUPS_MOST) top.error("groups", "can have at most " + GROUPS_MOST + " groups");
+        if (groups.keys().size() > MAX_GROUPS) top.error("groups", "can have at most " + MAX_GROUPS + " groups");
         Map<String, GroupRule> rules = new LinkedHashMap<>();
         for (String name : groups.keys()) {
             try {
@@ -44,7 +44,8 @@ final class QuotaReader {
             } catch (IllegalArgumentException wrong) {
                 groups.error(name, String.valueOf(wrong.getMessage()));
             }
-            if (groups.isEmptied(name)) groups.warning(name, "is empty, so it sets no limits for the group's members");
+            if (groups.isPresentButEmpty(name))
+                groups.warning(name, "is empty, so it sets no limits for the group's members");
             groups.section(name).ifPresent(group -> rules.put(name, group(group)));
         }
         return new GroupRules(rules);
@@ -52,51 +53,53 @@ final class QuotaReader {
 
     private static GroupRule group(SectionReader section) {
         GroupRule rule = new GroupRule(
-                section.value("idle", text -> time(text, "never", MOST_TIME)),
-                section.value("max-life", text -> time(text, "never", MOST_TIME)),
+                section.value("idle", text -> time(text, "never", MAX_TIME)),
+                section.value("max-life", text -> time(text, "never", MAX_TIME)),
                 read(section));
-        section.done();
+        section.rejectUnknownKeys();
         return rule;
     }
 
     private static int sessions(String text) {
-        if (text.equals(UNLIMITED)) return Quota.ANY_NUMBER;
-        if (!text.matches("\\d{1,9}") || Integer.parseInt(text) < 1 || Integer.parseInt(text) > SESSIONS_MOST)
+        if (text.equals(UNLIMITED)) return Quota.UNLIMITED_SESSIONS;
+        if (!text.matches("\\d{1,9}") || Integer.parseInt(text) < 1 || Integer.parseInt(text) > MAX_SESSIONS)
             throw new InvalidValueException(
-                    "must be a whole number from 1 to " + SESSIONS_MOST + ", or " + UNLIMITED, text);
+                    "must be a whole number from 1 to " + MAX_SESSIONS + ", or " + UNLIMITED, text);
         return Integer.parseInt(text);
     }
 
-    private static Duration time(String text, String any, Duration most) {
-        if (text.equals(any)) return Quota.ALWAYS;
+    private static Duration time(String text, String unlimitedKeyword, Duration max) {
+        if (text.equals(unlimitedKeyword)) return Quota.UNLIMITED_TIME;
         Duration time = Quantities.duration(text);
-        if (time.compareTo(LEAST_TIME) < 0 || time.compareTo(most) > 0)
+        if (time.compareTo(MIN_TIME) < 0 || time.compareTo(max) > 0)
             throw new InvalidValueException(
-                    "must be from " + Quantities.words(LEAST_TIME) + " to " + Quantities.words(most) + ", or " + any,
+                    "must be from " + Quantities.format(MIN_TIME) + " to " + Quantities.format(max) + ", or "
+                            + unlimitedKeyword,
                     text);
         return time;
     }
 
-    /// As it would be written in the file, for `carrel check`; empty when nothing is said.
-    static String words(GroupRule rule) {
-        Map<String, Optional<String>> said = new LinkedHashMap<>();
-        said.put("idle", rule.idle().map(time -> words(time, "never")));
-        said.put("max-life", rule.maxLife().map(time -> words(time, "never")));
-        said.put("sessions", rule.quota().sessions().map(QuotaReader::words));
-        said.put("per-user", rule.quota().perUser().map(QuotaReader::words));
-        said.put("weekly", rule.quota().weekly().map(time -> words(time, UNLIMITED)));
+    /// Formats a rule in the syntax of the settings file, for `carrel check`. Returns an empty string if the rule
+    /// sets no limits.
+    static String format(GroupRule rule) {
+        Map<String, Optional<String>> limits = new LinkedHashMap<>();
+        limits.put("idle", rule.idle().map(time -> format(time, "never")));
+        limits.put("max-life", rule.maxLife().map(time -> format(time, "never")));
+        limits.put("sessions", rule.quota().sessions().map(QuotaReader::format));
+        limits.put("per-user", rule.quota().perUser().map(QuotaReader::format));
+        limits.put("weekly", rule.quota().weekly().map(time -> format(time, UNLIMITED)));
         return String.join(
                 ", ",
-                said.entrySet().stream()
+                limits.entrySet().stream()
                         .flatMap(entry -> entry.getValue().map(value -> entry.getKey() + " " + value).stream())
                         .toList());
     }
 
-    private static String words(Duration time, String any) {
-        return time.equals(Quota.ALWAYS) ? any : Quantities.words(time);
+    private static String format(Duration time, String unlimitedKeyword) {
+        return time.equals(Quota.UNLIMITED_TIME) ? unlimitedKeyword : Quantities.format(time);
     }
 
-    private static String words(int sessions) {
-        return sessions == Quota.ANY_NUMBER ? UNLIMITED : Integer.toString(sessions);
+    private static String format(int sessions) {
+        return sessions == Quota.UNLIMITED_SESSIONS ? UNLIMITED : Integer.toString(sessions);
     }
 }

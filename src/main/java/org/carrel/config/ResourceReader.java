@@ -6,10 +6,10 @@ import org.carrel.base.yaml.Quantities;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.domain.machine.Resources;
 
-/// What sessions are counted with and held to, as an app says it, or an option of one: `cpu`, `memory`, `gpus` and the
-/// limits of the first two.
-/// @param cpuLimit    thousandths of a core; 0: none
-/// @param memoryLimit bytes; 0: none
+/// The resource reservations and limits that an app or one of its options sets: `cpu`, `memory`, `gpus`, `cpu-limit`
+/// and `memory-limit`.
+/// @param cpuLimit the limit in thousandths of a core, or 0 for no limit
+/// @param memoryLimit the limit in bytes, or 0 for no limit
 record ResourceReader(
         Optional<Integer> cpuMillis,
         Optional<Long> memoryBytes,
@@ -17,28 +17,28 @@ record ResourceReader(
         Optional<Integer> cpuLimit,
         Optional<Long> memoryLimit) {
     private static final String UNLIMITED = "unlimited";
-    private static final long LEAST_MEMORY = 16L << 20;
-    private static final long MOST_MEMORY = 1L << 50;
-    /// The kernel has no smaller quota.
-    private static final int LEAST_CPU_LIMIT = 10;
+    private static final long MIN_MEMORY = 16L << 20;
+    private static final long MAX_MEMORY = 1L << 50;
+    /// The smallest CPU quota that the kernel supports, in thousandths of a core.
+    private static final int MIN_CPU_LIMIT = 10;
 
-    /// @param otherwise what counts where nothing is said
-    static ResourceReader read(SectionReader section, Resources otherwise) {
+    /// @param defaults the values to use for omitted settings
+    static ResourceReader read(SectionReader section, Resources defaults) {
         ResourceReader read = new ResourceReader(
-                section.value("cpu", Quantities::millis),
+                section.value("cpu", Quantities::cpuMillis),
                 section.has("memory")
-                        ? Optional.of(section.bytes("memory", LEAST_MEMORY, MOST_MEMORY, otherwise.memoryBytes()))
+                        ? Optional.of(section.bytes("memory", MIN_MEMORY, MAX_MEMORY, defaults.memoryBytes()))
                         : Optional.empty(),
                 section.has("gpus")
-                        ? Optional.of(section.number("gpus", 0, NvidiaGpus.MOST, otherwise.gpus()))
+                        ? Optional.of(section.number("gpus", 0, NvidiaGpus.MAX_GPUS, defaults.gpus()))
                         : Optional.empty(),
                 section.value("cpu-limit", ResourceReader::cpuLimit),
                 section.value("memory-limit", word -> word.equals(UNLIMITED) ? 0L : Quantities.bytes(word)));
-        Resources demand = read.demand(otherwise);
+        Resources demand = read.demand(defaults);
         if (read.memoryLimit.orElse(0L) > 0 && read.memoryLimit.get() < demand.memoryBytes())
             section.error(
                     "memory-limit",
-                    "must be at least as large as the `memory` setting (" + Quantities.words(demand.memoryBytes())
+                    "must be at least as large as the `memory` setting (" + Quantities.format(demand.memoryBytes())
                             + "), which is the amount reserved for each session");
         if (read.cpuLimit.orElse(0) > 0 && read.cpuLimit.get() < demand.cpuMillis())
             section.error(
@@ -48,17 +48,17 @@ record ResourceReader(
         return read;
     }
 
-    Resources demand(Resources otherwise) {
+    Resources demand(Resources defaults) {
         return new Resources(
-                cpuMillis.orElse(otherwise.cpuMillis()),
-                memoryBytes.orElse(otherwise.memoryBytes()),
-                gpus.orElse(otherwise.gpus()));
+                cpuMillis.orElse(defaults.cpuMillis()),
+                memoryBytes.orElse(defaults.memoryBytes()),
+                gpus.orElse(defaults.gpus()));
     }
 
     private static int cpuLimit(String word) {
         if (word.equals(UNLIMITED)) return 0;
-        int millis = Quantities.millis(word);
-        if (millis < LEAST_CPU_LIMIT) throw new InvalidValueException("must be at least 0.01 cores", word);
+        int millis = Quantities.cpuMillis(word);
+        if (millis < MIN_CPU_LIMIT) throw new InvalidValueException("must be at least 0.01 cores", word);
         return millis;
     }
 }

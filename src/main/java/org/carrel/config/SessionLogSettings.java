@@ -3,16 +3,16 @@ package org.carrel.config;
 import java.time.Duration;
 import org.carrel.base.yaml.SectionReader;
 
-/// What becomes of a session's log when it has ended.
-/// @param keep   how long, 10 min to 3660 d
-/// @param syslog the system's log gets it too
+/// The settings for the logs of sessions that have ended.
+/// @param keep the retention period, from 10 minutes to 3660 days
+/// @param syslog whether the logs are also sent to the system log
 public record SessionLogSettings(Duration keep, boolean syslog) {
-    public static final SessionLogSettings USUAL = new SessionLogSettings(Duration.ofDays(7), false);
+    public static final SessionLogSettings DEFAULT = new SessionLogSettings(Duration.ofDays(7), false);
 
-    /// @param sessions the section of that name
+    /// @param sessions the `sessions` section
     static SessionLogSettings read(SectionReader sessions) {
         return new SessionLogSettings(
-                sessions.duration("logs", Duration.ofMinutes(10), Duration.ofDays(3660), USUAL.keep()),
+                sessions.duration("logs", Duration.ofMinutes(10), Duration.ofDays(3660), DEFAULT.keep()),
                 sessions.flag("syslog"));
     }
 }

@@ -20,50 +20,51 @@ import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.portal.Branding;
 import org.carrel.domain.quota.GroupRules;
-import org.carrel.domain.user.AccountRule;
+import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.visitor.VisitorLimits;
 import org.carrel.feature.alerts.NotifySettings;
 import org.carrel.feature.backup.service.BackupSettings;
-import org.carrel.feature.compat.FaceSettings;
+import org.carrel.feature.compat.CompatibilitySettings;
 import org.carrel.feature.homes.model.ReplicaLimits;
 import org.carrel.feature.notices.Notice;
 import org.carrel.feature.pools.service.PoolSettings;
 import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.usage.LedgerSettings;
 
-/// The whole of `carrel.yaml`, checked, with every default filled in. `docs/guide/config.md` leads to
-/// what each key means.
-/// @param listen          where the gateway listens, at least one
-/// @param hosts           more names the portal answers to, lower case; localhost and own addresses always count
-/// @param publicUrl       where browsers reach the portal, if that cannot be derived; see [#portal()]
-/// @param contentDomain   below which each session has its own origin, without `*.`; empty: path mode
-/// @param usersFile       names, hashed passwords and groups
-/// @param providers       ways to sign in beside it, at most 16
-/// @param insecure        plain http from other machines is accepted, knowingly
-/// @param tls             certificate and key of the listener; empty: plain http
-/// @param trustedProxies  whose `X-Forwarded-…` is believed
-/// @param appsDirectory   a directory dropped there becomes an app
-/// @param stateDirectory  what must outlive a restart
-/// @param runDirectory    sockets; short, because the path of a unix socket is at most 100 bytes
-/// @param sharedHomes     where users' files lie on every machine alike; empty: each machine has its own
-/// @param accounts        with which accounts of the machine users' sessions run
-/// @param replicas        of homes, on a second machine; empty: this one makes and keeps none
-/// @param cluster         how other nodes are found, where there is a cluster key
-/// @param faces           older systems whose words are spoken too
-/// @param pools           of rented machines, managed by this node
-/// @param drain           how long a stop waits for requests in flight
-/// @param upgradeDrain    how long they may take to end in a program whose place was taken; at most a day
-/// @param apps            those written in the file, by id; at most 500, with the next
-/// @param machines        the same of those whose users get a machine of a pool
-/// @param groups          what holds for their members
-/// @param ledger          how account is kept of who used what
-/// @param notification    how administrators hear of a machine that fell silent
-/// @param mail            the server that sends mails
-/// @param backup          made by this node, of the whole cluster
-/// @param publishing      who may publish apps, and what those may take
-/// @param sessionLogs     what becomes of them when sessions have ended
-/// @param branding        the house whose portal it is
-/// @param notices         what all users are told, at most 20
+/// The validated content of `carrel.yaml`, with all defaults applied. See `docs/guide/config.md` for the meaning of
+/// each key.
+/// @param listen the addresses on which the gateway listens, at least one
+/// @param hosts the portal's host names in lower case, in addition to localhost and the machine's own addresses
+/// @param publicUrl the portal's public URL, if it cannot be derived; see [#portal()]
+/// @param contentDomain the wildcard domain for session origins, without `*.`, or empty for path mode
+/// @param usersFile the file of user names, password hashes and groups
+/// @param providers the identity providers, at most 16
+/// @param insecure whether the administrator allows plain HTTP from other machines
+/// @param tls the listener's certificate and key, or empty for plain HTTP
+/// @param trustedProxies the proxies whose `X-Forwarded-…` headers are trusted
+/// @param appsDirectory the directory in which each subdirectory becomes an app
+/// @param stateDirectory the directory for data that must survive a restart
+/// @param runDirectory the directory for sockets, whose path must be short because Unix socket paths are limited to 100
+///     bytes
+/// @param sharedHomes the location of home directories on a shared file system, or empty if each node stores its own
+/// @param accounts the mapping from users to the system accounts under which their sessions run
+/// @param replicas the limits for replicating home directories, or empty if this node neither sends nor stores replicas
+/// @param cluster the settings for finding other nodes, which apply only with a cluster key
+/// @param compatibility the settings of the compatibility APIs
+/// @param pools the pools of cloud instances that this node manages
+/// @param drain how long a shutdown waits for requests in flight
+/// @param upgradeDrain how long the old process waits for requests in flight after a hot restart, at most one day
+/// @param apps the apps defined in the settings file, at most 500 together with `machines`
+/// @param machines the apps in the settings file that give each user a machine from a pool
+/// @param groups the limits for the members of each group
+/// @param ledger the settings of the usage ledger
+/// @param notification how administrators are notified when a node stops responding
+/// @param mail the server for outgoing email
+/// @param backup the settings for backups of the whole cluster that this node creates
+/// @param publishing who may publish apps, and the resource limits of published apps
+/// @param sessionLogs the settings for the logs of ended sessions
+/// @param branding the organization's branding of the portal
+/// @param notices the messages shown to all users, at most 20
 public record Settings(
         List<Listen> listen,
         List<String> hosts,
@@ -73,7 +74,7 @@ public record Settings(
         List<ProviderSettings> providers,
         Node node,
         ClusterSettings cluster,
-        FaceSettings faces,
+        CompatibilitySettings compatibility,
         List<PoolSettings> pools,
         Limits limits,
         Duration drain,
@@ -86,7 +87,7 @@ public record Settings(
         Path stateDirectory,
         Path runDirectory,
         Optional<Path> sharedHomes,
-        AccountRule accounts,
+        SystemAccountMapping accounts,
         Optional<String> pamService,
         Optional<ReplicaLimits> replicas,
         List<App> apps,
@@ -100,8 +101,8 @@ public record Settings(
         SessionLogSettings sessionLogs,
         Branding branding,
         List<Notice> notices) {
-    /// a long download, say
-    public static final Duration UPGRADE_DRAIN = Duration.ofHours(1);
+    /// The default for `upgradeDrain`, which allows time for requests such as long downloads.
+    public static final Duration DEFAULT_UPGRADE_DRAIN = Duration.ofHours(1);
 
     public Settings {
         require(!listen.isEmpty(), "at least one listen address is required");
@@ -115,46 +116,44 @@ public record Settings(
         notices = List.copyOf(notices);
     }
 
-    /// The portal as browsers reach it, never as a request says it: behind a proxy that has the certificate, that is by
-    /// https at its usual port.
+    /// Returns the portal's public URL, which is derived from the settings and never from a request. Behind a proxy
+    /// that terminates TLS, the URL uses HTTPS on the default port.
     public URI portal() {
         return portal(listen.getFirst().port());
     }
 
-    /// @param port that Carrel listens on
+    /// @param port the port on which Carrel listens
     public URI portal(int port) {
         if (publicUrl.isPresent()) return publicUrl.get();
         String host = hosts.isEmpty() ? "localhost" : hosts.getFirst();
         if (tls.isEmpty() && !hosts.isEmpty() && !trustedProxies.isEmpty()) return URI.create("https://" + host);
-        boolean usual = port == (tls.isPresent() ? 443 : 80);
-        return URI.create((tls.isPresent() ? "https://" : "http://") + host + (usual ? "" : ":" + port));
+        boolean isDefaultPort = port == (tls.isPresent() ? 443 : 80);
+        return URI.create((tls.isPresent() ? "https://" : "http://") + host + (isDefaultPort ? "" : ":" + port));
     }
 
-    /// The same with another cap on sessions.
-    public Settings withSessions(int most) {
+    /// Returns a copy with a different maximum number of sessions.
+    public Settings withMaxSessions(int maxSessions) {
         Capacity capacity = node.capacity();
         Node capped = new Node(
                 node.name(),
-                new Capacity(capacity.total(), most, capacity.starts()),
+                new Capacity(capacity.total(), maxSessions, capacity.starts()),
                 node.labels(),
                 node.roles(),
                 node.docker());
         return with(capped, cluster, apps, machines, groups);
     }
 
-    /// The same with another address for other nodes.
     public Settings withCluster(ClusterSettings other) {
         return with(node, other, apps, machines, groups);
     }
 
-    /// The same but for the apps.
     public Settings withApps(List<App> others) {
         return with(node, cluster, others, machines, groups);
     }
 
-    /// Without what a reload can change.
-    Settings lasting() {
-        return with(node, cluster, List.of(), List.of(), GroupRules.NONE, Branding.USUAL, List.of());
+    /// Returns a copy that contains only the settings that require a restart to change.
+    Settings withoutReloadable() {
+        return with(node, cluster, List.of(), List.of(), GroupRules.NONE, Branding.DEFAULT, List.of());
     }
 
     private Settings with(
@@ -179,7 +178,7 @@ public record Settings(
                 providers,
                 node,
                 cluster,
-                faces,
+                compatibility,
                 pools,
                 limits,
                 drain,
@@ -208,34 +207,35 @@ public record Settings(
                 notices);
     }
 
-    /// Two PEM files.
-    /// @param certificate the server's own first, then those above it
-    /// @param key         PKCS #8, without a password
+    /// The PEM files for TLS.
+    /// @param certificate the certificate chain, starting with the server's own certificate
+    /// @param key the unencrypted private key in PKCS #8 format
     public record Tls(Path certificate, Path key) {}
 
-    /// @param host a literal address, or `localhost`
-    /// @param port 0 to 65535; 0: any free one
+    /// @param host an IP address, or `localhost`
+    /// @param port the port from 1 to 65535, or 0 for any free port
     public record Listen(String host, int port) {
         public Listen {
             require(port >= 0 && port < 65536, "invalid port: " + port);
         }
 
-        /// `127.0.0.1:8080`, `[::1]:8080`, `0.0.0.0:80`, or only a port, which means loopback
+        /// Parses an address such as `127.0.0.1:8080`, `[::1]:8080` or `0.0.0.0:80`. A port alone means that
+        /// port on loopback.
         public static Listen of(String text) {
-            String wanted =
-                    "must be an address and a port such as 127.0.0.1:8080, not \"" + SettingsTree.shown(text) + "\"";
+            String errorMessage = "must be an address and a port such as 127.0.0.1:8080, not \""
+                    + SettingsTree.forDisplay(text) + "\"";
             if (text.matches("\\d{1,5}") && Integer.parseInt(text) < 65536)
                 return new Listen("127.0.0.1", Integer.parseInt(text));
             int colon = text.lastIndexOf(':');
             String port = text.substring(colon + 1);
             if (colon < 1 || !port.matches("\\d{1,5}") || Integer.parseInt(port) > 65535)
-                throw new IllegalArgumentException(wanted);
+                throw new IllegalArgumentException(errorMessage);
             String host = text.substring(0, colon);
             boolean bracketed = host.startsWith("[") && host.endsWith("]");
             if (bracketed) host = host.substring(1, host.length() - 1);
             if (host.indexOf(':') >= 0 && !bracketed)
-                throw new IllegalArgumentException(wanted + "; put an IPv6 address in square brackets");
-            if (!host.equals("localhost") && literal(host).isEmpty()) throw new IllegalArgumentException(wanted);
+                throw new IllegalArgumentException(errorMessage + "; put an IPv6 address in square brackets");
+            if (!host.equals("localhost") && literal(host).isEmpty()) throw new IllegalArgumentException(errorMessage);
             return new Listen(host, Integer.parseInt(port));
         }
 
@@ -244,7 +244,9 @@ public record Settings(
                     || literal(host).map(InetAddress::isLoopbackAddress).orElse(false);
         }
 
-        /// Never asks a name server. @throws IllegalStateException never for what `of` made
+        /// Returns the IP address without a DNS lookup.
+        /// @throws IllegalStateException if the host is invalid, which cannot happen for an instance created by
+        ///     `of`
         public InetAddress address() {
             return literal(host.equals("localhost") ? "127.0.0.1" : host)
                     .orElseThrow(() -> new IllegalStateException("invalid IP address: " + host));
@@ -256,11 +258,10 @@ public record Settings(
         }
     }
 
-    /// @param capacity what sessions may have of this machine together
-    /// @param labels   for apps that need them, at most 32
-    /// @param roles    at least one: without `agent` no session begins there, without `gateway` it serves
-    ///                 nobody
-    /// @param docker   for apps that come in containers
+    /// @param capacity the total resources that sessions may use on this node
+    /// @param labels the labels that apps can require, at most 32
+    /// @param roles at least one role; a node starts sessions only as `agent`, and serves users only as `gateway`
+    /// @param docker the settings for container apps
     public record Node(
             NodeName name, Capacity capacity, Map<String, String> labels, Set<Role> roles, DockerSettings docker) {
         public static final Set<Role> ALL_ROLES = Set.of(Role.AGENT, Role.GATEWAY);
@@ -276,35 +277,36 @@ public record Settings(
         }
 
         public Node(NodeName name, Capacity capacity, Map<String, String> labels, Set<Role> roles) {
-            this(name, capacity, labels, roles, DockerSettings.USUAL);
+            this(name, capacity, labels, roles, DockerSettings.DEFAULT);
         }
     }
 
-    /// Bounds of the gateway and the agent. Sizes in bytes.
-    /// @param headBytes            request line and headers of one request
-    /// @param headers              their number
-    /// @param connections          of browsers, all together
-    /// @param connectionsPerAddress of one browser's address
-    /// @param headTimeout          from the first byte of a head to its last
-    /// @param bodySilence          without a byte of a body that is being sent
-    /// @param keepAlive            between two requests on a connection
-    /// @param connectTimeout       to a session
-    /// @param answerSilence        without a byte of an answer that is awaited; long, because of long polls
-    /// @param pageBodyBytes        of a request to our own pages and API
-    /// @param websocketFrameBytes  of one frame
-    /// @param logBytes             of a session's log before it is rotated
-    /// @param diskReserveBytes     free space below which no session is started
-    /// @param visitors             people without an account
+    /// The limits of the gateway and the agent. Sizes are in bytes.
+    /// @param headBytes the maximum size of the request line and headers of one request
+    /// @param headers the maximum number of headers in one request
+    /// @param connections the maximum total number of client connections
+    /// @param connectionsPerAddress the maximum number of connections from one client address
+    /// @param headTimeout the maximum time from the first to the last byte of a request head
+    /// @param bodyIdleTimeout the maximum pause while a body is being sent
+    /// @param keepAlive the maximum time between two requests on a connection
+    /// @param connectTimeout the timeout for connecting to a session
+    /// @param responseIdleTimeout the maximum wait for the next byte of a response, which must allow for long
+    ///     polling
+    /// @param pageBodyBytes the maximum body size of a request to Carrel's own pages and API
+    /// @param websocketFrameBytes the maximum size of one WebSocket frame
+    /// @param logBytes the size at which a session's log is rotated
+    /// @param diskReserveBytes the free disk space below which no session is started
+    /// @param visitors the limits for anonymous visitors
     public record Limits(
             int headBytes,
             int headers,
             int connections,
             int connectionsPerAddress,
             Duration headTimeout,
-            Duration bodySilence,
+            Duration bodyIdleTimeout,
             Duration keepAlive,
             Duration connectTimeout,
-            Duration answerSilence,
+            Duration responseIdleTimeout,
             int pageBodyBytes,
             int websocketFrameBytes,
             long logBytes,
@@ -328,30 +330,32 @@ public record Settings(
     }
 
     public enum LogFormat {
-        /// for people
+        /// Human-readable text.
         PLAIN,
-        /// one object on a line
+        /// One JSON object per line.
         JSON
     }
 
-    /// A range of addresses, for example `10.0.0.0/8`, or one address; names are refused.
+    /// Parses an address range such as `10.0.0.0/8`, or a single IP address. Host names are rejected.
     public static AddressRange network(String text) {
-        String wanted = "must be an address or a range such as 10.0.0.0/8, not \"" + SettingsTree.shown(text) + "\"";
+        String errorMessage =
+                "must be an address or a range such as 10.0.0.0/8, not \"" + SettingsTree.forDisplay(text) + "\"";
         int slash = text.indexOf('/');
         Optional<byte[]> address =
                 literal(slash < 0 ? text : text.substring(0, slash)).map(InetAddress::getAddress);
         String bits = slash < 0 ? "" : text.substring(slash + 1);
-        if (address.isEmpty() || slash >= 0 && !bits.matches("\\d{1,3}")) throw new IllegalArgumentException(wanted);
-        int most = address.get().length * 8;
-        int wantedBits = slash < 0 ? most : Integer.parseInt(bits);
-        if (wantedBits > most) throw new IllegalArgumentException(wanted);
+        if (address.isEmpty() || slash >= 0 && !bits.matches("\\d{1,3}"))
+            throw new IllegalArgumentException(errorMessage);
+        int maxBits = address.get().length * 8;
+        int wantedBits = slash < 0 ? maxBits : Integer.parseInt(bits);
+        if (wantedBits > maxBits) throw new IllegalArgumentException(errorMessage);
         return AddressRange.of(address.get(), wantedBits);
     }
 
     private static Optional<InetAddress> literal(String text) {
         try {
             return Optional.of(InetAddress.ofLiteral(text));
-        } catch (IllegalArgumentException notOne) {
+        } catch (IllegalArgumentException invalid) {
             return Optional.empty();
         }
     }

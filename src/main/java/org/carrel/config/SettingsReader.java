@@ -20,9 +20,9 @@ import org.carrel.base.yaml.Quantities;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.base.yaml.SettingsTree;
-import org.carrel.cluster.DoorUrl;
+import org.carrel.cluster.PeerUrl;
 import org.carrel.cluster.trust.Role;
-import org.carrel.config.AppReader.Given;
+import org.carrel.config.AppReader.InferredSettings;
 import org.carrel.config.Settings.Limits;
 import org.carrel.config.Settings.Listen;
 import org.carrel.config.Settings.LogFormat;
@@ -36,12 +36,12 @@ import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.membership.Candidate;
-import org.carrel.domain.placement.Strategy;
-import org.carrel.domain.user.AccountRule;
+import org.carrel.domain.placement.PlacementStrategy;
+import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.visitor.VisitorLimits;
 import org.carrel.feature.alerts.NotifySettings;
 import org.carrel.feature.backup.service.BackupSettings;
-import org.carrel.feature.compat.FaceSettings;
+import org.carrel.feature.compat.CompatibilitySettings;
 import org.carrel.feature.homes.model.ReplicaLimits;
 import org.carrel.feature.notices.NoticeReader;
 import org.carrel.feature.pools.service.PoolReader;
@@ -49,43 +49,48 @@ import org.carrel.feature.pools.service.PoolSettings;
 import org.carrel.feature.publishing.service.PublishingReader;
 import org.carrel.feature.usage.LedgerSettings;
 
-/// Gives the tree its meaning. All defaults stand here and in `Limits.DEFAULT`, and nowhere else.
+/// Converts a parsed settings tree to validated [Settings]. Defaults are defined in this class and in `Limits.DEFAULT`.
 public final class SettingsReader {
-    public static final int APPS_MOST = 500;
-    /// 100 for the path of a socket, less `/`, a session's id and `/s`
-    private static final int RUN_PATH_MOST = 81;
+    public static final int MAX_APPS = 500;
+    /// The limit of 100 bytes for a socket path, minus the length of `/`, a session ID and `/s`.
+    private static final int MAX_RUN_PATH_LENGTH = 81;
 
-    private static final Map<String, Strategy> STRATEGIES =
-            Map.of("spread", Strategy.SPREAD, "fewest-sessions", Strategy.FEWEST_SESSIONS, "pack", Strategy.PACK);
+    private static final Map<String, PlacementStrategy> STRATEGIES = Map.of(
+            "spread",
+            PlacementStrategy.SPREAD,
+            "fewest-sessions",
+            PlacementStrategy.FEWEST_SESSIONS,
+            "pack",
+            PlacementStrategy.PACK);
 
     private final DefaultPaths defaultPaths;
     private final MachineSize machine;
     private final AppKinds kinds;
-    private final boolean keyComes;
+    private final boolean allowsMissingKey;
     private final SettingsReport.Collector findings;
 
-    /// @param keyComes the cluster key need not be there yet
+    /// @param allowsMissingKey whether the cluster key directory is allowed not to exist yet
     public SettingsReader(
             DefaultPaths defaultPaths,
             MachineSize machine,
             AppKinds kinds,
-            boolean keyComes,
+            boolean allowsMissingKey,
             SettingsReport.Collector findings) {
-        this.keyComes = keyComes;
+        this.allowsMissingKey = allowsMissingKey;
         this.defaultPaths = defaultPaths;
         this.machine = machine;
         this.kinds = kinds;
         this.findings = findings;
     }
 
-    /// @param base directory that relative paths begin at
-    /// @return meaningful only when findings hold no error
+    /// @param base the directory against which relative paths are resolved
+    /// @return the settings, which are usable only if no error was reported
     Settings read(SettingsTree.Fields tree, Path base) {
         SectionReader top = new SectionReader(tree, "", findings);
         List<Listen> listen = top.list("listen", Listen::of)
                 .filter(some -> !some.isEmpty())
                 .orElse(List.of(new Listen("127.0.0.1", 8080)));
-        List<String> hosts = top.list("hosts", HostClaims::host).orElse(List.of());
+        List<String> hosts = top.list("hosts", HostClaims::parseHost).orElse(List.of());
         Settings.Node node = node(top.sectionOrEmpty("node"), base);
         if (!node.roles().contains(Role.GATEWAY))
             listen = listen.stream()
@@ -97,24 +102,24 @@ public final class SettingsReader {
         Optional<String> domain = sessions.value("domain", SettingsReader::domain)
                 .orElse(loopback ? Optional.of("localhost") : Optional.empty());
         SessionLogSettings sessionLogs = SessionLogSettings.read(sessions);
-        AccountRule accounts = AccountReader.read(sessions).orElse(AccountRule.NONE);
+        SystemAccountMapping accounts = AccountReader.read(sessions).orElse(SystemAccountMapping.NONE);
         Optional<String> pamService = sessions.value("pam-service", PamSettings::service);
         if (pamService.isPresent() && !sessions.has("accounts"))
             sessions.error(
                     "pam-service", "requires the setting `sessions.accounts`, which maps users to system accounts");
-        sessions.done();
+        sessions.rejectUnknownKeys();
         warnOfSharedParent(sessions, domain, hosts);
         SectionReader signIn = top.sectionOrEmpty("sign-in");
         Path users = signIn.file("file", base, Path.of("users"));
         List<ProviderSettings> providers = ProviderSettings.read(signIn, base);
-        signIn.done();
+        signIn.rejectUnknownKeys();
         boolean insecure = top.flag("insecure");
         List<AddressRange> proxies =
                 top.list("trusted-proxies", Settings::network).orElse(List.of());
         Optional<Settings.Tls> tls = tls(top, base);
         if (!loopback && !insecure && !top.has("tls")) refusePlainHttp(top, listen, proxies);
         List<PoolSettings> pools = PoolReader.read(top, base);
-        Offered offered = apps(top, base, new HostClaims(hosts, domain), pools, node.capacity(), providers);
+        ConfiguredApps configured = apps(top, base, new HostClaims(hosts, domain), pools, node.capacity(), providers);
         SectionReader homes = top.sectionOrEmpty("homes");
         Settings settings = new Settings(
                 listen,
@@ -125,11 +130,11 @@ public final class SettingsReader {
                 providers,
                 node,
                 cluster(top.sectionOrEmpty("cluster"), base),
-                FaceSettings.read(top),
+                CompatibilitySettings.read(top),
                 pools,
                 limits(top.sectionOrEmpty("limits")),
                 top.duration("drain", Duration.ZERO, Duration.ofHours(1), Duration.ofSeconds(30)),
-                top.duration("upgrade-drain", Duration.ZERO, Duration.ofDays(1), Settings.UPGRADE_DRAIN),
+                top.duration("upgrade-drain", Duration.ZERO, Duration.ofDays(1), Settings.DEFAULT_UPGRADE_DRAIN),
                 top.value("log", SettingsReader::logFormat).orElse(LogFormat.PLAIN),
                 insecure,
                 tls,
@@ -141,8 +146,8 @@ public final class SettingsReader {
                 accounts,
                 pamService,
                 replicas(homes),
-                offered.apps(),
-                offered.machines(),
+                configured.apps(),
+                configured.machines(),
                 QuotaReader.groups(top),
                 LedgerSettings.read(top.sectionOrEmpty("ledger"), base),
                 NotifySettings.read(top.sectionOrEmpty("notify"), top.has("mail")),
@@ -152,7 +157,7 @@ public final class SettingsReader {
                 sessionLogs,
                 PortalReader.read(top, base),
                 NoticeReader.read(top));
-        top.done();
+        top.rejectUnknownKeys();
         return settings;
     }
 
@@ -172,29 +177,31 @@ public final class SettingsReader {
         Path none = Path.of("missing");
         Settings.Tls files = new Settings.Tls(
                 tls.get().file("certificate", base, none), tls.get().file("key", base, none));
-        tls.get().done();
+        tls.get().rejectUnknownKeys();
         return Optional.of(files);
     }
 
     private Path runDirectory(SectionReader top, Path base) {
         Path run = top.location("run-directory", base).orElse(defaultPaths.run());
-        if (run.toString().length() > RUN_PATH_MOST)
+        if (run.toString().length() > MAX_RUN_PATH_LENGTH)
             top.error(
                     "run-directory",
-                    "must have at most " + RUN_PATH_MOST + " characters, because Linux limits the path length of"
+                    "must have at most " + MAX_RUN_PATH_LENGTH + " characters, because Linux limits the path length of"
                             + " the sockets in this directory. This path has "
                             + run.toString().length() + " characters: " + run);
         return run;
     }
 
-    /// Looked up by another process. Where the file server hangs, a thread of this one would stay in the kernel, and
-    /// root is given up by all threads together (nptl(7)). Who doesn't answer is there.
+    /// Returns whether the directory does not exist. If the check times out, the directory is assumed to exist.
+    ///
+    /// The check runs in a child process. If the file server hangs, a thread of this process would block in the
+    /// kernel and prevent dropping root privileges, which all threads must do together (nptl(7)).
     private static boolean isMissing(Path directory) {
         try {
-            Process look =
+            Process process =
                     new ProcessBuilder("/bin/sh", "-c", "[ -e \"$1\" ]", "carrel-look", directory.toString()).start();
-            if (look.waitFor(Duration.ofSeconds(2))) return look.exitValue() == 1;
-            look.destroyForcibly();
+            if (process.waitFor(Duration.ofSeconds(2))) return process.exitValue() == 1;
+            process.destroyForcibly();
             return false;
         } catch (IOException noShell) {
             return false;
@@ -217,12 +224,12 @@ public final class SettingsReader {
 
     private static Optional<ReplicaLimits> replicas(SectionReader homes) {
         SectionReader replicas = homes.sectionOrEmpty("replicas");
-        ReplicaLimits usual = ReplicaLimits.USUAL;
-        Optional<Duration> every = replicas.durationOrNever("every", Optional.of(usual.every()));
-        long bytesPerSecond = replicas.bytes("bandwidth", 64 << 10, 1L << 40, usual.bytesPerSecond());
-        int freePercent = replicas.number("free-percent", 0, 100, usual.freePercent());
-        replicas.done();
-        homes.done();
+        ReplicaLimits defaults = ReplicaLimits.DEFAULT;
+        Optional<Duration> every = replicas.durationOrNever("every", Optional.of(defaults.interval()));
+        long bytesPerSecond = replicas.bytes("bandwidth", 64 << 10, 1L << 40, defaults.bytesPerSecond());
+        int freePercent = replicas.number("free-percent", 0, 100, defaults.freePercent());
+        replicas.rejectUnknownKeys();
+        homes.rejectUnknownKeys();
         return every.map(it -> new ReplicaLimits(it, bytesPerSecond, freePercent));
     }
 
@@ -230,17 +237,17 @@ public final class SettingsReader {
         NodeName name = node.value("name", SettingsReader::nodeName).orElseGet(() -> new NodeName(machine.hostName()));
         SectionReader capacity = node.sectionOrEmpty("capacity");
         long memory = capacity.bytesOf("memory", machine.memoryBytes(), 64L << 20, machine.memoryBytes() / 10 * 9);
-        int cpu = capacity.value("cpu", Quantities::millis).orElse(machine.cores() * 1000);
-        int gpus = capacity.number("gpus", 0, NvidiaGpus.MOST, machine.gpus());
+        int cpu = capacity.value("cpu", Quantities::cpuMillis).orElse(machine.cores() * 1000);
+        int gpus = capacity.number("gpus", 0, NvidiaGpus.MAX_GPUS, machine.gpus());
         int sessions = capacity.number("sessions", 0, 10_000, 100);
         int starts = capacity.number("starts", 1, 1_000, machine.cores());
         if (capacity.has("memory") && memory > machine.memoryBytes())
             capacity.warning(
                     "memory",
-                    "is more than this machine has (" + Quantities.words(machine.memoryBytes() >> 20 << 20) + ")");
-        capacity.done();
-        Map<String, String> labels = Labels.read(node, "labels");
-        if (node.isEmptied("roles"))
+                    "is more than this machine has (" + Quantities.format(machine.memoryBytes() >> 20 << 20) + ")");
+        capacity.rejectUnknownKeys();
+        Map<String, String> labels = LabelsReader.read(node, "labels");
+        if (node.isPresentButEmpty("roles"))
             node.warning(
                     "roles",
                     "is empty, so this node has both roles, `agent` and `gateway`;"
@@ -250,10 +257,10 @@ public final class SettingsReader {
                 .<Set<Role>>map(EnumSet::copyOf)
                 .orElse(Settings.Node.ALL_ROLES);
         DockerSettings docker = DockerSettings.read(node.sectionOrEmpty("docker"), base);
-        node.done();
-        int most = roles.contains(Role.AGENT) ? sessions : 0;
+        node.rejectUnknownKeys();
+        int maxSessions = roles.contains(Role.AGENT) ? sessions : 0;
         return new Settings.Node(
-                name, new Capacity(new Resources(cpu, memory, gpus), most, starts), labels, roles, docker);
+                name, new Capacity(new Resources(cpu, memory, gpus), maxSessions, starts), labels, roles, docker);
     }
 
     private static NodeName nodeName(String text) {
@@ -266,61 +273,62 @@ public final class SettingsReader {
     }
 
     private static Role role(String text) {
-        List<String> words = Arrays.stream(Role.values()).map(Role::word).toList();
-        if (!words.contains(text))
-            throw new InvalidValueException("must be one of " + String.join(", ", words), text, words);
-        return Role.values()[words.indexOf(text)];
+        List<String> validValues = Arrays.stream(Role.values()).map(Role::word).toList();
+        if (!validValues.contains(text))
+            throw new InvalidValueException("must be one of " + String.join(", ", validValues), text, validValues);
+        return Role.values()[validValues.indexOf(text)];
     }
 
     private ClusterSettings cluster(SectionReader section, Path base) {
-        ClusterSettings usual = ClusterSettings.usual(defaultPaths.settings().resolve("key"));
+        ClusterSettings defaults =
+                ClusterSettings.defaults(defaultPaths.settings().resolve("key"));
         Optional<String> name = section.value("name", SettingsReader::clusterName);
         ClusterSettings cluster = new ClusterSettings(
-                name.orElse(usual.name()),
-                section.location("key", base).orElse(usual.key()),
+                name.orElse(defaults.name()),
+                section.location("key", base).orElse(defaults.key()),
                 section.value("address", SettingsReader::address),
-                section.number("door", 1, 65535, usual.door()),
-                section.number("port", 1, 65535, usual.port()),
-                section.list("peers", Candidate::of).orElse(usual.peers()),
+                section.number("door", 1, 65535, defaults.peerPort()),
+                section.number("port", 1, 65535, defaults.port()),
+                section.list("peers", Candidate::of).orElse(defaults.peers()),
                 section.file("peers-file", base),
-                section.value("mdns", SettingsReader::mdns).orElse(usual.mdns()),
-                section.value("strategy", SettingsReader::strategy).orElse(usual.strategy()),
+                section.value("mdns", SettingsReader::mdns).orElse(defaults.mdns()),
+                section.value("strategy", SettingsReader::strategy).orElse(defaults.strategy()),
                 web(section.sectionOrEmpty("web")),
-                section.durationOrNever("elsewhere-after", usual.elsewhereAfter()));
-        // where it can't be told, as after root was given up, it isn't said
-        if (!keyComes && section.has("key") && Files.notExists(cluster.key()))
+                section.durationOrNever("elsewhere-after", defaults.failoverDelay()));
+        // Report nothing if it is unknown whether the directory exists, for example after root privileges were dropped.
+        if (!allowsMissingKey && section.has("key") && Files.notExists(cluster.key()))
             section.error(
                     "key",
                     "refers to a directory that does not exist: " + cluster.key()
                             + "; create the cluster key with `carrel init`, or copy it from another node");
-        section.done();
+        section.rejectUnknownKeys();
         return cluster;
     }
 
     private static ClusterSettings.Web web(SectionReader section) {
-        boolean door = section.flag("door");
-        List<DoorUrl> doors = section.list("doors", DoorUrl::of).orElse(List.of());
-        section.done();
-        return new ClusterSettings.Web(door, doors);
+        boolean acceptsPeers = section.flag("door");
+        List<PeerUrl> peerUrls = section.list("doors", PeerUrl::of).orElse(List.of());
+        section.rejectUnknownKeys();
+        return new ClusterSettings.Web(acceptsPeers, peerUrls);
     }
 
-    private static Strategy strategy(String text) {
-        Strategy known = STRATEGIES.get(text);
+    private static PlacementStrategy strategy(String text) {
+        PlacementStrategy known = STRATEGIES.get(text);
         if (known != null) return known;
         List<String> names = STRATEGIES.keySet().stream().sorted().toList();
         throw new InvalidValueException("must be one of " + String.join(", ", names), text, names);
     }
 
     private static String clusterName(String text) {
-        return ClusterSettings.usual(Path.of("/")).named(text).name();
+        return ClusterSettings.defaults(Path.of("/")).withName(text).name();
     }
 
     private static InetAddress address(String text) {
         try {
             InetAddress address = InetAddress.ofLiteral(text);
             if (!address.isAnyLocalAddress() && !address.isMulticastAddress()) return address;
-        } catch (IllegalArgumentException notOne) {
-            // said below
+        } catch (IllegalArgumentException invalid) {
+            // The error is reported below.
         }
         throw new InvalidValueException(
                 "must be an IP address of this machine that other nodes can reach, such as 192.168.1.7", text);
@@ -337,38 +345,41 @@ public final class SettingsReader {
     }
 
     private Limits limits(SectionReader section) {
-        Limits usual = Limits.DEFAULT;
+        Limits defaults = Limits.DEFAULT;
         Duration second = Duration.ofSeconds(1);
         Duration day = Duration.ofDays(1);
         Limits limits = new Limits(
-                (int) section.bytes("head-bytes", 4 << 10, 256 << 10, usual.headBytes()),
-                section.number("headers", 10, 1_000, usual.headers()),
-                section.number("connections", 10, 1_000_000, usual.connections()),
-                section.number("connections-per-address", 1, 1_000_000, usual.connectionsPerAddress()),
-                section.duration("head-timeout", second, Duration.ofMinutes(5), usual.headTimeout()),
-                section.duration("body-silence", second, day, usual.bodySilence()),
-                section.duration("keep-alive", second, Duration.ofHours(1), usual.keepAlive()),
-                section.duration("connect-timeout", second, Duration.ofMinutes(5), usual.connectTimeout()),
-                section.duration("answer-silence", second, day, usual.answerSilence()),
-                (int) section.bytes("page-body", 64 << 10, 64 << 20, usual.pageBodyBytes()),
-                (int) section.bytes("websocket-frame", 64 << 10, 1 << 30, usual.websocketFrameBytes()),
-                section.bytes("log", 64 << 10, 1L << 40, usual.logBytes()),
-                section.bytes("disk-reserve", 0, 1L << 40, usual.diskReserveBytes()),
+                (int) section.bytes("head-bytes", 4 << 10, 256 << 10, defaults.headBytes()),
+                section.number("headers", 10, 1_000, defaults.headers()),
+                section.number("connections", 10, 1_000_000, defaults.connections()),
+                section.number("connections-per-address", 1, 1_000_000, defaults.connectionsPerAddress()),
+                section.duration("head-timeout", second, Duration.ofMinutes(5), defaults.headTimeout()),
+                section.duration("body-silence", second, day, defaults.bodyIdleTimeout()),
+                section.duration("keep-alive", second, Duration.ofHours(1), defaults.keepAlive()),
+                section.duration("connect-timeout", second, Duration.ofMinutes(5), defaults.connectTimeout()),
+                section.duration("answer-silence", second, day, defaults.responseIdleTimeout()),
+                (int) section.bytes("page-body", 64 << 10, 64 << 20, defaults.pageBodyBytes()),
+                (int) section.bytes("websocket-frame", 64 << 10, 1 << 30, defaults.websocketFrameBytes()),
+                section.bytes("log", 64 << 10, 1L << 40, defaults.logBytes()),
+                section.bytes("disk-reserve", 0, 1L << 40, defaults.diskReserveBytes()),
                 new VisitorLimits(
                         section.number(
-                                "visitors", 0, Visitors.MOST, usual.visitors().most()),
+                                "visitors",
+                                0,
+                                Visitors.MAX_VISITORS,
+                                defaults.visitors().total()),
                         section.number(
                                 "visitors-per-address",
                                 1,
-                                Visitors.MOST,
-                                usual.visitors().perAddress())));
-        section.done();
+                                Visitors.MAX_VISITORS,
+                                defaults.visitors().perAddress())));
+        section.rejectUnknownKeys();
         return limits;
     }
 
-    private record Offered(List<App> apps, List<MachineApp> machines) {}
+    private record ConfiguredApps(List<App> apps, List<MachineApp> machines) {}
 
-    private Offered apps(
+    private ConfiguredApps apps(
             SectionReader top,
             Path base,
             HostClaims hosts,
@@ -379,25 +390,26 @@ public final class SettingsReader {
         List<App> apps = new ArrayList<>();
         AppReader reader = new AppReader(kinds, hosts, ContainerReader.ofAnyImage(), providers);
         SectionReader section = top.sectionOrEmpty("apps");
-        if (section.keys().size() > APPS_MOST) top.error("apps", "can have at most " + APPS_MOST + " apps");
+        if (section.keys().size() > MAX_APPS) top.error("apps", "can have at most " + MAX_APPS + " apps");
         else
             for (String key : section.keys()) {
                 Optional<AppId> id = appId(section, key);
                 Optional<SectionReader> app = id.flatMap(_ -> section.section(key));
                 if (app.isEmpty()) continue;
                 if (app.get().has("pool"))
-                    AppReader.machine(id.get(), app.get(), pools).ifPresent(machines::add);
+                    AppReader.readMachineApp(id.get(), app.get(), pools).ifPresent(machines::add);
                 else
-                    reader.read(id.get(), app.get(), base, Given.NOTHING).ifPresent(read -> {
-                        warnOfTooMuch(app.get(), read.demand(), capacity);
-                        apps.add(read);
-                    });
+                    reader.read(id.get(), app.get(), base, InferredSettings.NONE)
+                            .ifPresent(read -> {
+                                warnIfOverCapacity(app.get(), read.demand(), capacity);
+                                apps.add(read);
+                            });
             }
-        return new Offered(apps, machines);
+        return new ConfiguredApps(apps, machines);
     }
 
-    private static void warnOfTooMuch(SectionReader app, Resources demand, Capacity capacity) {
-        if (capacity.sessions() == 0) return; // none begins here in any case
+    private static void warnIfOverCapacity(SectionReader app, Resources demand, Capacity capacity) {
+        if (capacity.sessions() == 0) return; // This node runs no sessions at all.
         if (demand.cpuMillis() > capacity.total().cpuMillis())
             app.warning(
                     "cpu",
@@ -407,7 +419,7 @@ public final class SettingsReader {
             app.warning(
                     "memory",
                     "exceeds this node's total capacity of "
-                            + Quantities.words(capacity.total().memoryBytes() >> 20 << 20)
+                            + Quantities.format(capacity.total().memoryBytes() >> 20 << 20)
                             + ", so the app cannot start on this node");
     }
 
@@ -416,8 +428,8 @@ public final class SettingsReader {
             return Optional.of(new AppId(key));
         } catch (IllegalArgumentException wrong) {
             findings.error(
-                    section.keyWhere(key),
-                    "\"" + SettingsTree.shown(key) + "\" is not a valid app name; use 1 to 40 characters (a-z,"
+                    section.keyPosition(key),
+                    "\"" + SettingsTree.forDisplay(key) + "\" is not a valid app name; use 1 to 40 characters (a-z,"
                             + " 0-9, _ and -), starting with a letter or digit");
             return Optional.empty();
         }
@@ -438,7 +450,8 @@ public final class SettingsReader {
                             + " that only the proxies in trusted-proxies can connect to " + listen.getFirst());
     }
 
-    /// A page of a session can set cookies for every parent of its name, so the portal must not live below one.
+    /// Warns if the portal and the sessions share a parent domain, because a session's page can set cookies for
+    /// every parent domain of its host name.
     private static void warnOfSharedParent(SectionReader sessions, Optional<String> domain, List<String> hosts) {
         if (domain.isEmpty() || domain.get().equals("localhost")) return;
         for (String host : hosts)
@@ -454,7 +467,7 @@ public final class SettingsReader {
         return labels.length < 2 ? host : labels[labels.length - 2] + "." + labels[labels.length - 1];
     }
 
-    /// `*.r-content.example`, or `none` for path mode
+    /// Parses a wildcard domain such as `*.r-content.example`, or `none` for path mode.
     private static Optional<String> domain(String text) {
         if (text.equals("none")) return Optional.empty();
         String lower = text.toLowerCase(Locale.ROOT);

@@ -7,13 +7,13 @@ import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.domain.app.Source;
 
-/// Reads where an app's files come from: `source`, `revision`, `prepare`.
+/// Reads the settings that define where an app's files come from: `source`, `revision` and `prepare`.
 final class SourceReader {
     private SourceReader() {}
 
-    /// @param base what a relative path begins at
+    /// @param base the directory against which a relative path is resolved
     static Optional<Source> read(SectionReader section, Path base) {
-        List<String> prepare = section.words("prepare");
+        List<String> prepare = section.arguments("prepare");
         Optional<String> address = section.value("source", text -> address(section, text, base));
         Optional<String> revision = section.string("revision");
         if (!section.has("source")) {

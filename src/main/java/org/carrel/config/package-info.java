@@ -1,4 +1,4 @@
-/// The settings file: read with line numbers (`YamlTree`), given meaning (`SettingsReader` and its siblings), laid
-/// over with variables and flags (`Overrides`), and followed while it changes.
-/// Settings of other systems are translated here too (`ShinyProxyFile`, `ShinyServerFile`, `PoolEnv`).
+/// The settings file: read with line numbers (`YamlTreeParser`), given meaning (`SettingsReader` and its siblings),
+/// laid over with variables and flags (`SettingsOverrides`), and followed while it changes. Settings of other systems
+/// are translated here too (`ShinyProxyImporter`, `ShinyServerImporter`, `PoolEnvImporter`).
 package org.carrel.config;

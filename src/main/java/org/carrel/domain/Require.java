@@ -2,23 +2,25 @@ package org.carrel.domain;
 
 import java.util.regex.Pattern;
 
-/// Guards for the constructors of values. The message carries the value and what was wanted.
+/// Argument checks for the constructors of value types. A failure's message states the actual and the expected value.
 public final class Require {
     private Require() {}
 
-    /// @throws IllegalArgumentException with `message` when `holds` is false
-    public static void require(boolean holds, String message) {
-        if (!holds) throw new IllegalArgumentException(message);
+    /// @throws IllegalArgumentException with `message` when `condition` is false
+    public static void require(boolean condition, String message) {
+        if (!condition) throw new IllegalArgumentException(message);
     }
 
-    /// @return `value`, when the whole of it matches
-    public static String matching(Pattern pattern, String value, String what) {
+    /// Returns `value` if the pattern matches the entire string.
+    /// @throws IllegalArgumentException if the pattern does not match
+    public static String matching(Pattern pattern, String value, String description) {
         if (!pattern.matcher(value).matches())
-            throw new IllegalArgumentException(what + " must match " + pattern + ", not \"" + shown(value) + "\"");
+            throw new IllegalArgumentException(
+                    description + " must match " + pattern + ", not \"" + forDisplay(value) + "\"");
         return value;
     }
 
-    private static String shown(String value) {
+    private static String forDisplay(String value) {
         String cut = value.length() > 40 ? value.substring(0, 40) + "…" : value;
         return cut.replaceAll("\\p{Cntrl}", "?");
     }

@@ -2,22 +2,22 @@ package org.carrel.gateway;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import org.carrel.gateway.restart.Message.Relayed;
-import org.carrel.gateway.restart.Message.Talk;
+import org.carrel.gateway.restart.HandoverMessage.Relayed;
+import org.carrel.gateway.restart.HandoverMessage.Talk;
 import org.carrel.session.access.Lease;
 import org.jspecify.annotations.Nullable;
 
-/// What all relays do: whoever is slow to take bytes stops the reading at the other side, and the end of one connection
-/// is the other's.
+/// The base class of relays. It pauses reading from one connection while the other cannot keep up, and closes each
+/// connection when the other closes.
 abstract class ByteRelay implements Relay {
     final SwitchingClient connection;
     final Channel client;
     final Channel upstream;
     final HeldLease held;
     final Lease lease;
-    final Limits.Silences silences;
+    final GatewayLimits.Timeouts timeouts;
     private final UpstreamConnection upstreamConnection;
-    boolean over;
+    boolean ended;
 
     ByteRelay(SwitchingClient connection, UpstreamConnection upstream, HeldLease held) {
         this.connection = connection;
@@ -26,7 +26,7 @@ abstract class ByteRelay implements Relay {
         this.upstream = upstream.channel();
         this.held = held;
         this.lease = held.open.lease();
-        this.silences = connection.loop().parts.limits.silences();
+        this.timeouts = connection.loop().parts.limits.timeouts();
         lease.connections(1);
     }
 
@@ -42,7 +42,7 @@ abstract class ByteRelay implements Relay {
 
     @Override
     public final void clientReadComplete() {
-        connection.loop().lateFlushes.add(upstream);
+        connection.loop().deferredFlushes.add(upstream);
     }
 
     @Override
@@ -62,7 +62,7 @@ abstract class ByteRelay implements Relay {
 
     @Override
     public final void clientClosed() {
-        if (over) return;
+        if (ended) return;
         end();
         upstream.flush();
         upstream.close();
@@ -70,31 +70,31 @@ abstract class ByteRelay implements Relay {
 
     @Override
     public final void upstreamClosed() {
-        if (over) return;
+        if (ended) return;
         end();
         connection.closeAfterFlush(true);
     }
 
-    /// Nothing is carried any more; to be called once.
+    /// Stops relaying and releases the lease. Must be called only once.
     void end() {
-        over = true;
+        ended = true;
         lease.connections(-1);
         held.endUse(connection.loop().now);
     }
 
     @Override
-    public final LeaseKey carriedFor() {
+    public final LeaseKey leaseKey() {
         return held.key;
     }
 
     @Override
-    public final void handOver(Departure to) {
-        if (over || !to.give(new Relayed(held.key.holder(), talk()), client, upstream)) return;
+    public final void handOver(GatewayHandoff to) {
+        if (ended || !to.tryHandOver(new Relayed(held.key.holder(), handoverState()), client, upstream)) return;
         end();
         client.close();
         upstream.close();
     }
 
-    /// what whoever goes on with it has to know
-    abstract @Nullable Talk talk();
+    /// Returns the protocol state that another process needs to continue the relay, or null if there is none.
+    abstract @Nullable Talk handoverState();
 }

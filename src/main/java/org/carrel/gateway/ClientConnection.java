@@ -11,59 +11,60 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.net.InetAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.carrel.auth.identity.Identities.Identity.Known;
 import org.carrel.gateway.GatewayMetrics.Refusal;
 import org.carrel.gateway.http1.BadMessageException;
 import org.carrel.gateway.http1.RawRequest;
-import org.carrel.gateway.restart.Message.Kept;
+import org.carrel.gateway.restart.HandoverMessage.Kept;
 import org.carrel.gateway.tls.ListenerTls;
-import org.carrel.auth.identity.Identities.Identity.Known;
 import org.jspecify.annotations.Nullable;
 
-/// One client's connection: takes its requests, one after the other, and gives each to an exchange.
+/// An HTTP/1.1 client connection. It reads requests one at a time and passes each to an exchange.
 ///
-/// ```
-/// HEAD --head read--> BODY --body read--> ANSWER --answered--> HEAD
-///                       |                   +--protocol switched--> RELAY
-///                       +--answered early, refused, last request--> LINGER (closed when the client took it all)
-/// ```
-/// Pipelined requests wait unread while one is answered. The end of a client's input means that it has gone: browsers
-/// never half-close. A client that agreed on HTTP/2 is given to a `MultiplexedConnection` with its first bytes.
+/// Each request goes through the stages `HEAD`, `BODY` and `RESPONSE`. A protocol upgrade leads to `RELAY`. An early
+/// response, a refusal or the last request leads to `LINGER`, which closes the connection once the client has received
+/// everything.
+///
+/// Pipelined requests are not read until the current response is complete. The end of input is treated as a disconnect,
+/// because browsers never half-close. A client that negotiated HTTP/2 is passed to a `MultiplexedConnection` when its
+/// first bytes arrive.
 final class ClientConnection extends ChannelInboundHandlerAdapter implements SwitchingClient, ClientConnections.Member {
     private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private enum Stage {
         HEAD,
         BODY,
-        ANSWER,
+        RESPONSE,
         RELAY,
         LINGER
     }
 
-    private final Worker worker;
-    private final Loop loop;
+    private final GatewayWorker worker;
+    private final EventLoopContext loop;
     private final Channel channel;
     private final ClientIdentity identity;
-    private int place = -1;
+    private int index = -1;
 
     private final RequestReader reader;
-    private final Stall stall = new Stall();
+    private final StallDetector stall = new StallDetector();
     private Stage stage = Stage.HEAD;
     private @Nullable Exchange exchange;
     private @Nullable Relay relay;
     private int requests;
-    /// the present request, where others may have been parsed since
-    private @Nullable RawRequest kept;
+    /// The current request, if it was retained because the event loop may parse other requests meanwhile.
+    private @Nullable RawRequest retainedRequest;
     private boolean lastRequest;
-    private boolean answerBegun;
+    private boolean responseStarted;
     private boolean advancing;
-    private boolean given;
-    /// Bytes came after the last answer. Many clients read that only when they have sent all of a body.
-    private boolean sendsOn;
-    /// when this stage began, or when its last byte came
+    private boolean transferred;
+    /// Whether data arrived after the final response. Many clients read the response only after sending their whole
+    /// body.
+    private boolean stillSending;
+    /// The time at which the current stage started or last received data.
     private long since;
 
-    /// @param local who is there whatever a request says, on the node's own socket
-    ClientConnection(Worker worker, Channel channel, InetAddress peer, @Nullable Known local) {
+    /// @param local the fixed identity of a client on the node's local socket, otherwise null
+    ClientConnection(GatewayWorker worker, Channel channel, InetAddress peer, @Nullable Known local) {
         this.worker = worker;
         this.loop = worker.loop;
         this.channel = channel;
@@ -73,7 +74,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
     }
 
     @Override
-    public Loop loop() {
+    public EventLoopContext loop() {
         return loop;
     }
 
@@ -93,18 +94,18 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
     }
 
     @Override
-    public int place() {
-        return place;
+    public int index() {
+        return index;
     }
 
     @Override
-    public void putAt(int at) {
-        place = at;
+    public void setIndex(int at) {
+        index = at;
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        worker.clients.join(this);
+        worker.clients.add(this);
         loop.parts.metrics.connections(1);
     }
 
@@ -112,17 +113,17 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
         if (requests == 0 && ListenerTls.isHttp2(channel)) {
-            worker.clients.leave(this);
-            identity.firstBytesCame();
+            worker.clients.remove(this);
+            identity.onFirstBytes();
             MultiplexedConnection.replace(context, worker, identity, in);
             return;
         }
         loop.parts.metrics.bytes(in.readableBytes(), 0);
-        // a head that drips in has one limit for all of it
+        // The header timeout covers the whole request head, so further bytes do not reset it.
         if (stage != Stage.HEAD || reader.isEmpty()) since = loop.now;
         if (relay != null) relay.fromClient(in);
         else if (stage == Stage.LINGER) {
-            sendsOn = true;
+            stillSending = true;
             in.release();
         } else {
             reader.put(in);
@@ -136,7 +137,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
         else if (exchange != null) exchange.flush();
     }
 
-    /// Goes as far as the bytes at hand allow.
+    /// Processes as much of the buffered input as possible.
     private void advance() {
         if (advancing) return;
         advancing = true;
@@ -144,70 +145,72 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
             boolean moved = true;
             while (moved && reader.hasBytes())
                 moved = switch (stage) {
-                    // whoever doesn't take answers isn't asked for more: pipelined ones would pile up here
-                    case HEAD -> mayBegin() && readHead();
+                    // Do not read more requests while the client is not reading, or pipelined responses would
+                    // accumulate.
+                    case HEAD -> mayStartRequest() && readHead();
                     case BODY -> readBody();
-                    case ANSWER, RELAY, LINGER -> false;
+                    case RESPONSE, RELAY, LINGER -> false;
                 };
         } catch (BadMessageException refused) {
             refuse(refused);
         } finally {
             advancing = false;
         }
-        if (given) return; // whether it is read isn't ours to say any more
-        reader.tidy();
-        keepReading(stage == Stage.HEAD && mayBegin() || stage == Stage.LINGER || reader.isEmpty());
+        if (transferred) return; // Another handler now controls reading.
+        reader.releaseIfConsumed();
+        keepReading(stage == Stage.HEAD && mayStartRequest() || stage == Stage.LINGER || reader.isEmpty());
     }
 
-    /// What comes in while the gateway leaves waits for the next one. What had begun a moment before, on a connection
-    /// that can go there, is answered as ever.
-    private boolean mayBegin() {
-        return channel.isWritable() && (!loop.parts.isLeaving() || ListenerTls.isOn(channel));
+    /// Returns whether a new request may start. During a hot restart, new requests on unencrypted connections wait
+    /// for the new process. Requests that have already started are answered normally.
+    private boolean mayStartRequest() {
+        return channel.isWritable() && (!loop.parts.isHandingOff() || ListenerTls.isEncrypted(channel));
     }
 
     private boolean readHead() throws BadMessageException {
         if (!reader.takeHead()) return false;
         lastRequest = true;
-        answerBegun = false;
-        if (requests == 0) identity.firstBytesCame();
-        RawRequest request = parsed(loop.request());
+        responseStarted = false;
+        if (requests == 0) identity.onFirstBytes();
+        RawRequest request = parseInto(loop.request());
         lastRequest = request.wantsClose()
                 || loop.parts.isDraining()
                 || identity.isLeftBehind()
                 || ++requests >= loop.parts.limits.counts().requestsPerConnection();
-        reader.beginBody(request);
-        stage = request.hasBody() ? Stage.BODY : Stage.ANSWER;
-        carryOut(worker.router.route(identity, request), request);
+        reader.startBody(request);
+        stage = request.hasBody() ? Stage.BODY : Stage.RESPONSE;
+        execute(worker.router.route(identity, request), request);
         return true;
     }
 
-    private RawRequest parsed(RawRequest into) throws BadMessageException {
+    private RawRequest parseInto(RawRequest into) throws BadMessageException {
         reader.parse(into);
-        identity.address(into);
+        identity.resolveAuthority(into);
         return into;
     }
 
-    private void carryOut(Decision decision, RawRequest request) {
+    private void execute(RoutingDecision decision, RawRequest request) {
         switch (decision) {
-            case Decision.Proxy to -> worker.proxy.carry(this, request, to);
-            case Decision.Page page -> PageExchange.begin(this, request, page);
-            case Decision.Reply(var answer) -> Answers.reply(this, request, answer);
-            case Decision.Upgrade(var taker, var head) -> give(taker, head);
+            case RoutingDecision.Proxy to -> worker.proxy.forward(this, request, to);
+            case RoutingDecision.Page page -> PageExchange.start(this, request, page);
+            case RoutingDecision.Reply(var answer) -> ResponseEncoder.reply(this, request, answer);
+            case RoutingDecision.Upgrade(var taker, var head) -> transferTo(taker, head);
         }
     }
 
     @Override
-    public void keepRequest() {
-        if (kept == null) kept = loop.keepRequest();
+    public void retainRequest() {
+        if (retainedRequest == null) retainedRequest = loop.detachRequest();
     }
 
-    /// Parsed again where nobody could know that it would be needed: its workload broke off.
+    /// Returns the current request. It is parsed again if it was not retained, which happens when the workload
+    /// disconnects unexpectedly.
     @Override
     public RawRequest request() {
-        if (kept != null) return kept;
+        if (retainedRequest != null) return retainedRequest;
         try {
-            RawRequest again = parsed(loop.unparsed());
-            kept = again;
+            RawRequest again = parseInto(loop.newRequest());
+            retainedRequest = again;
             return again;
         } catch (BadMessageException impossible) {
             throw new IllegalStateException(
@@ -218,9 +221,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
     private boolean readBody() throws BadMessageException {
         Exchange taker = exchange;
         if (taker == null || !taker.wantsBody()) return false;
-        boolean ended = reader.giveBody(taker);
+        boolean ended = reader.deliverBody(taker);
         if (!ended || exchange != taker) return true;
-        if (stage == Stage.BODY) stage = Stage.ANSWER;
+        if (stage == Stage.BODY) stage = Stage.RESPONSE;
         taker.bodyEnded();
         return true;
     }
@@ -233,13 +236,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
     }
 
     @Override
-    public void begin(Exchange begun) {
-        exchange = begun;
+    public void startExchange(Exchange started) {
+        exchange = started;
     }
 
     @Override
-    public boolean isServing(Exchange asked) {
-        return exchange == asked;
+    public boolean isServing(Exchange candidate) {
+        return exchange == candidate;
     }
 
     @Override
@@ -253,9 +256,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
     }
 
     @Override
-    public void answerBegins(int status) {
-        answerBegun = true;
-        loop.parts.metrics.answered(status);
+    public void onResponseStart(int status) {
+        responseStarted = true;
+        loop.parts.metrics.countResponse(status);
     }
 
     @Override
@@ -276,15 +279,15 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
 
     @Override
     public void flushLate() {
-        loop.lateFlushes.add(channel);
-        loop.coalescing.served(channel.hashCode());
+        loop.deferredFlushes.add(channel);
+        loop.coalescing.recordServed(channel.hashCode());
     }
 
     @Override
-    public long splice(Channel from, long most) {
-        if (ListenerTls.isOn(channel)) return 0;
+    public long splice(Channel from, long maxBytes) {
+        if (ListenerTls.isEncrypted(channel)) return 0;
         channel.flush();
-        long moved = loop.splice.move(from, channel, most);
+        long moved = loop.splice.move(from, channel, maxBytes);
         loop.parts.metrics.bytes(0, moved);
         return moved;
     }
@@ -295,7 +298,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
     }
 
     @Override
-    public void cutOff() {
+    public void abort() {
         channel.close();
     }
 
@@ -305,11 +308,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
     }
 
     @Override
-    public void answered(boolean keep) {
+    public void onResponseComplete(boolean keepAlive) {
         exchange = null;
-        kept = null;
+        retainedRequest = null;
         since = loop.now;
-        if (!keep || isLastRequest() || stage == Stage.BODY) {
+        if (!keepAlive || isLastRequest() || stage == Stage.BODY) {
             closeAfterFlush(stage != Stage.BODY && reader.isEmpty());
             return;
         }
@@ -318,34 +321,34 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
     }
 
     @Override
-    public void become(Relay begun) {
+    public void become(Relay started) {
         exchange = null;
-        kept = null;
-        relay = begun;
+        retainedRequest = null;
+        relay = started;
         stage = Stage.RELAY;
         keepReading(true);
         ByteBuf early = reader.takeRest();
-        if (early.isReadable()) begun.fromClient(early);
+        if (early.isReadable()) started.fromClient(early);
         else early.release();
     }
 
-    /// From now on this connection is a door's or a front's, and of the gateway's only its place among those that are
-    /// open.
-    /// @param taker adds the handlers to which goes what is read
-    /// @param head  that the client waits for
-    void give(Consumer<Channel> taker, String head) {
-        worker.clients.leave(this);
+    /// Transfers the connection to the peer server or a front. It still counts toward the gateway's connection
+    /// limit.
+    /// @param initializer adds the handlers that receive further input
+    /// @param head the upgrade response to send to the client
+    void transferTo(Consumer<Channel> initializer, String head) {
+        worker.clients.remove(this);
         channel.closeFuture().addListener(_ -> {
             loop.parts.leave(identity.peer);
             loop.parts.metrics.connections(-1);
         });
-        answerBegins(101);
+        onResponseStart(101);
         write(ByteBufUtil.writeAscii(channel.alloc(), head));
         channel.flush();
         stage = Stage.RELAY;
-        given = true;
+        transferred = true;
         ChannelHandlerContext context = channel.pipeline().context(this);
-        taker.accept(channel);
+        initializer.accept(channel);
         ByteBuf early = reader.takeRest();
         if (early.isReadable()) context.fireChannelRead(early);
         else early.release();
@@ -354,24 +357,24 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
     }
 
     private void refuse(BadMessageException refused) {
-        ClientFaults.refused(loop, identity.peer, refused.status(), refused.why());
-        fail(refused.status(), refused.why());
+        ClientFaults.recordRefusal(loop, identity.peer, refused.status(), refused.reason());
+        fail(refused.status(), refused.reason());
     }
 
     @Override
-    public void fail(int status, String why) {
+    public void fail(int status, String reason) {
         if (exchange != null) {
-            Exchange given = exchange;
+            Exchange current = exchange;
             exchange = null;
-            given.abandon();
+            current.abandon();
         }
         lastRequest = true;
-        if (answerBegun || stage == Stage.RELAY) {
+        if (responseStarted || stage == Stage.RELAY) {
             channel.close();
             return;
         }
-        answerBegins(status);
-        write(Answers.plain(loop, channel.alloc(), status, why));
+        onResponseStart(status);
+        write(ResponseEncoder.plainError(loop, channel.alloc(), status, reason));
         closeAfterFlush(false);
     }
 
@@ -379,7 +382,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
     public void closeAfterFlush(boolean clean) {
         stage = Stage.LINGER;
         relay = null;
-        reader.drop();
+        reader.release();
         if (clean) {
             channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(done -> channel.close());
             return;
@@ -396,34 +399,36 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
 
     @Override
     public void tick(long now) {
-        Limits.Silences silences = loop.parts.limits.silences();
-        long silent = now - since;
-        if (stall.isOver(silences.stall().toNanos(), channel, now)) {
+        GatewayLimits.Timeouts timeouts = loop.parts.limits.timeouts();
+        long idleNanos = now - since;
+        if (stall.isStalled(timeouts.stall().toNanos(), channel, now)) {
             channel.close();
             return;
         }
         switch (stage) {
             case HEAD -> {
-                if (!reader.isEmpty() && silent > silences.head().toNanos())
-                    slow("timed out waiting for the request headers");
-                else if (reader.isEmpty() && (silent > silences.keepAlive().toNanos() || loop.parts.isDraining()))
+                if (!reader.isEmpty() && idleNanos > timeouts.head().toNanos())
+                    failWithTimeout("timed out waiting for the request headers");
+                else if (reader.isEmpty() && (idleNanos > timeouts.keepAlive().toNanos() || loop.parts.isDraining()))
                     channel.close();
             }
             case BODY -> {
-                boolean ours = exchange != null && !exchange.wantsBody();
-                if (!ours && silent > silences.body().toNanos()) slow("timed out waiting for the request body");
+                boolean pausedByGateway = exchange != null && !exchange.wantsBody();
+                if (!pausedByGateway && idleNanos > timeouts.body().toNanos())
+                    failWithTimeout("timed out waiting for the request body");
                 else if (exchange != null) exchange.tick(now);
             }
-            case ANSWER -> {
+            case RESPONSE -> {
                 if (exchange != null) exchange.tick(now);
             }
             case RELAY -> {
                 if (relay != null) relay.tick(now);
             }
             case LINGER -> {
-                long patience =
-                        sendsOn && !loop.parts.isDraining() ? silences.body().toNanos() : LINGER_NANOS;
-                if (silent > patience && !stall.isWaiting()) channel.close();
+                long timeout = stillSending && !loop.parts.isDraining()
+                        ? timeouts.body().toNanos()
+                        : LINGER_NANOS;
+                if (idleNanos > timeout && !stall.hasPendingOutput()) channel.close();
             }
         }
     }
@@ -434,9 +439,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
         else if (exchange != null) exchange.recheck();
     }
 
-    private void slow(String why) {
-        loop.parts.metrics.refused(Refusal.SLOW);
-        fail(408, why);
+    private void failWithTimeout(String reason) {
+        loop.parts.metrics.countRefusal(Refusal.SLOW);
+        fail(408, reason);
     }
 
     @Override
@@ -447,41 +452,41 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
     }
 
     @Override
-    public void handOver(Departure to) {
+    public void handOver(GatewayHandoff to) {
         if (!channel.isActive()) return;
         if (relay != null) relay.handOver(to);
-        else if (stage == Stage.HEAD) handOverKept(to);
-        else if (exchange != null && exchange.carriedFor().isEmpty()) {
-            if (exchange.isEndless() || to.isPagesOver()) channel.close(); // browsers begin event streams again
-            else to.waitForPage();
+        else if (stage == Stage.HEAD) handOverIdle(to);
+        else if (exchange != null && exchange.leaseKey().isEmpty()) {
+            if (exchange.isEndless() || to.isPageDeadlinePassed()) channel.close(); // Browsers reconnect.
+            else to.countPendingPage();
         }
         Relay staying = relay;
         Exchange going = exchange;
         if (!channel.isActive()) return;
-        if (staying != null) to.staysFor(staying.carriedFor());
-        else if (going != null) going.carriedFor().ifPresent(to::staysFor);
+        if (staying != null) to.countRemaining(staying.leaseKey());
+        else if (going != null) going.leaseKey().ifPresent(to::countRemaining);
     }
 
-    private void handOverKept(Departure to) {
-        if (identity.isLocal()) { // commands ask once; the next one finds the next gateway
+    private void handOverIdle(GatewayHandoff to) {
+        if (identity.isLocal()) { // The next command will connect to the new process.
             channel.close();
             return;
         }
-        if (ListenerTls.isOn(channel)) {
-            // one that has just been made is about to be used
+        if (ListenerTls.isEncrypted(channel)) {
+            // Keep a recently opened connection, because the client is about to use it.
             if (reader.isEmpty() && loop.now - since > LINGER_NANOS) channel.close();
             return;
         }
         byte[] early = reader.waitingBytes();
-        if (early.length > Departure.EARLY_BYTES) {
+        if (early.length > GatewayHandoff.MAX_BUFFERED_BYTES) {
             fail(431, "the request headers are too large to process while Carrel is restarting; try again");
             return;
         }
-        if (to.give(new Kept(early), channel)) channel.close();
+        if (to.tryHandOver(new Kept(early), channel)) channel.close();
     }
 
-    /// Goes on where another gateway left it.
-    void takeUp(byte[] early) {
+    /// Continues a handed-over connection with the bytes that the previous process had already read.
+    void resumeAfterHandover(byte[] early) {
         if (early.length == 0) return;
         channel.pipeline()
                 .fireChannelRead(channel.alloc().directBuffer(early.length).writeBytes(early));
@@ -489,7 +494,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
     }
 
     boolean isBusy() {
-        return stage == Stage.BODY || stage == Stage.ANSWER;
+        return stage == Stage.BODY || stage == Stage.RESPONSE;
     }
 
     @Override
@@ -506,7 +511,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        worker.clients.leave(this);
+        worker.clients.remove(this);
         loop.parts.leave(identity.peer);
         loop.parts.metrics.connections(-1);
         Exchange left = exchange;
@@ -514,14 +519,14 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
         exchange = null;
         relay = null;
         stage = Stage.LINGER;
-        reader.drop();
+        reader.release();
         if (left != null) left.abandon();
         if (cut != null) cut.clientClosed();
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        ClientFaults.broke(loop, identity.peer, cause);
+        ClientFaults.recordFailure(loop, identity.peer, cause);
         context.close();
     }
 }

@@ -4,60 +4,61 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The client connections of one event loop; joining, leaving and going through them are cheap.
+/// The client connections of one event loop, with constant-time insertion and removal and cheap iteration.
 final class ClientConnections {
-    /// One of them, as those see it who look after all.
+    /// The operations that the event loop performs on each of its connections.
     interface Member {
-        /// where it stands among them; -1 when it doesn't
-        int place();
+        /// Returns the connection's index in the list, or -1 if it is not in the list.
+        int index();
 
-        void putAt(int place);
+        void setIndex(int index);
 
         void tick(long now);
 
-        /// Something may have been revoked: what goes on is looked at again.
+        /// Checks again that ongoing requests are authorized, because access may have been revoked.
         void recheck();
 
-        /// No more requests; what is under way may end.
+        /// Stops accepting requests, and lets the requests in progress finish.
         void drain();
 
-        /// Gives itself away, when nothing is under way on it; to be called again until it is gone.
-        void handOver(Departure to);
+        /// Hands the connection over to the new process if it is idle. This is called repeatedly until the
+        /// connection is gone.
+        void handOver(GatewayHandoff to);
 
         void close();
     }
 
     private final List<Member> members = new ArrayList<>();
-    private final Runnable firstJoined;
+    private final Runnable onFirstAdded;
 
-    /// @param firstJoined told when there is one again, after there was none
-    ClientConnections(Runnable firstJoined) {
-        this.firstJoined = firstJoined;
+    /// @param onFirstAdded called whenever the list changes from empty to non-empty
+    ClientConnections(Runnable onFirstAdded) {
+        this.onFirstAdded = onFirstAdded;
     }
 
     boolean isEmpty() {
         return members.isEmpty();
     }
 
-    void join(Member connection) {
-        connection.putAt(members.size());
+    void add(Member connection) {
+        connection.setIndex(members.size());
         members.add(connection);
-        if (members.size() == 1) firstJoined.run();
+        if (members.size() == 1) onFirstAdded.run();
     }
 
-    void leave(Member connection) {
-        int place = connection.place();
-        if (place < 0) return;
+    void remove(Member connection) {
+        int index = connection.index();
+        if (index < 0) return;
         Member last = members.removeLast();
         if (last != connection) {
-            members.set(place, last);
-            last.putAt(place);
+            members.set(index, last);
+            last.setIndex(index);
         }
-        connection.putAt(-1);
+        connection.setIndex(-1);
     }
 
-    /// Members may leave while this goes on.
-    void each(Consumer<Member> action) {
+    /// Applies the action to each connection. Connections may be removed during the iteration.
+    void forEach(Consumer<Member> action) {
         for (int i = members.size() - 1; i >= 0; i--) if (i < members.size()) action.accept(members.get(i));
     }
 }

@@ -11,30 +11,34 @@ import org.carrel.gateway.GatewayMetrics.Refusal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Counts and logs what goes wrong with clients, in whichever version of HTTP.
+/// Counts and logs client errors for both HTTP/1.1 and HTTP/2.
 final class ClientFaults {
     private static final Logger log = LoggerFactory.getLogger(ClientFaults.class);
 
     private ClientFaults() {}
 
-    static void refused(Loop loop, InetAddress from, int status, String why) {
-        loop.parts.metrics.refused(Refusal.of(status));
-        log.info("request refused status={} why=\"{}\" from={}", status, why, from.getHostAddress());
+    static void recordRefusal(EventLoopContext loop, InetAddress from, int status, String reason) {
+        loop.parts.metrics.countRefusal(Refusal.of(status));
+        log.info("request refused status={} why=\"{}\" from={}", status, reason, from.getHostAddress());
     }
 
-    static void hungUpOn(Loop loop, InetAddress from, Http2Exception why) {
-        loop.parts.metrics.refused(why.error() == Http2Error.ENHANCE_YOUR_CALM ? Refusal.LIMIT : Refusal.MALFORMED);
+    static void recordHttp2Error(EventLoopContext loop, InetAddress from, Http2Exception reason) {
+        loop.parts.metrics.countRefusal(
+                reason.error() == Http2Error.ENHANCE_YOUR_CALM ? Refusal.LIMIT : Refusal.MALFORMED);
         log.info(
-                "connection refused error={} why=\"{}\" from={}", why.error(), why.getMessage(), from.getHostAddress());
+                "connection refused error={} why=\"{}\" from={}",
+                reason.error(),
+                reason.getMessage(),
+                from.getHostAddress());
     }
 
-    static void broke(Loop loop, InetAddress from, Throwable cause) {
+    static void recordFailure(EventLoopContext loop, InetAddress from, Throwable cause) {
         if (cause instanceof DecoderException && cause.getCause() instanceof SSLException failed) {
-            loop.parts.metrics.refused(Refusal.TLS);
+            loop.parts.metrics.countRefusal(Refusal.TLS);
             log.debug("handshake failed from={} why=\"{}\"", from.getHostAddress(), failed.getMessage());
             return;
         }
-        // a reset between two looks at a socket shows as "not connected"
+        // A connection reset between two socket operations appears as "not connected".
         if (!(cause instanceof IOException || cause instanceof NotYetConnectedException))
             log.error("client connection failed from={}", from.getHostAddress(), cause);
     }

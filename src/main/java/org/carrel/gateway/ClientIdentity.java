@@ -5,33 +5,34 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Locale;
 import java.util.Optional;
-import org.carrel.domain.route.Addresses;
-import org.carrel.domain.route.Origin;
-import org.carrel.gateway.http1.BadMessageException;
-import org.carrel.gateway.http1.Forwarded;
-import org.carrel.gateway.http1.RawRequest;
-import org.carrel.gateway.http1.ReceivedHead;
-import org.carrel.gateway.tls.ListenerTls;
-import org.carrel.base.http.RequestId;
 import org.carrel.auth.identity.Identities;
 import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.auth.identity.Identities.Identity.Known;
+import org.carrel.base.http.RequestId;
+import org.carrel.domain.route.Addresses;
+import org.carrel.domain.route.Origin;
+import org.carrel.gateway.http1.BadMessageException;
+import org.carrel.gateway.http1.ForwardedHeaders;
+import org.carrel.gateway.http1.RawRequest;
+import org.carrel.gateway.http1.ReceivedHead;
+import org.carrel.gateway.tls.ListenerTls;
 import org.jspecify.annotations.Nullable;
 
-/// Who asks on one connection: the browser's address and scheme, also behind proxies whose word counts, and the user.
+/// Determines the user, client address and scheme of the requests on one connection, taking trusted proxies into
+/// account.
 final class ClientIdentity {
-    private static final RequestId UNNUMBERED = new RequestId("-");
+    private static final RequestId NO_REQUEST_ID = new RequestId("-");
 
     final Channel channel;
     final InetAddress peer;
-    private final Loop loop;
-    /// who is there whatever a request says, on the node's own socket
+    private final EventLoopContext loop;
+    /// The fixed identity of a client on the node's local socket, otherwise null.
     private final @Nullable Known local;
     private final boolean isProxy;
-    private final RecentProofs recent = new RecentProofs();
+    private final ConnectionIdentityCache identityCache = new ConnectionIdentityCache();
     private boolean encrypted;
 
-    ClientIdentity(Loop loop, Channel channel, InetAddress peer, @Nullable Known local) {
+    ClientIdentity(EventLoopContext loop, Channel channel, InetAddress peer, @Nullable Known local) {
         this.loop = loop;
         this.channel = channel;
         this.peer = peer;
@@ -43,29 +44,30 @@ final class ClientIdentity {
         return local != null;
     }
 
-    /// Whether its bytes come encrypted is known from the first of them on.
-    void firstBytesCame() {
-        encrypted = ListenerTls.isOn(channel);
+    /// Records whether the connection uses TLS, which is known once the first bytes have arrived.
+    void onFirstBytes() {
+        encrypted = ListenerTls.isEncrypted(channel);
     }
 
-    /// The gateway leaves and can't give this connection to the next one, since it is encrypted: what comes in on it is
-    /// sent there instead.
+    /// Returns whether a hot restart is in progress and this connection cannot be handed over because it uses TLS.
+    /// Its requests are sent to the new process instead.
     boolean isLeftBehind() {
-        return encrypted && loop.parts.isLeaving();
+        return encrypted && loop.parts.isHandingOff();
     }
 
-    /// Sees to it that a request says by which address its browser asked, where `Host` doesn't.
-    void address(RawRequest request) throws BadMessageException {
-        // as health checks ask in HTTP/1.0: whoever is at this address is meant
-        if (!request.hasHost()) request.addressedTo(ownAddress());
+    /// Sets the authority that the browser used, if the `SimulatedHost` header is missing or a trusted proxy has
+    /// changed it.
+    void resolveAuthority(RawRequest request) throws BadMessageException {
+        // HTTP/1.0 health checks send no Host header, so use the local address.
+        if (!request.hasHost()) request.overrideAuthority(ownAddress());
         if (!isProxy) return;
         Addresses addresses = loop.parts.addresses.get();
-        for (String authority : Forwarded.authorities(request.fields())) {
+        for (String authority : ForwardedHeaders.authorities(request.fields())) {
             String host = Addresses.hostIn(authority).toLowerCase(Locale.ROOT);
-            // `Host` may know the port where this one doesn't
+            // Keep the `SimulatedHost` header, because it may include a port that the forwarded value lacks.
             if (host.equals(request.host())) return;
-            if (!addresses.serve(host)) continue;
-            request.addressedTo(authority);
+            if (!addresses.servesHost(host)) continue;
+            request.overrideAuthority(authority);
             return;
         }
     }
@@ -78,39 +80,40 @@ final class ClientIdentity {
         return (address.indexOf(':') < 0 ? address : "[" + address + "]") + ":" + here.getPort();
     }
 
-    /// as the browser sees it: the connection is encrypted, or was up to a trusted proxy that says so
+    /// Returns the scheme that the browser used. It is https if this connection uses TLS or a trusted proxy reports
+    /// TLS.
     String scheme(RawRequest request) {
-        return encrypted || isProxy && Forwarded.isEncrypted(request.fields()) ? "https" : "http";
+        return encrypted || isProxy && ForwardedHeaders.isEncrypted(request.fields()) ? "https" : "http";
     }
 
-    /// whose browser it is
+    /// Returns the browser's IP address.
     InetAddress remote(RawRequest request) {
-        return isProxy ? Forwarded.client(request.fields(), peer, loop.parts::isTrusted) : peer;
+        return isProxy ? ForwardedHeaders.client(request.fields(), peer, loop.parts::isTrusted) : peer;
     }
 
     Identity identify(RawRequest request, Origin addressed) {
         if (local != null) return local;
         Identities identities = loop.parts.identities;
-        // a proxy sends many people's requests on one connection, and says with each whose it is
+        // Do not cache the identity, because an authenticating proxy sends many users' requests on one connection.
         if (!identities.proxyHeaders().isEmpty()) return identities.identify(head(request), addressed);
-        Optional<Identity> known = recent.find(request, addressed, identities.version(), loop.now);
+        Optional<Identity> known = identityCache.find(request, addressed, identities.version(), loop.now);
         if (known.isPresent()) return known.get();
         Identity found = identities.identify(head(request), addressed);
-        recent.remember(request, addressed, found);
+        identityCache.put(request, addressed, found);
         return found;
     }
 
-    /// @throws BadMessageException when its proofs contradict each other
-    Identity identifySoundly(RawRequest request, Origin addressed) throws BadMessageException {
+    /// @throws BadMessageException if the request has conflicting credentials
+    Identity identifyOrReject(RawRequest request, Origin addressed) throws BadMessageException {
         Identity identity = identify(request, addressed);
-        if (identity instanceof Identity.Refused(int status, String why) && status == 400)
-            throw new BadMessageException(400, why);
+        if (identity instanceof Identity.Refused(int status, String reason) && status == 400)
+            throw new BadMessageException(400, reason);
         return identity;
     }
 
-    /// for those who ask without an answer of their own in mind
+    /// Returns the request head without a request ID, for callers that do not send a response.
     ReceivedHead head(RawRequest request) {
-        return head(request, UNNUMBERED);
+        return head(request, NO_REQUEST_ID);
     }
 
     ReceivedHead head(RawRequest request, RequestId id) {

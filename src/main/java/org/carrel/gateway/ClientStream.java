@@ -9,16 +9,16 @@ import java.util.function.Consumer;
 import org.carrel.gateway.GatewayMetrics.Refusal;
 import org.carrel.gateway.http1.BadMessageException;
 import org.carrel.gateway.http1.RawRequest;
-import org.carrel.gateway.http2.AnswerFrames;
 import org.carrel.gateway.http2.RequestFields;
+import org.carrel.gateway.http2.ResponseFramer;
 import org.carrel.gateway.http2.ServerStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One request on a `MultiplexedConnection`. To the router and to exchanges it looks like a connection of HTTP/1.1 that
-/// carries this request alone; what would close that one resets this stream, and the others go on.
-final class ClientStream implements Client, ServerStream.Listener, StreamGate.Entrant {
+/// One request on a `MultiplexedConnection`. To the router and to exchanges, it looks like an HTTP/1.1 connection with
+/// a single request. Anything that would close such a connection resets only this stream.
+final class ClientStream implements GatewayClient, ServerStream.Listener, StreamGate.PendingStream {
     private static final Logger log = LoggerFactory.getLogger(ClientStream.class);
     private static final byte[] NOTHING = new byte[0];
     private static final int NO_THREAD = -1;
@@ -26,31 +26,31 @@ final class ClientStream implements Client, ServerStream.Listener, StreamGate.En
     private final ClientIdentity identity;
     private final StreamGate gate;
     private final Consumer<ClientStream> whenClosed;
-    private final Worker worker;
-    private final Loop loop;
+    private final GatewayWorker worker;
+    private final EventLoopContext loop;
     private final ServerStream stream;
-    private final AnswerFrames answer;
+    private final ResponseFramer answer;
     private final long arrived;
-    /// until the answer begins
+    /// The request head, which is kept until the response starts.
     private byte[] head = NOTHING;
     private int headBytes;
-    /// the request, where others may have been parsed since
-    private @Nullable RawRequest kept;
+    /// The request, if it was retained because the event loop may parse other requests meanwhile.
+    private @Nullable RawRequest retainedRequest;
     private @Nullable Exchange exchange;
     private int thread = NO_THREAD;
     private boolean atGate;
     private boolean entered;
     private boolean chunked;
     private boolean bodyRead;
-    private boolean givingBody;
-    private boolean answerBegun;
+    private boolean deliveringBody;
+    private boolean responseStarted;
     private int unflushedBytes;
-    /// when the last byte of the body came, or was last not wanted
+    /// The start of the body timeout: the last time that body data arrived or that the exchange was not reading.
     private long bodySince;
     private long stuckSince;
 
     ClientStream(
-            Worker worker,
+            GatewayWorker worker,
             ClientIdentity identity,
             StreamGate gate,
             ServerStream stream,
@@ -62,7 +62,7 @@ final class ClientStream implements Client, ServerStream.Listener, StreamGate.En
         this.worker = worker;
         this.loop = worker.loop;
         this.stream = stream;
-        this.answer = new AnswerFrames(stream, worker.answerFields, headOnly);
+        this.answer = new ResponseFramer(stream, worker.answerFields, headOnly);
         this.arrived = loop.now;
         this.bodySince = loop.now;
         this.stuckSince = loop.now;
@@ -80,7 +80,7 @@ final class ClientStream implements Client, ServerStream.Listener, StreamGate.En
         atGate = true;
         if (gate.arrive(this, !stream.isRequestEnded())) return;
         atGate = false;
-        loop.parts.metrics.refused(Refusal.LIMIT);
+        loop.parts.metrics.countRefusal(Refusal.LIMIT);
         stream.reset(Http2Error.REFUSED_STREAM);
     }
 
@@ -91,56 +91,56 @@ final class ClientStream implements Client, ServerStream.Listener, StreamGate.En
 
     @Override
     public void enter() {
-        if (answerBegun) return; // it has waited too long
+        if (responseStarted) return; // The request timed out while it was queued.
         entered = true;
         try {
-            RawRequest request = parsed(loop.request());
+            RawRequest request = parseInto(loop.request());
             stream.expectLength(request.contentLength());
             if (stream.isClosed()) return;
             chunked = request.isChunked();
             bodyRead = !request.hasBody();
-            Decision decision = worker.router.route(identity, request);
+            RoutingDecision decision = worker.router.route(identity, request);
             if (!gate.hasThread() && needsThread(decision)) gate.awaitThread(this);
-            else carryOut(decision, request);
+            else execute(decision, request);
         } catch (BadMessageException refused) {
             refuse(refused);
         }
     }
 
-    private boolean needsThread(Decision decision) {
-        return decision instanceof Decision.Page
-                || decision instanceof Decision.Proxy to
+    private boolean needsThread(RoutingDecision decision) {
+        return decision instanceof RoutingDecision.Page
+                || decision instanceof RoutingDecision.Proxy to
                         && worker.leases.find(to.lease()).isEmpty();
     }
 
-    private void carryOut(Decision decision, RawRequest request) {
+    private void execute(RoutingDecision decision, RawRequest request) {
         switch (decision) {
-            case Decision.Proxy to -> worker.proxy.carry(this, request, to);
-            case Decision.Page page -> PageExchange.begin(this, request, page);
-            case Decision.Reply(var reply) -> Answers.reply(this, request, reply);
-            case Decision.Upgrade _ ->
+            case RoutingDecision.Proxy to -> worker.proxy.forward(this, request, to);
+            case RoutingDecision.Page page -> PageExchange.start(this, request, page);
+            case RoutingDecision.Reply(var reply) -> ResponseEncoder.reply(this, request, reply);
+            case RoutingDecision.Upgrade _ ->
                 throw new IllegalStateException("an HTTP/2 stream cannot request a protocol upgrade");
         }
         resume();
     }
 
-    private RawRequest parsed(RawRequest into) throws BadMessageException {
+    private RawRequest parseInto(RawRequest into) throws BadMessageException {
         into.parse(head, head.length);
-        identity.address(into);
+        identity.resolveAuthority(into);
         return into;
     }
 
     @Override
-    public void keepRequest() {
-        if (kept == null) kept = loop.keepRequest();
+    public void retainRequest() {
+        if (retainedRequest == null) retainedRequest = loop.detachRequest();
     }
 
     @Override
     public RawRequest request() {
-        if (kept != null) return kept;
+        if (retainedRequest != null) return retainedRequest;
         try {
-            RawRequest again = parsed(loop.unparsed());
-            kept = again;
+            RawRequest again = parseInto(loop.newRequest());
+            retainedRequest = again;
             return again;
         } catch (BadMessageException impossible) {
             throw new IllegalStateException(
@@ -149,7 +149,7 @@ final class ClientStream implements Client, ServerStream.Listener, StreamGate.En
     }
 
     @Override
-    public Loop loop() {
+    public EventLoopContext loop() {
         return loop;
     }
 
@@ -169,24 +169,24 @@ final class ClientStream implements Client, ServerStream.Listener, StreamGate.En
     }
 
     @Override
-    public void begin(Exchange begun) {
-        giveThread();
-        exchange = begun;
-        if (!(begun instanceof ProxyExchange)) thread = gate.takeThread();
+    public void startExchange(Exchange started) {
+        releaseThread();
+        exchange = started;
+        if (!(started instanceof ProxyExchange)) thread = gate.acquireThread();
     }
 
-    private void giveThread() {
-        if (thread != NO_THREAD) gate.giveThread(thread);
+    private void releaseThread() {
+        if (thread != NO_THREAD) gate.releaseThread(thread);
         thread = NO_THREAD;
     }
 
     @Override
-    public boolean isServing(Exchange asked) {
-        return exchange == asked;
+    public boolean isServing(Exchange candidate) {
+        return exchange == candidate;
     }
 
     @Override
-    public void bodyCame() {
+    public void onBodyReceived() {
         bodySince = loop.now;
         resume();
     }
@@ -194,17 +194,17 @@ final class ClientStream implements Client, ServerStream.Listener, StreamGate.En
     @Override
     public void resume() {
         Exchange taker = exchange;
-        if (bodyRead || givingBody || taker == null || stream.isClosed() || !taker.wantsBody()) return;
-        givingBody = true;
+        if (bodyRead || deliveringBody || taker == null || stream.isClosed() || !taker.wantsBody()) return;
+        deliveringBody = true;
         try {
-            giveBody(taker);
+            deliverBody(taker);
         } finally {
-            givingBody = false;
+            deliveringBody = false;
         }
         taker.flush();
     }
 
-    private void giveBody(Exchange taker) {
+    private void deliverBody(Exchange taker) {
         boolean framed = chunked && taker.takesFraming();
         if (stream.hasBodyBytes()) {
             ByteBuf part = stream.takeBody();
@@ -233,11 +233,11 @@ final class ClientStream implements Client, ServerStream.Listener, StreamGate.En
     }
 
     @Override
-    public void answerBegins(int status) {
-        giveThread();
-        answerBegun = true;
+    public void onResponseStart(int status) {
+        releaseThread();
+        responseStarted = true;
         head = NOTHING;
-        loop.parts.metrics.answered(status);
+        loop.parts.metrics.countResponse(status);
     }
 
     @Override
@@ -246,15 +246,15 @@ final class ClientStream implements Client, ServerStream.Listener, StreamGate.En
         unflushedBytes += bytes.readableBytes();
         try {
             answer.write(bytes);
-        } catch (BadMessageException unsound) {
-            log.error("could not convert response to HTTP/2 why=\"{}\"", unsound.why());
-            cutOff();
+        } catch (BadMessageException invalid) {
+            log.error("could not convert response to HTTP/2 why=\"{}\"", invalid.reason());
+            abort();
         } finally {
             bytes.release();
         }
     }
 
-    /// Small answers wait for the others of their batch, which the connection flushes by itself.
+    /// Flushes only large writes. The connection flushes small responses together at the end of the batch.
     @Override
     public void flush() {
         if (unflushedBytes < Transport.LARGE_PIECE) return;
@@ -278,35 +278,35 @@ final class ClientStream implements Client, ServerStream.Listener, StreamGate.En
     }
 
     @Override
-    public void answered(boolean keep) {
+    public void onResponseComplete(boolean keepAlive) {
         exchange = null;
-        kept = null;
-        if (!answer.finish()) cutOff();
+        retainedRequest = null;
+        if (!answer.finish()) abort();
     }
 
     private void refuse(BadMessageException refused) {
         stream.refused();
-        ClientFaults.refused(loop, peer(), refused.status(), refused.why());
-        fail(refused.status(), refused.why());
+        ClientFaults.recordRefusal(loop, peer(), refused.status(), refused.reason());
+        fail(refused.status(), refused.reason());
     }
 
     @Override
-    public void fail(int status, String why) {
+    public void fail(int status, String reason) {
         abandon();
-        if (answerBegun) {
-            cutOff();
+        if (responseStarted) {
+            abort();
             return;
         }
-        answerBegins(status);
-        write(Answers.plain(loop, alloc(), status, why));
+        onResponseStart(status);
+        write(ResponseEncoder.plainError(loop, alloc(), status, reason));
     }
 
     @Override
-    public void cutOff() {
+    public void abort() {
         stream.reset(Http2Error.INTERNAL_ERROR);
     }
 
-    /// The exchange of an answer that is whole ends by itself.
+    /// Abandons the exchange if the response is incomplete. After a complete response, the exchange ends by itself.
     @Override
     public void closed(boolean whole) {
         if (atGate) gate.leave(this);
@@ -321,15 +321,17 @@ final class ClientStream implements Client, ServerStream.Listener, StreamGate.En
     }
 
     void tick(long now) {
-        Limits.Silences silences = loop.parts.limits.silences();
+        GatewayLimits.Timeouts timeouts = loop.parts.limits.timeouts();
         if (!stream.isStuck()) stuckSince = now;
         if (bodyRead || exchange == null || !exchange.wantsBody()) bodySince = now;
-        if (now - stuckSince > silences.stall().toNanos()) cutOff();
-        else if (now - bodySince > silences.body().toNanos()) {
-            loop.parts.metrics.refused(Refusal.SLOW);
+        if (now - stuckSince > timeouts.stall().toNanos()) abort();
+        else if (now - bodySince > timeouts.body().toNanos()) {
+            loop.parts.metrics.countRefusal(Refusal.SLOW);
             fail(408, "timed out waiting for the request body");
-        } else if (!entered && !answerBegun && now - arrived > silences.head().toNanos()) {
-            loop.parts.metrics.refused(Refusal.LIMIT);
+        } else if (!entered
+                && !responseStarted
+                && now - arrived > timeouts.head().toNanos()) {
+            loop.parts.metrics.countRefusal(Refusal.LIMIT);
             fail(503, "the server is handling too many requests; try again");
         } else if (exchange != null) exchange.tick(now);
     }
@@ -339,15 +341,16 @@ final class ClientStream implements Client, ServerStream.Listener, StreamGate.En
     }
 
     void drain() {
-        if (exchange != null && exchange.isEndless()) cutOff();
+        if (exchange != null && exchange.isEndless()) abort();
     }
 
-    /// It can't go to the next gateway. What is for a session ends here; browsers begin event streams again.
-    void stayBehind(Departure to) {
+    /// Handles a hot restart, in which a stream cannot be handed over. Requests to sessions finish in this process.
+    /// Event streams are aborted, because browsers reconnect them.
+    void onHotRestart(GatewayHandoff to) {
         Exchange going = exchange;
         if (going == null) return;
-        if (going.carriedFor().isPresent()) to.staysFor(going.carriedFor().get());
-        else if (going.isEndless() || to.isPagesOver()) cutOff();
-        else to.waitForPage();
+        if (going.leaseKey().isPresent()) to.countRemaining(going.leaseKey().get());
+        else if (going.isEndless() || to.isPageDeadlinePassed()) abort();
+        else to.countPendingPage();
     }
 }

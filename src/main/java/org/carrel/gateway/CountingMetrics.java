@@ -4,7 +4,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Counts in memory, for `/metrics` and tests.
+/// Keeps the gateway's metrics in memory, for `/metrics` and for tests.
 public final class CountingMetrics implements GatewayMetrics {
     private final LongAdder[] byClass = new LongAdder[6];
     private final LongAdder fromClients = new LongAdder();
@@ -20,7 +20,7 @@ public final class CountingMetrics implements GatewayMetrics {
     }
 
     @Override
-    public void answered(int status) {
+    public void countResponse(int status) {
         byClass[Math.clamp(status / 100, 0, 5)].increment();
     }
 
@@ -41,18 +41,18 @@ public final class CountingMetrics implements GatewayMetrics {
     }
 
     @Override
-    public void retried() {
+    public void countRetry() {
         retries.increment();
     }
 
     @Override
-    public void refused(Refusal reason) {
+    public void countRefusal(Refusal reason) {
         java.util.Objects.requireNonNull(refusals.get(reason)).increment();
     }
 
-    /// @param hundreds 1 to 5
-    public long answers(int hundreds) {
-        return byClass[hundreds].sum();
+    /// @param statusClass the first digit of the HTTP status, from 1 to 5
+    public long responses(int statusClass) {
+        return byClass[statusClass].sum();
     }
 
     public long bytesFromClients() {

@@ -7,46 +7,48 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.carrel.gateway.GatewayMetrics.Refusal;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Answer.Event;
 import org.carrel.base.http.Feed;
+import org.carrel.gateway.GatewayMetrics.Refusal;
 
-/// Server-sent events from a feed to a browser, until one of them ends. One virtual thread reads the feed and waits
-/// while the browser is slow, so a feed that skips can skip.
+/// Streams server-sent events from a feed to a browser until either ends. A virtual thread reads the feed and pauses
+/// while the browser is slow, which lets the feed skip outdated events.
 ///
-/// Source: HTML standard 9.2. `event: <name>`, `data: <line>`, an empty line; a comment line when nothing came for 15
-/// s.
+/// Each event is `event: <name>`, `data: <line>` and an empty line (HTML standard, section 9.2). A comment line is sent
+/// after 15 seconds without an event.
 final class EventStream {
-    private static final Duration COMMENT_AFTER = Duration.ofSeconds(15);
-    /// Whoever asked is signed out. A stream that only ended would be asked for again, by browsers after three seconds.
-    private static final Event OUT = new Event("out", "{}");
+    private static final Duration KEEPALIVE_INTERVAL = Duration.ofSeconds(15);
+    /// Tells the browser that the user was signed out. If the stream simply ended, the browser would reconnect
+    /// after three seconds.
+    private static final Event SIGNED_OUT = new Event("out", "{}");
 
-    /// The request that it answers.
-    interface Asked {
-        /// nobody takes the answer any more
+    /// The exchange for which this stream is the response.
+    interface Responder {
+        /// Returns whether the exchange has ended, so that nothing more may be written.
         boolean isOver();
 
-        /// Answers otherwise, without a stream.
-        void give(Answer.Whole answer);
+        /// Sends an ordinary response instead of a stream.
+        void respond(Answer.Whole answer);
 
-        /// @param clear the end of the answer was marked, so the client's connection can go on
-        void ended(boolean clear);
+        /// @param keepAlive whether the end of the response was marked, so that the connection can be reused
+        void ended(boolean keepAlive);
     }
 
-    private final Client client;
-    private final GatewayParts parts;
-    private final Asked exchange;
+    private final GatewayClient client;
+    private final GatewayContext parts;
+    private final Responder exchange;
     private final Feed<Event> feed;
     private final boolean chunked;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private boolean full;
     private boolean stopped;
-    private volatile boolean dismissed;
+    private volatile boolean signedOut;
 
-    /// @param chunked the browser understands chunks; else the stream ends with the connection
-    EventStream(Client client, GatewayParts parts, Asked exchange, Feed<Event> feed, boolean chunked) {
+    /// @param chunked whether the browser supports chunked encoding; otherwise, closing the connection ends the
+    ///     stream
+    EventStream(GatewayClient client, GatewayContext parts, Responder exchange, Feed<Event> feed, boolean chunked) {
         this.client = client;
         this.parts = parts;
         this.exchange = exchange;
@@ -54,19 +56,19 @@ final class EventStream {
         this.chunked = chunked;
     }
 
-    /// Blocks until the stream is over.
+    /// Sends events, and blocks until the stream ends.
     void run(boolean headOnly) {
         if (!parts.eventSlots.tryAcquire()) {
-            parts.metrics.refused(Refusal.LIMIT);
+            parts.metrics.countRefusal(Refusal.LIMIT);
             feed.close();
-            exchange.give(Answer.text(503, "503: the server has too many open event streams\n"));
+            exchange.respond(Answer.text(503, "503: the server has too many open event streams\n"));
             return;
         }
         try (feed) {
-            client.loop().run(this::begin);
+            client.loop().run(this::writeHead);
             if (headOnly) return;
             pump();
-            if (dismissed) send(text(OUT));
+            if (signedOut) send(text(SIGNED_OUT));
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         } finally {
@@ -76,16 +78,16 @@ final class EventStream {
     }
 
     private void pump() throws InterruptedException {
-        while (awaitRoom()) {
-            Optional<Event> event = feed.next(COMMENT_AFTER);
+        while (awaitWritable()) {
+            Optional<Event> event = feed.next(KEEPALIVE_INTERVAL);
             if (event.isPresent()) send(text(event.get()));
             else if (feed.ended()) return;
             else send(": still here\n\n");
         }
     }
 
-    /// @return false when the browser has gone
-    private boolean awaitRoom() throws InterruptedException {
+    /// @return false if the stream was stopped, for example because the browser disconnected
+    private boolean awaitWritable() throws InterruptedException {
         lock.lock();
         try {
             while (full && !stopped) changed.await();
@@ -112,15 +114,15 @@ final class EventStream {
 
     private void send(String text) {
         byte[] bytes = text.getBytes(UTF_8);
-        mark(true, false);
+        updateState(true, false);
         client.loop().run(() -> write(bytes));
     }
 
-    private void begin() {
+    private void writeHead() {
         if (exchange.isOver()) return;
-        client.answerBegins(200);
+        client.onResponseStart(200);
         boolean close = !chunked || client.isLastRequest();
-        client.write(Answers.stream(client.loop(), client.alloc(), chunked, close));
+        client.write(ResponseEncoder.eventStreamHead(client.loop(), client.alloc(), chunked, close));
         client.flush();
     }
 
@@ -144,25 +146,25 @@ final class EventStream {
         exchange.ended(chunked);
     }
 
-    /// Called on the loop.
+    /// Updates the back-pressure state. Called on the event loop.
     void clientWritable() {
-        mark(!client.isWritable(), false);
+        updateState(!client.isWritable(), false);
     }
 
-    /// Whoever asked may not be told any more.
-    void dismiss() {
-        dismissed = true;
+    /// Ends the stream because the user is no longer authenticated.
+    void endAsSignedOut() {
+        signedOut = true;
         stop();
     }
 
-    /// The browser has gone, or the gateway goes. Closing the feed wakes its reader; it might wait for a lock, so not
-    /// here on the loop.
+    /// Stops the stream because the browser has disconnected or the gateway is closing. Closing the feed wakes its
+    /// reader but may block on a lock, so it runs outside the event loop.
     void stop() {
-        mark(false, true);
+        updateState(false, true);
         Thread.ofVirtual().name("close-feed").start(feed::close);
     }
 
-    private void mark(boolean isFull, boolean isStopped) {
+    private void updateState(boolean isFull, boolean isStopped) {
         lock.lock();
         try {
             full = isFull;

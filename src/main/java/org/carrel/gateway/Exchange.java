@@ -3,40 +3,43 @@ package org.carrel.gateway;
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 
-/// One request on its way to its answer. Everything here is called on the client's event loop.
+/// Handles one request until its response is complete. All methods are called on the client's event loop.
 interface Exchange {
-    /// Whether body bytes are welcome now. When that becomes true the exchange calls `Client.resume`.
+    /// Returns whether the exchange can accept body data now. When this becomes true, the exchange calls
+    /// `GatewayClient.resume`.
     boolean wantsBody();
 
-    /// The body as it was sent, chunk framing included; else the data alone.
+    /// Returns whether the exchange wants the raw body with its chunk framing, rather than only the data.
     boolean takesFraming();
 
-    /// @param part now owned by the exchange
+    /// @param part the next part of the request body; the exchange takes ownership of it
     void body(ByteBuf part);
 
     default void bodyEnded() {}
 
-    /// What was given by `body` shall move on.
+    /// Flushes the data that was passed to `body`.
     default void flush() {}
 
     default void clientWritable() {}
 
-    /// The client went away, or sent something that ends its connection. Nothing more is to be written to it.
+    /// Cancels the exchange because the client's connection has ended or failed. Nothing more may be written to the
+    /// client.
     void abandon();
 
-    /// Looks at its time limits.
+    /// Checks the exchange's timeouts.
     default void tick(long now) {}
 
-    /// A right may have been lost since it began: what is no longer allowed ends.
+    /// Checks the authorization again, and ends the exchange if access has been revoked.
     void recheck();
 
-    /// Its answer has no end of its own: events, mostly. It isn't waited for when the gateway goes.
+    /// Returns whether the response is an unbounded stream, such as an event stream. Shutdown does not wait for
+    /// such responses.
     default boolean isEndless() {
         return false;
     }
 
-    /// The session and user it is carried for; empty for pages of our own.
-    default Optional<LeaseKey> carriedFor() {
+    /// Returns the session and user of a proxied request, or empty for Carrel's own pages.
+    default Optional<LeaseKey> leaseKey() {
         return Optional.empty();
     }
 }

@@ -25,53 +25,53 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.carrel.domain.route.Addresses;
-import org.carrel.cluster.transport.Tunnels;
-import org.carrel.cluster.transport.WebDoor;
-import org.carrel.gateway.restart.HandedConnection;
-import org.carrel.gateway.restart.Listening;
-import org.carrel.gateway.restart.Sockets;
-import org.carrel.session.access.Admission;
 import org.carrel.auth.identity.Identities;
+import org.carrel.cluster.transport.FrontTunnels;
+import org.carrel.cluster.transport.PeerWebSocketEndpoint;
+import org.carrel.cluster.trust.ClusterTrust;
+import org.carrel.cluster.view.Views;
+import org.carrel.domain.route.Addresses;
+import org.carrel.gateway.restart.HandedConnection;
+import org.carrel.gateway.restart.ListeningSocket;
+import org.carrel.gateway.restart.SocketDescriptors;
+import org.carrel.session.access.Admission;
 import org.carrel.session.access.Pages;
 import org.carrel.session.access.PathModeRule;
-import org.carrel.cluster.view.Views;
-import org.carrel.cluster.trust.Trust;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The listener for everything: pages, API and the traffic of sessions.
+/// The HTTP server for the portal, the API and all session traffic.
 ///
-/// ```
-/// open -> accept -> accepting -> close: accepts no more, lets requests in flight end until the deadline, closes the
-/// rest
-///                           \-> leave -> Departure: connections go to the gateway of another program -> close
-/// ```
-public final class Gateway implements Departure.Leaving, AutoCloseable {
+/// Call `open` and then `accept` to start serving. `close` stops accepting connections, lets requests finish until the
+/// deadline, and closes the remaining connections. For a hot restart, first call `startHandoff`, which returns a
+/// `GatewayHandoff` that hands the connections over to the new process.
+public final class Gateway implements GatewayHandoff.OldGateway, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Gateway.class);
 
-    private final GatewayParts parts;
+    private final GatewayContext parts;
     private final MultiThreadIoEventLoopGroup group;
-    private final Map<EventExecutor, Worker> workers;
+    private final Map<EventExecutor, GatewayWorker> workers;
     private final List<Channel> listeners = new ArrayList<>();
     private Optional<LocalListener> local = Optional.empty();
     private boolean closed;
 
-    private Gateway(GatewayParts parts, MultiThreadIoEventLoopGroup group, Map<EventExecutor, Worker> workers) {
+    private Gateway(
+            GatewayContext parts, MultiThreadIoEventLoopGroup group, Map<EventExecutor, GatewayWorker> workers) {
         this.parts = parts;
         this.group = group;
         this.workers = workers;
     }
 
-    /// Loads what depends on no settings (the native library, the pool of buffers), so that `listen` takes less long.
-    /// From any thread; to be called before root is given up, if at all, since its files may be closed to others.
-    public static void prepare() {
+    /// Preloads the native library and the buffer pool, so that `listen` is faster. This call is optional and may
+    /// be made on any thread. It must happen before root privileges are dropped, because other users may be unable
+    /// to read the files.
+    public static void preload() {
         log.debug("gateway prepared transport={} buffers={}", Transport.best(true), ByteBufAllocator.DEFAULT);
     }
 
-    /// Listens and accepts at once.
-    /// @param addresses asked for every request, so that they can be reloaded
-    /// @throws IOException when an address can't be bound; then nothing is left open
+    /// Opens a gateway and starts accepting connections immediately.
+    /// @param addresses called for every request, so that the addresses can be reloaded
+    /// @throws IOException if an address cannot be bound, in which case nothing is left open
     public static Gateway listen(
             GatewaySettings settings,
             Supplier<Addresses> addresses,
@@ -87,40 +87,41 @@ public final class Gateway implements Departure.Leaving, AutoCloseable {
         return gateway;
     }
 
-    /// Listens, but lets whoever connects wait for `accept`.
-    /// @param trust     by which sessions on other nodes are reached; empty where there is no cluster
-    /// @param listening sockets made or received before, used where their addresses are wanted, else closed; the
-    ///                  gateway's from now on, also when it fails
+    /// Opens the listening sockets. Clients wait in the backlog until `accept` is called.
+    /// @param trust the credentials for connecting to other nodes; empty if there is no cluster
+    /// @param listening existing sockets, which are reused if they match a configured address and closed otherwise;
+    ///     the gateway takes ownership even if this method fails
     public static Gateway open(
             GatewaySettings settings,
-            List<Listening> listening,
+            List<ListeningSocket> listening,
             Supplier<Addresses> addresses,
             Identities identities,
             Views views,
             Admission admission,
-            Optional<Trust> trust,
+            Optional<ClusterTrust> trust,
             Pages pages,
             GatewayMetrics metrics)
             throws IOException {
-        // it samples buffers and costs 1 % of the CPU; tests switch it on
+        // Leak detection samples buffers and costs 1% of CPU time. Tests enable it.
         if (System.getProperty("io.netty.leakDetection.level") == null)
             ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
         Transport transport = Transport.best(settings.nativeEpoll());
-        GatewayParts parts = new GatewayParts(settings, addresses, identities, views, admission, trust, pages, metrics);
-        Map<EventExecutor, Worker> workers = new IdentityHashMap<>();
+        GatewayContext parts =
+                new GatewayContext(settings, addresses, identities, views, admission, trust, pages, metrics);
+        Map<EventExecutor, GatewayWorker> workers = new IdentityHashMap<>();
         IoHandlerFactory handlers = executor -> {
-            Loop loop = new Loop((EventLoop) executor, parts, transport);
-            workers.put(loop.executor, new Worker(loop));
+            EventLoopContext loop = new EventLoopContext((EventLoop) executor, parts, transport);
+            workers.put(loop.executor, new GatewayWorker(loop));
             return transport.handlers(loop.coalescing).newHandler(executor);
         };
         MultiThreadIoEventLoopGroup group =
                 new MultiThreadIoEventLoopGroup(settings.eventLoops(), new DefaultThreadFactory("gateway"), handlers);
         Gateway gateway = new Gateway(parts, group, workers);
-        List<Listening> unused = new ArrayList<>(listening);
+        List<ListeningSocket> unused = new ArrayList<>(listening);
         try {
             for (InetSocketAddress address : settings.listen()) {
-                Optional<Listening> ready = unused.stream()
-                        .filter(it -> transport == Transport.EPOLL && it.isAt(address))
+                Optional<ListeningSocket> ready = unused.stream()
+                        .filter(it -> transport == Transport.EPOLL && it.isBoundTo(address))
                         .findFirst();
                 ready.ifPresent(unused::remove);
                 gateway.bind(address, ready, transport);
@@ -130,20 +131,21 @@ public final class Gateway implements Departure.Leaving, AutoCloseable {
             gateway.close();
             throw unbound;
         } finally {
-            unused.forEach(Listening::close);
+            unused.forEach(ListeningSocket::close);
         }
-        workers.values().forEach(Worker::startTicking);
+        workers.values().forEach(GatewayWorker::startTicking);
         log.info(
                 "gateway listening addresses={} transport={} loops={}", gateway.addresses(), transport, workers.size());
         return gateway;
     }
 
-    private void bind(InetSocketAddress address, Optional<Listening> ready, Transport transport) throws IOException {
+    private void bind(InetSocketAddress address, Optional<ListeningSocket> ready, Transport transport)
+            throws IOException {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(group)
-                .channelFactory(() -> transport.server(ready.map(Listening::descriptor)))
+                .channelFactory(() -> transport.server(ready.map(ListeningSocket::descriptor)))
                 .option(ChannelOption.AUTO_READ, false)
-                .option(ChannelOption.SO_BACKLOG, Listening.BACKLOG)
+                .option(ChannelOption.SO_BACKLOG, ListeningSocket.BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
@@ -152,7 +154,7 @@ public final class Gateway implements Departure.Leaving, AutoCloseable {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        welcome(channel);
+                        initClient(channel);
                     }
                 });
         var bound = (ready.isPresent() ? bootstrap.register() : bootstrap.bind(address)).awaitUninterruptibly();
@@ -162,25 +164,26 @@ public final class Gateway implements Departure.Leaving, AutoCloseable {
         listeners.add(bound.channel());
     }
 
-    /// The portal is there without it: what hinders is said, and the command line needs a token then.
+    /// Opens the local socket. A failure is only logged, because the portal still works and commands can use a
+    /// token instead.
     private Optional<LocalListener> openLocal(Path path) {
         try {
             return Optional.of(LocalListener.open(path, group, channel -> workers.get(channel.eventLoop())));
-        } catch (IOException | RuntimeException without) {
+        } catch (IOException | RuntimeException failure) {
             log.warn(
                     "could not open the local socket, so `carrel` commands on"
                             + " this node will need a token path={} cause=\"{}\"",
                     path,
-                    without.toString());
+                    failure.toString());
             return Optional.empty();
         }
     }
 
-    private void welcome(Channel channel) {
-        Worker worker = workers.get(channel.eventLoop());
+    private void initClient(Channel channel) {
+        GatewayWorker worker = workers.get(channel.eventLoop());
         InetSocketAddress from = (InetSocketAddress) channel.remoteAddress();
         if (worker == null || from == null || parts.isDraining() || !parts.enter(from.getAddress())) {
-            if (worker != null) Answers.turnAway(worker.loop, channel);
+            if (worker != null) ResponseEncoder.rejectConnection(worker.loop, channel);
             else channel.close();
             return;
         }
@@ -188,18 +191,18 @@ public final class Gateway implements Departure.Leaving, AutoCloseable {
         channel.pipeline().addLast(new ClientConnection(worker, channel, from.getAddress(), null));
     }
 
-    /// Other nodes may enter by this listener too.
-    public void leadTo(WebDoor door) {
-        parts.webDoor = Optional.of(door);
+    /// Lets other nodes connect to the peer server through this listener.
+    public void attach(PeerWebSocketEndpoint endpoint) {
+        parts.peerEndpoint = Optional.of(endpoint);
     }
 
-    /// Clients may enter fronts by this listener too.
-    public void leadTo(Tunnels tunnels) {
+    /// Lets clients connect to fronts through this listener.
+    public void attach(FrontTunnels tunnels) {
         parts.tunnels = tunnels;
     }
 
-    /// Before `accept`.
-    public void keep(PathModeRule rule) {
+    /// Sets the rule for path mode. Must be called before `accept`.
+    public void setPathModeRule(PathModeRule rule) {
         parts.pathMode = rule;
     }
 
@@ -208,44 +211,44 @@ public final class Gateway implements Departure.Leaving, AutoCloseable {
         local.ifPresent(LocalListener::accept);
     }
 
-    /// Second descriptors of what listens, owned by the caller.
-    /// @throws IOException when they can't be had, with what to do
-    public List<Listening> duplicates() throws IOException {
-        List<Listening> duplicates = new ArrayList<>();
+    /// Returns duplicates of the listening sockets' descriptors, which the caller owns.
+    /// @throws IOException if they cannot be duplicated; the message says what to do
+    public List<ListeningSocket> duplicateListeners() throws IOException {
+        List<ListeningSocket> duplicates = new ArrayList<>();
         for (Channel listener : listeners) {
             if (!(listener instanceof UnixChannel unix))
                 throw new IOException("Carrel cannot restart without downtime, because native epoll is"
                         + " not available; stop Carrel and start it again instead");
-            duplicates.add(new Listening(
+            duplicates.add(new ListeningSocket(
                     (InetSocketAddress) listener.localAddress(),
-                    Sockets.of(unix).getFirst()));
+                    SocketDescriptors.duplicate(unix).getFirst()));
         }
         return duplicates;
     }
 
-    /// Takes up a connection that another gateway gave away; any thread.
+    /// Takes over a connection from the previous process. May be called from any thread.
     public void adopt(HandedConnection handedConnection) {
-        Worker worker = workers.get(group.next());
+        GatewayWorker worker = workers.get(group.next());
         if (worker == null || worker.loop.transport != Transport.EPOLL) handedConnection.drop();
-        else new ReceivedConnections(worker).take(handedConnection);
+        else new ReceivedConnections(worker).adopt(handedConnection);
     }
 
-    /// From now on nothing is accepted and no request begun here; whoever connects waits for the next gateway.
-    /// @throws IOException when that isn't possible; then everything is as before
-    public Departure leave() throws IOException {
-        Departure departure = new Departure(this, duplicates());
+    /// Stops accepting connections and starting requests. New clients wait for the gateway of the new process.
+    /// @throws IOException if a hot restart is not possible, in which case nothing has changed
+    public GatewayHandoff startHandoff() throws IOException {
+        GatewayHandoff handoff = new GatewayHandoff(this, duplicateListeners());
         parts.leave();
         for (Channel listener : listeners) listener.close().awaitUninterruptibly();
         local.ifPresent(LocalListener::close);
-        return departure;
+        return handoff;
     }
 
     @Override
-    public void offerConnections(Departure departure) {
-        onLoops(worker -> worker.clients.each(connection -> connection.handOver(departure)));
+    public void offerConnections(GatewayHandoff handoff) {
+        onLoops(worker -> worker.clients.forEach(connection -> connection.handOver(handoff)));
     }
 
-    /// where it listens first
+    /// Returns the first listening address.
     public InetSocketAddress address() {
         return addresses().getFirst();
     }
@@ -256,22 +259,22 @@ public final class Gateway implements Departure.Leaving, AutoCloseable {
                 .toList();
     }
 
-    /// client connections open at the moment
+    /// Returns the number of open client connections.
     @Override
     public int connections() {
         return parts.connections();
     }
 
-    /// bytes of direct memory its buffers hold, used or kept for use
+    /// Returns the direct memory that the buffer pool holds, in bytes, whether or not it is in use.
     long pooledBytes() {
         return ByteBufAllocator.DEFAULT instanceof ByteBufAllocatorMetricProvider pool
                 ? pool.metric().usedDirectMemory()
                 : 0;
     }
 
-    /// Closes what is kept for later requests; leases that are in use stay.
+    /// Closes idle upstream connections and leases. Leases that are in use stay open until their requests end.
     @Override
-    public void forgetIdle() {
+    public void closeIdle() {
         onLoops(worker -> worker.leases.endAll());
     }
 
@@ -280,49 +283,52 @@ public final class Gateway implements Departure.Leaving, AutoCloseable {
         close(parts.settings.drainDeadline());
     }
 
-    /// @param patience for requests in flight
-    public void close(Duration patience) {
+    /// @param timeout how long to wait for requests in progress
+    public void close(Duration timeout) {
         synchronized (this) {
             if (closed) return;
             closed = true;
         }
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         parts.drain();
         for (Channel listener : listeners) listener.close().awaitUninterruptibly();
         local.ifPresent(LocalListener::close);
-        // first: a client whose session is reached through this very listener is told why, not cut off
-        onLoops(worker -> worker.clients.each(ClientConnections.Member::drain));
-        // those connections never end by themselves, and nodes come again
-        parts.webDoor.ifPresent(WebDoor::close);
+        // Drain clients before closing peer connections, so that a client whose session is reached through this
+        // listener is told why it is disconnected.
+        onLoops(worker -> worker.clients.forEach(ClientConnections.Member::drain));
+        // Peer connections and tunnels never end by themselves. Other nodes will reconnect.
+        parts.peerEndpoint.ifPresent(PeerWebSocketEndpoint::close);
         parts.tunnelled.close();
-        int left = awaitRequests(began, patience);
+        int remaining = awaitRequests(startNanos, timeout);
         onLoops(worker -> {
-            worker.clients.each(ClientConnections.Member::close);
+            worker.clients.forEach(ClientConnections.Member::close);
             worker.end();
         });
         group.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly(6, TimeUnit.SECONDS);
         log.info(
-                "gateway closed cut_off={} took_ms={}", left, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
+                "gateway closed cut_off={} took_ms={}",
+                remaining,
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
     }
 
-    /// @return how many were still not answered at the deadline
-    private int awaitRequests(long began, Duration patience) {
+    /// @return the number of connections that were still open at the deadline
+    private int awaitRequests(long startNanos, Duration timeout) {
         while (true) {
-            int left = parts.connections();
-            if (left == 0 || System.nanoTime() - began > patience.toNanos()) return left;
+            int remaining = parts.connections();
+            if (remaining == 0 || System.nanoTime() - startNanos > timeout.toNanos()) return remaining;
             try {
                 TimeUnit.MILLISECONDS.sleep(20);
-            } catch (InterruptedException hurry) {
+            } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
-                return left;
+                return remaining;
             }
-            onLoops(worker -> worker.clients.each(ClientConnections.Member::drain));
+            onLoops(worker -> worker.clients.forEach(ClientConnections.Member::drain));
         }
     }
 
-    private void onLoops(java.util.function.Consumer<Worker> action) {
+    private void onLoops(java.util.function.Consumer<GatewayWorker> action) {
         List<CompletableFuture<Void>> done = new ArrayList<>();
-        for (Worker worker : workers.values()) {
+        for (GatewayWorker worker : workers.values()) {
             if (worker.loop.executor.isShuttingDown()) continue;
             done.add(CompletableFuture.runAsync(() -> action.accept(worker), worker.loop.executor));
         }

@@ -1,10 +1,10 @@
 package org.carrel.gateway;
 
-/// What the gateway counts. Called on event loops: must be quick and never block.
+/// Receives the gateway's metrics. Methods are called on event loops, so they must be fast and must not block.
 public interface GatewayMetrics {
     GatewayMetrics NONE = new GatewayMetrics() {
         @Override
-        public void answered(int status) {}
+        public void countResponse(int status) {}
 
         @Override
         public void bytes(long fromClients, long toClients) {}
@@ -16,30 +16,30 @@ public interface GatewayMetrics {
         public void webSockets(int change) {}
 
         @Override
-        public void retried() {}
+        public void countRetry() {}
 
         @Override
-        public void refused(Refusal reason) {}
+        public void countRefusal(Refusal reason) {}
     };
 
-    /// Why something was turned away before it reached a page or a workload.
+    /// The reason for rejecting a request before it reached a page or a workload.
     enum Refusal {
-        /// not HTTP as we read it
+        /// The request was not valid HTTP.
         MALFORMED,
-        /// a host name that isn't ours
+        /// Carrel does not serve the requested host name.
         HOST,
-        /// cross-site, or a wrong `Origin`
+        /// The request was cross-site or had the wrong `Origin` header.
         ORIGIN,
-        /// over a limit on size or number
+        /// A size or count limit was exceeded.
         LIMIT,
-        /// too slow
+        /// The client timed out.
         SLOW,
-        /// a WebSocket frame that breaks the protocol
+        /// A WebSocket frame violated the protocol.
         FRAME,
-        /// a handshake that failed
+        /// The TLS handshake failed.
         TLS;
 
-        /// @param status what the client was told
+        /// @param status the HTTP status that was sent to the client
         static Refusal of(int status) {
             return switch (status) {
                 case 421 -> HOST;
@@ -50,7 +50,7 @@ public interface GatewayMetrics {
         }
     }
 
-    void answered(int status);
+    void countResponse(int status);
 
     void bytes(long fromClients, long toClients);
 
@@ -58,8 +58,8 @@ public interface GatewayMetrics {
 
     void webSockets(int change);
 
-    /// a request was sent again because an old connection to its session was dead
-    void retried();
+    /// Counts a request that was sent again because a pooled connection to its session had closed.
+    void countRetry();
 
-    void refused(Refusal reason);
+    void countRefusal(Refusal reason);
 }

@@ -11,16 +11,17 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.carrel.domain.machine.AddressRange;
 
-/// @param listen         addresses to listen on; port 0 picks one
-/// @param drainDeadline  how long requests in flight may go on after `close`
-/// @param trustedProxies from these `X-Forwarded-For`, `-Proto` and `-Host` are believed; from nobody else
-/// @param tls            asked for each new connection; empty: plain HTTP only
-/// @param eventLoops     threads that carry traffic, 1 to 64
-/// @param nativeEpoll    use it where there is one
-/// @param local          where the node's own socket shall be; only with native epoll
+/// The configuration of a `Gateway`.
+/// @param listen the addresses to listen on; port 0 selects a free port
+/// @param drainDeadline how long requests in progress may continue after `close`
+/// @param trustedProxies the only addresses from which `X-Forwarded-For`, `-Proto` and `-Host` are trusted
+/// @param tls supplies the TLS context for each new connection; if empty, only plain HTTP is served
+/// @param eventLoops the number of I/O threads, from 1 to 64
+/// @param nativeEpoll whether to use native epoll if it is available
+/// @param local the path of the node's local socket, which requires native epoll
 public record GatewaySettings(
         List<InetSocketAddress> listen,
-        Limits limits,
+        GatewayLimits limits,
         Duration drainDeadline,
         List<AddressRange> trustedProxies,
         Optional<Supplier<SslContext>> tls,
@@ -41,7 +42,7 @@ public record GatewaySettings(
         int cores = Math.clamp(Runtime.getRuntime().availableProcessors(), 1, 64);
         return new GatewaySettings(
                 List.of(address),
-                Limits.DEFAULT,
+                GatewayLimits.DEFAULT,
                 Duration.ofSeconds(10),
                 List.of(),
                 Optional.empty(),
@@ -54,7 +55,7 @@ public record GatewaySettings(
         return new GatewaySettings(listen, limits, drainDeadline, trustedProxies, tls, eventLoops, epoll, local);
     }
 
-    public GatewaySettings with(Limits other) {
+    public GatewaySettings with(GatewayLimits other) {
         return new GatewaySettings(listen, other, drainDeadline, trustedProxies, tls, eventLoops, nativeEpoll, local);
     }
 

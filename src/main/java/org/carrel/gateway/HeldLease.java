@@ -5,48 +5,48 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import org.carrel.domain.session.SessionId;
 import org.carrel.cluster.transport.RemoteConnections;
+import org.carrel.domain.session.SessionId;
 import org.carrel.session.access.Admission.Verdict.Open;
 import org.carrel.session.access.SocketOwner;
 import org.jspecify.annotations.Nullable;
 
-/// Leave to carry one user's traffic to one session, with the connections that were opened under it. They are shared
-/// with nobody else. Belongs to one event loop.
+/// The permission to forward one user's traffic to one session, together with the pool of connections opened under it.
+/// The connections are not shared with other leases. Each instance belongs to one event loop.
 final class HeldLease implements UpstreamConnection.Owner {
-    private static final long LIFE_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     final LeaseKey key;
     final Open open;
-    /// who alone may listen at its endpoint; empty for a port
+    /// The system user who must own the session's Unix socket, or empty for a TCP port.
     final Optional<SocketOwner> socketOwner;
-    final UpstreamLine line;
-    private final Limits limits;
+    final UpstreamQueue queue;
+    private final GatewayLimits limits;
     private final Deque<UpstreamConnection> idle = new ArrayDeque<>();
     private int connections;
-    /// of these, not open yet
-    private int dialling;
+    /// The number of connections that are still being established.
+    private int pendingConnects;
     private int uses;
     private long lastUse;
-    /// as `System.nanoTime`; what is injected is too old for new requests from then on
+    /// The `System.nanoTime` after which the values injected into requests are too old for new requests.
     private final OptionalLong staleAt;
-    private boolean over;
-    private @Nullable Rewriting rewriting;
+    private boolean ended;
+    private @Nullable HeadRewriters rewriting;
 
-    HeldLease(LeaseKey key, Open open, Optional<SocketOwner> socketOwner, Loop loop, long now) {
+    HeldLease(LeaseKey key, Open open, Optional<SocketOwner> socketOwner, EventLoopContext loop, long now) {
         this.key = key;
         this.open = open;
         this.socketOwner = socketOwner;
         this.limits = loop.parts.limits;
-        this.line = new UpstreamLine(loop);
+        this.queue = new UpstreamQueue(loop);
         this.lastUse = now;
-        this.staleAt = open.fresh()
+        this.staleAt = open.validFor()
                 .map(fresh -> OptionalLong.of(now + fresh.toNanos()))
                 .orElseGet(OptionalLong::empty);
     }
 
     boolean isStillAllowed() {
-        return !over && !isStale() && open.lease().stillAllowed();
+        return !ended && !isStale() && open.lease().stillAllowed();
     }
 
     boolean isRevoked() {
@@ -57,20 +57,21 @@ final class HeldLease implements UpstreamConnection.Owner {
         return staleAt.isPresent() && System.nanoTime() - staleAt.getAsLong() >= 0;
     }
 
-    /// Whoever it was given to hasn't signed out, nor lost the token or the account.
-    boolean isStillProved() {
-        return key.by().standing().holds();
+    /// Returns whether the user's credential is still valid. Signing out, or losing the token or the account,
+    /// invalidates it.
+    boolean isStillAuthenticated() {
+        return key.by().credentialStatus().isValid();
     }
 
-    Rewriting rewriting(Rewriting.Asked asked) {
-        Rewriting last = rewriting;
-        if (last != null && last.asked().equals(asked)) return last;
-        Rewriting fresh = Rewriting.of(asked, key.by().principal(), open);
+    HeadRewriters rewriting(HeadRewriters.RequestContext asked) {
+        HeadRewriters last = rewriting;
+        if (last != null && last.context().equals(asked)) return last;
+        HeadRewriters fresh = HeadRewriters.of(asked, key.by().principal(), open);
         rewriting = fresh;
         return fresh;
     }
 
-    /// Something goes on under this lease; to be followed by `endUse`.
+    /// Marks the lease as in use. Each call must be matched by a call to `endUse`.
     void use() {
         uses++;
     }
@@ -78,30 +79,31 @@ final class HeldLease implements UpstreamConnection.Owner {
     void endUse(long now) {
         uses--;
         lastUse = now;
-        if (over && uses == 0) open.lease().close();
+        if (ended && uses == 0) open.lease().close();
     }
 
-    boolean hasRoom() {
+    boolean hasCapacity() {
         return connections < limits.counts().upstreamPerSession();
     }
 
     void connecting() {
         connections++;
-        dialling++;
+        pendingConnects++;
     }
 
     void connected() {
-        dialling--;
+        pendingConnects--;
     }
 
-    /// The workload is there, whether or not it takes another connection just now.
+    /// Returns whether at least one connection is established, which shows that the workload is running even if it
+    /// refuses new connections.
     boolean isConnected() {
-        return connections > dialling;
+        return connections > pendingConnects;
     }
 
-    /// For a request that can't use an idle connection.
-    void makeRoom() {
-        if (!hasRoom() && !idle.isEmpty()) idle.pollFirst().close();
+    /// Closes an idle connection if the pool is full, for a request that needs a new connection.
+    void evictIdleIfFull() {
+        if (!hasCapacity() && !idle.isEmpty()) idle.pollFirst().close();
     }
 
     @Override
@@ -113,43 +115,47 @@ final class HeldLease implements UpstreamConnection.Owner {
     public void disconnected(UpstreamConnection gone) {
         connections--;
         idle.remove(gone);
-        line.wakeSoon();
+        queue.wakeSoon();
     }
 
     void connectFailed() {
-        dialling--;
+        pendingConnects--;
         connections--;
     }
 
-    /// The one used last: the others may then grow old.
+    /// Takes the most recently used idle connection, so that the others can expire.
     Optional<UpstreamConnection> takeIdle() {
         return Optional.ofNullable(idle.pollLast());
     }
 
-    /// @return false when it is not kept and must be closed
-    boolean giveBack(UpstreamConnection connection) {
-        if (over || idle.size() >= limits.counts().idleUpstreamPerSession()) return false;
-        if (RemoteConnections.isLeaving(connection.channel())) return false;
+    /// Returns a connection to the pool.
+    /// @return false if the pool did not keep the connection, in which case the caller must close it
+    boolean returnToPool(UpstreamConnection connection) {
+        if (ended || idle.size() >= limits.counts().idleUpstreamPerSession()) return false;
+        if (RemoteConnections.isPeerDraining(connection.channel())) return false;
         return idle.offerLast(connection);
     }
 
-    /// @param recheck something may have been revoked
-    /// @return false when it no longer holds or nobody has used it for a while: it is to be ended
+    /// Closes expired idle connections and checks the lease.
+    /// @param recheck whether access may have been revoked
+    /// @return false if the lease is invalid or has been unused for too long, in which case the caller must end it
     boolean tick(long now, boolean recheck) {
-        long oldest = now - limits.silences().upstreamIdle().toNanos();
-        while (!idle.isEmpty() && isOver(idle.peekFirst(), oldest))
+        long oldest = now - limits.timeouts().upstreamIdle().toNanos();
+        while (!idle.isEmpty() && isExpired(idle.peekFirst(), oldest))
             idle.pollFirst().close();
-        return isStillAllowed() && (!recheck || isStillProved()) && (uses > 0 || now - lastUse < LIFE_NANOS);
+        return isStillAllowed()
+                && (!recheck || isStillAuthenticated())
+                && (uses > 0 || now - lastUse < IDLE_TIMEOUT_NANOS);
     }
 
-    private static boolean isOver(UpstreamConnection unused, long oldest) {
-        return unused.idleSince() - oldest < 0 || RemoteConnections.isLeaving(unused.channel());
+    private static boolean isExpired(UpstreamConnection unused, long oldest) {
+        return unused.idleSince() - oldest < 0 || RemoteConnections.isPeerDraining(unused.channel());
     }
 
-    /// No new use; what goes on may go on to its end.
+    /// Prevents new uses of the lease. Requests in progress may finish.
     void end() {
-        if (over) return;
-        over = true;
+        if (ended) return;
+        ended = true;
         while (!idle.isEmpty()) idle.pollFirst().close();
         if (uses == 0) open.lease().close();
     }

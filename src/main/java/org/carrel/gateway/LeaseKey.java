@@ -1,20 +1,20 @@
 package org.carrel.gateway;
 
-import org.carrel.domain.session.SessionId;
-import org.carrel.gateway.restart.Message.Holder;
-import org.carrel.session.access.AccessRequest.Traffic;
 import org.carrel.auth.identity.Identities.Identity.Known;
+import org.carrel.domain.session.SessionId;
+import org.carrel.gateway.restart.HandoverMessage.Holder;
+import org.carrel.session.access.AccessRequest.Traffic;
 
-/// What a lease is for: one user's traffic of one kind to one session.
-/// @param by all of it: the same user may hold proofs that allow less, or end sooner
+/// Identifies a lease by session, user and kind of traffic.
+/// @param by the full identity, because one user's credentials can differ in scopes and expiry
 record LeaseKey(SessionId session, Known by, Traffic kind) {
-    /// Few users share a session, so its name tells nearly all; the sets of a principal are slow to hash.
+    /// Omits the identity, whose sets are slow to hash. Few users share a session, so collisions are rare.
     @Override
     public int hashCode() {
         return 31 * session.hashCode() + kind.ordinal();
     }
 
-    /// as it is told to another Carrel
+    /// Returns this key in the form that is sent to the new process in a hot restart.
     Holder holder() {
         return Holder.of(session, by, kind);
     }

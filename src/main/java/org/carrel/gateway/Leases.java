@@ -6,17 +6,17 @@ import java.util.Optional;
 import org.carrel.session.access.Admission.Verdict.Open;
 import org.carrel.session.access.SocketOwner;
 
-/// The leases one event loop holds.
+/// The leases that one event loop holds.
 final class Leases {
-    private final Loop loop;
+    private final EventLoopContext loop;
     private final Map<LeaseKey, HeldLease> held = new HashMap<>();
     private boolean revoked;
 
-    Leases(Loop loop) {
+    Leases(EventLoopContext loop) {
         this.loop = loop;
     }
 
-    /// @return one that still holds
+    /// Returns the lease for the key if it is still valid.
     Optional<HeldLease> find(LeaseKey key) {
         HeldLease found = held.get(key);
         if (found == null) return Optional.empty();
@@ -26,7 +26,7 @@ final class Leases {
         return Optional.empty();
     }
 
-    /// Two requests may have asked for the same at once; then the first answer stays.
+    /// Stores a new lease. If two requests obtained the same lease concurrently, the first is kept.
     HeldLease hold(LeaseKey key, Open open, Optional<SocketOwner> socketOwner, long now) {
         Optional<HeldLease> other = find(key);
         if (other.isPresent()) {
@@ -43,7 +43,7 @@ final class Leases {
         lease.end();
     }
 
-    /// @param recheck something may have been revoked
+    /// @param recheck whether access may have been revoked
     void tick(long now, boolean recheck) {
         held.values().removeIf(lease -> {
             if (lease.tick(now, recheck)) return false;
@@ -53,7 +53,8 @@ final class Leases {
         });
     }
 
-    /// Whether a lease that is in use was revoked since the last call. Another node can do that without a new view.
+    /// Returns whether a lease in use was revoked since the last call. Another node can revoke a lease without
+    /// changing the view.
     boolean takeRevoked() {
         boolean any = revoked;
         revoked = false;

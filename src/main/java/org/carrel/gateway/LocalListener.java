@@ -16,42 +16,47 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.function.Function;
+import org.carrel.auth.identity.CredentialStatus;
+import org.carrel.auth.identity.Identities.Identity.Known;
+import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.http.Request.Proof;
-import org.carrel.auth.identity.Identities.Identity.Known;
-import org.carrel.auth.identity.Standing;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The node's own socket: the REST interface, without a token, for root and for the user this program runs as. They
-/// prove it by being them (`SO_PEERCRED`); they may be anyway, since the files behind it are theirs. Everybody else is
-/// turned away, also where the file lets them in. Nothing but the REST interface is served here: it stands for no user
-/// of an app.
+/// Serves the REST API on the node's local Unix socket, without a token, to root and to the user that Carrel runs as.
+/// Callers are identified by `SO_PEERCRED`. These two users gain nothing new, because they can already access Carrel's
+/// files.
+///
+/// All other users are rejected, even if the socket's permissions let them connect. Only the REST API is served,
+/// because the caller is not an app user.
 final class LocalListener implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LocalListener.class);
     private static final int BACKLOG = 16;
 
-    /// A name no user can have (`UserLines`), for the audit log.
+    /// The identity of local callers in the audit log. No user can have this name (see `UsersFileContent`).
     static final Known CALLER = new Known(
-            new Principal(new UserId("local"), Set.of(), Set.of(Scope.values())), Proof.LOCAL, Standing.LASTING);
+            new Principal(new UserId("local"), Set.of(), Set.of(Scope.values())),
+            AuthMethod.LOCAL,
+            CredentialStatus.ALWAYS_VALID);
 
     private final Path path;
     private final int uid;
-    private final Function<Channel, @Nullable Worker> workers;
+    private final Function<Channel, @Nullable GatewayWorker> workers;
     private @Nullable Channel channel;
 
-    private LocalListener(Path path, int uid, Function<Channel, @Nullable Worker> workers) {
+    private LocalListener(Path path, int uid, Function<Channel, @Nullable GatewayWorker> workers) {
         this.path = path;
         this.uid = uid;
         this.workers = workers;
     }
 
-    /// Takes the place of a socket that somebody left there. Whoever connects waits for `accept`. Native epoll only.
-    /// @param path in a directory where only this program and root can write; at most 107 bytes
-    static LocalListener open(Path path, EventLoopGroup group, Function<Channel, @Nullable Worker> workers)
+    /// Binds the socket, replacing any stale socket file. Clients wait until `accept` is called. Requires native
+    /// epoll.
+    /// @param path a path of at most 107 bytes, in a directory that only Carrel and root can write to
+    static LocalListener open(Path path, EventLoopGroup group, Function<Channel, @Nullable GatewayWorker> workers)
             throws IOException {
         int uid = (int) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
         LocalListener listener = new LocalListener(path, uid, workers);
@@ -64,8 +69,8 @@ final class LocalListener implements AutoCloseable {
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, Transport.WATER_MARK)
                 .childHandler(new ChannelInitializer<EpollDomainSocketChannel>() {
                     @Override
-                    protected void initChannel(EpollDomainSocketChannel asker) {
-                        listener.welcome(asker);
+                    protected void initChannel(EpollDomainSocketChannel client) {
+                        listener.initClient(client);
                     }
                 })
                 .bind(new DomainSocketAddress(path.toFile()))
@@ -78,28 +83,30 @@ final class LocalListener implements AutoCloseable {
         return listener;
     }
 
-    private void welcome(EpollDomainSocketChannel asker) {
-        Worker worker = workers.apply(asker);
-        InetAddress here = InetAddress.getLoopbackAddress();
-        if (worker == null || !isAllowed(asker) || worker.loop.parts.isDraining() || !worker.loop.parts.enter(here))
-            asker.close();
-        else asker.pipeline().addLast(new ClientConnection(worker, asker, here, CALLER));
+    private void initClient(EpollDomainSocketChannel client) {
+        GatewayWorker worker = workers.apply(client);
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        if (worker == null
+                || !isAllowed(client)
+                || worker.loop.parts.isDraining()
+                || !worker.loop.parts.enter(loopback)) client.close();
+        else client.pipeline().addLast(new ClientConnection(worker, client, loopback, CALLER));
     }
 
-    private boolean isAllowed(EpollDomainSocketChannel asker) {
+    private boolean isAllowed(EpollDomainSocketChannel client) {
         try {
-            int peer = asker.peerCredentials().uid();
+            int peer = client.peerCredentials().uid();
             if (peer == 0 || peer == uid) return true;
             log.warn(
                     "refused a connection to the local socket because it"
                             + " came from another system user uid={} path={}",
                     peer,
                     path);
-        } catch (IOException untold) {
+        } catch (IOException failure) {
             log.warn(
                     "refused a connection to the local socket because the"
                             + " connecting user could not be identified cause=\"{}\"",
-                    untold.getMessage());
+                    failure.getMessage());
         }
         return false;
     }
@@ -108,7 +115,7 @@ final class LocalListener implements AutoCloseable {
         if (channel != null) channel.config().setAutoRead(true);
     }
 
-    /// Its file goes with it.
+    /// Closes the socket, which also deletes its file.
     @Override
     public void close() {
         if (channel != null) channel.close().awaitUninterruptibly();

@@ -14,47 +14,48 @@ import org.carrel.gateway.http2.ServerConnection;
 import org.carrel.gateway.http2.ServerStream;
 import org.carrel.gateway.tls.ListenerTls;
 
-/// A client's connection that speaks HTTP/2: each of its requests is a `ClientStream`. They may be for different hosts,
-/// since browsers use one connection for all the names of a certificate.
+/// An HTTP/2 client connection, on which each request is a `ClientStream`. Requests may be for different hosts, because
+/// browsers use one connection for all names in a certificate.
 ///
-/// It ends by GOAWAY: when it is idle or has had its number of requests, and when the gateway drains or leaves. The
-/// streams that are open go on, and the browser opens what is new on another connection.
+/// GOAWAY is sent when the connection is idle or reaches its request limit, and when the gateway drains or restarts.
+/// Open streams then continue, and the browser uses another connection for new requests.
 final class MultiplexedConnection extends ChannelDuplexHandler
         implements ServerConnection.Owner, ClientConnections.Member {
     private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(2);
-    /// for a client to say that it has heard of the end
-    private static final long ENDING_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /// Windows hold back data only. Whoever lets this much of other frames pile up isn't read.
-    private static final int UNSENT_BYTES = 512 * 1024;
+    /// How long to wait for the client to acknowledge the shutdown.
+    private static final long SHUTDOWN_ACK_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /// Reading pauses when this many bytes are waiting to be sent. The limit is needed because flow control covers
+    /// only DATA frames.
+    private static final int MAX_UNSENT_BYTES = 512 * 1024;
 
     private final ClientIdentity identity;
     private final StreamGate gate;
-    private final Worker worker;
-    private final Loop loop;
+    private final GatewayWorker worker;
+    private final EventLoopContext loop;
     private final Channel channel;
     private final ServerConnection http2;
     private final List<ClientStream> streams = new ArrayList<>();
-    private final Stall stall = new Stall();
-    private int place = -1;
+    private final StallDetector stall = new StallDetector();
+    private int index = -1;
     private int requests;
     private boolean flushDue;
     private boolean failed;
     private boolean lingering;
     private long lastTick;
-    /// when the last stream was closed
+    /// The time at which the last stream closed.
     private long idleSince;
     private long endingSince;
     private long lastRead;
 
-    /// Takes the place of the handler at `context`, and its place among the connections that are open.
-    static void replace(ChannelHandlerContext context, Worker worker, ClientIdentity identity, ByteBuf first) {
+    /// Replaces the HTTP/1.1 handler at `context`, and takes over its connection permit.
+    static void replace(ChannelHandlerContext context, GatewayWorker worker, ClientIdentity identity, ByteBuf first) {
         MultiplexedConnection connection = new MultiplexedConnection(worker, identity);
         context.pipeline().replace(context.handler(), null, connection);
-        worker.clients.join(connection);
+        worker.clients.add(connection);
         connection.channelRead(context.pipeline().context(connection), first);
     }
 
-    private MultiplexedConnection(Worker worker, ClientIdentity identity) {
+    private MultiplexedConnection(GatewayWorker worker, ClientIdentity identity) {
         this.worker = worker;
         this.loop = worker.loop;
         this.identity = identity;
@@ -62,18 +63,18 @@ final class MultiplexedConnection extends ChannelDuplexHandler
         this.gate = new StreamGate(loop, identity.peer);
         this.lastTick = loop.now;
         this.idleSince = loop.now;
-        Limits.Sizes sizes = loop.parts.limits.sizes();
+        GatewayLimits.Sizes sizes = loop.parts.limits.sizes();
         this.http2 = new ServerConnection(channel, this, sizes.headBytes(), sizes.headFields());
     }
 
     @Override
-    public int place() {
-        return place;
+    public int index() {
+        return index;
     }
 
     @Override
-    public void putAt(int at) {
-        place = at;
+    public void setIndex(int at) {
+        index = at;
     }
 
     @Override
@@ -90,19 +91,19 @@ final class MultiplexedConnection extends ChannelDuplexHandler
         } catch (Http2Exception broken) {
             fail(broken);
         }
-        if (channel.bytesBeforeWritable() > UNSENT_BYTES) channel.config().setAutoRead(false);
+        if (channel.bytesBeforeWritable() > MAX_UNSENT_BYTES) channel.config().setAutoRead(false);
     }
 
     private void fail(Http2Exception broken) {
         failed = true;
-        ClientFaults.hungUpOn(loop, identity.peer, broken);
+        ClientFaults.recordHttp2Error(loop, identity.peer, broken);
         http2.fail(broken.error());
     }
 
     @Override
     public void opened(ServerStream stream, RequestFields request) {
-        boolean enough = ++requests >= loop.parts.limits.counts().requestsPerConnection();
-        if (enough || loop.parts.isDraining() || loop.parts.isLeaving()) announceEnd();
+        boolean limitReached = ++requests >= loop.parts.limits.counts().requestsPerConnection();
+        if (limitReached || loop.parts.isDraining() || loop.parts.isHandingOff()) announceEnd();
         ClientStream opened = new ClientStream(worker, identity, gate, stream, request.isMethod("HEAD"), this::closed);
         streams.add(opened);
         opened.open(request);
@@ -114,28 +115,29 @@ final class MultiplexedConnection extends ChannelDuplexHandler
     }
 
     @Override
-    public void malformed(String why) {
-        ClientFaults.refused(loop, identity.peer, 400, why);
+    public void malformed(String reason) {
+        ClientFaults.recordRefusal(loop, identity.peer, 400, reason);
     }
 
     @Override
     public void wantsFlush() {
         if (flushDue) return;
         flushDue = true;
-        loop.lateFlushes.add(channel);
-        loop.coalescing.served(channel.hashCode());
+        loop.deferredFlushes.add(channel);
+        loop.coalescing.recordServed(channel.hashCode());
     }
 
     @Override
     public void flush(ChannelHandlerContext context) {
-        flushDue = true; // what is written meanwhile goes with this flush
-        http2.handOn();
+        flushDue = true; // This flush also covers the writes made below.
+        http2.writeToChannel();
         flushDue = false;
         context.flush();
         if (!lingering && http2.isOver()) linger();
     }
 
-    /// Closing with unread bytes, and clients go on sending about windows, would destroy the answers on their way.
+    /// Shuts down the output but keeps reading. Clients keep sending window updates, and closing with unread data
+    /// would discard responses in transit.
     private void linger() {
         lingering = true;
         lastRead = loop.exactNow();
@@ -152,49 +154,50 @@ final class MultiplexedConnection extends ChannelDuplexHandler
 
     @Override
     public void tick(long now) {
-        Limits.Silences silences = loop.parts.limits.silences();
+        GatewayLimits.Timeouts timeouts = loop.parts.limits.timeouts();
         http2.timePassed(now - lastTick);
         lastTick = now;
-        if (stall.isOver(silences.stall().toNanos(), channel, now)) channel.close();
+        if (stall.isStalled(timeouts.stall().toNanos(), channel, now)) channel.close();
         else if (lingering) {
-            boolean quiet = now - lastRead > LINGER_NANOS && !stall.isWaiting();
-            if (quiet || now - idleSince > silences.stall().toNanos()) channel.close();
+            boolean quiet = now - lastRead > LINGER_NANOS && !stall.hasPendingOutput();
+            if (quiet || now - idleSince > timeouts.stall().toNanos()) channel.close();
         } else {
-            each(stream -> stream.tick(now));
+            forEachStream(stream -> stream.tick(now));
             gate.tick();
-            if (streams.isEmpty() && now - idleSince > silences.keepAlive().toNanos()) http2.stopTaking();
+            if (streams.isEmpty() && now - idleSince > timeouts.keepAlive().toNanos()) http2.stopAccepting();
             if (http2.isEnding() || loop.parts.isDraining()) announceEnd();
         }
     }
 
-    /// To be called again until the connection is gone: a client that doesn't say it has heard isn't waited for.
+    /// Starts or continues a graceful shutdown. This must be called repeatedly, so that a client that does not
+    /// acknowledge the shutdown times out.
     private void announceEnd() {
         if (!http2.isEnding()) {
             endingSince = System.nanoTime();
-            http2.announceEnd();
-        } else if (System.nanoTime() - endingSince > ENDING_NANOS) http2.stopTaking();
+            http2.announceShutdown();
+        } else if (System.nanoTime() - endingSince > SHUTDOWN_ACK_NANOS) http2.stopAccepting();
     }
 
     @Override
     public void recheck() {
-        each(ClientStream::recheck);
+        forEachStream(ClientStream::recheck);
     }
 
     @Override
     public void drain() {
         announceEnd();
-        each(ClientStream::drain);
+        forEachStream(ClientStream::drain);
     }
 
-    /// An encrypted connection can't be given away.
+    /// Shuts the connection down gracefully, because a TLS connection cannot be handed over.
     @Override
-    public void handOver(Departure to) {
-        // one that has just been made is about to be used
+    public void handOver(GatewayHandoff to) {
+        // Keep a recently opened connection, because the client is about to use it.
         if (requests > 0 || loop.now - idleSince > LINGER_NANOS) announceEnd();
-        each(stream -> stream.stayBehind(to));
+        forEachStream(stream -> stream.onHotRestart(to));
     }
 
-    private void each(Consumer<ClientStream> action) {
+    private void forEachStream(Consumer<ClientStream> action) {
         if (!streams.isEmpty()) List.copyOf(streams).forEach(action);
     }
 
@@ -205,17 +208,17 @@ final class MultiplexedConnection extends ChannelDuplexHandler
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        worker.clients.leave(this);
+        worker.clients.remove(this);
         loop.parts.leave(identity.peer);
         loop.parts.metrics.connections(-1);
         lingering = true;
         http2.close();
-        gate.giveBackPlaces();
+        gate.releaseUnusedPermits();
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        ClientFaults.broke(loop, identity.peer, cause);
+        ClientFaults.recordFailure(loop, identity.peer, cause);
         context.close();
     }
 }

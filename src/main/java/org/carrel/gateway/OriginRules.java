@@ -1,31 +1,34 @@
 package org.carrel.gateway;
 
 import java.util.Optional;
+import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.gateway.http1.KnownField;
 import org.carrel.gateway.http1.RawRequest;
-import org.carrel.base.http.Request.Proof;
 
-/// Which page may cause which request to a session. Browsers send cookies along with whatever any page asks of them;
-/// workloads don't check, and some stop checking when we inject their token.
+/// Protects sessions against cross-site request forgery. Browsers attach cookies to requests from any page. Workloads
+/// do not check the origin, or stop checking it when Carrel injects their token.
 final class OriginRules {
     private OriginRules() {}
 
-    /// @return why it is refused; empty when it isn't
-    static Optional<String> objection(RawRequest request, Proof proof, String scheme) {
-        int given = request.fields().times(KnownField.ORIGIN);
-        if (given > 1) return Optional.of("the request has more than one Origin header");
-        boolean own = given == 1
-                && request.fields().only(KnownField.ORIGIN).orElseThrow().equals(scheme + "://" + request.authority());
+    /// Returns the reason for rejecting the request, or empty if the request is allowed.
+    static Optional<String> check(RawRequest request, AuthMethod credential, String scheme) {
+        int originCount = request.fields().occurrences(KnownField.ORIGIN);
+        if (originCount > 1) return Optional.of("the request has more than one Origin header");
+        boolean sameOrigin = originCount == 1
+                && request.fields()
+                        .singleValue(KnownField.ORIGIN)
+                        .orElseThrow()
+                        .equals(scheme + "://" + request.authority());
         if (!request.upgrade().isEmpty()) {
-            if (given == 1 && !own) return Optional.of("cross-origin upgrade requests are not allowed");
-            if (given == 0 && proof == Proof.COOKIE)
+            if (originCount == 1 && !sameOrigin) return Optional.of("cross-origin upgrade requests are not allowed");
+            if (originCount == 0 && credential == AuthMethod.COOKIE)
                 return Optional.of("an HTTP upgrade request that uses a cookie must have an Origin header");
             return Optional.empty();
         }
-        if (proof != Proof.COOKIE || isSafe(request)) return Optional.empty();
-        if (given == 1 && !own && !isOwnUnnamed(request))
+        if (credential != AuthMethod.COOKIE || isSafe(request)) return Optional.empty();
+        if (originCount == 1 && !sameOrigin && !isSameOriginWithNullOrigin(request))
             return Optional.of("cross-origin requests that change data are not allowed");
-        if (given == 0 && isFromElsewhere(request))
+        if (originCount == 0 && isCrossOrigin(request))
             return Optional.of("cross-site requests that change data are not allowed");
         return Optional.empty();
     }
@@ -34,20 +37,25 @@ final class OriginRules {
         return request.isMethod("GET") || request.isMethod("HEAD") || request.isMethod("OPTIONS");
     }
 
-    /// A page that tells nobody where it is, as with `Referrer-Policy: no-referrer`, sends its forms with `null`. No
-    /// page can write what the browser says beside it. Source: Fetch standard, "append a request Origin header"
-    private static boolean isOwnUnnamed(RawRequest request) {
-        return request.fields().only(KnownField.ORIGIN).filter("null"::equals).isPresent()
+    /// Detects a same-origin request with `Origin: null`, which forms send under `Referrer-Policy: no-referrer`.
+    /// The check is safe because pages cannot set `Sec-Fetch-Site`. Source: Fetch standard, "append a request
+    /// Origin header".
+    private static boolean isSameOriginWithNullOrigin(RawRequest request) {
+        return request.fields()
+                        .singleValue(KnownField.ORIGIN)
+                        .filter("null"::equals)
+                        .isPresent()
                 && request.fields()
-                        .only(KnownField.SEC_FETCH_SITE)
+                        .singleValue(KnownField.SEC_FETCH_SITE)
                         .filter("same-origin"::equals)
                         .isPresent();
     }
 
-    /// Older browsers don't send it.
-    private static boolean isFromElsewhere(RawRequest request) {
-        if (request.fields().times(KnownField.SEC_FETCH_SITE) == 0) return false;
-        Optional<String> site = request.fields().only(KnownField.SEC_FETCH_SITE);
+    /// Returns whether `Sec-Fetch-Site` reports another origin. Returns false if the header is missing, as it is in
+    /// older browsers.
+    private static boolean isCrossOrigin(RawRequest request) {
+        if (request.fields().occurrences(KnownField.SEC_FETCH_SITE) == 0) return false;
+        Optional<String> site = request.fields().singleValue(KnownField.SEC_FETCH_SITE);
         return !(site.isPresent()
                 && (site.get().equals("same-origin") || site.get().equals("none")));
     }

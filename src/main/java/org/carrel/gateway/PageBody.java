@@ -7,45 +7,44 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.carrel.base.http.BodyTooLarge;
+import org.carrel.base.http.BodyTooLargeException;
 
-/// The body of a request that a page reads: an event loop puts bytes in, a virtual thread takes them out. Holds about
-/// 64 KiB; beyond that the client isn't read.
+/// The request body for a page handler. An event loop adds the bytes, and a virtual thread reads them. Reading from the
+/// client pauses when about 64 KiB are buffered.
 final class PageBody extends InputStream {
-    private static final int FULL = 64 * 1024;
+    private static final int MAX_BUFFERED_BYTES = 64 * 1024;
 
-    private final long announced;
-    private final long patienceNanos;
-    private final Runnable drained;
+    private final long contentLength;
+    private final long timeoutNanos;
+    private final Runnable onDrained;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final Deque<byte[]> parts = new ArrayDeque<>();
-    private int held;
+    private int buffered;
     private int offset;
     private long limit;
-    private long taken;
+    private long bytesRead;
     private boolean ended;
     private boolean broken;
 
-    /// @param announced its length, where the client said it
-    /// @param drained   called when a full queue has room again
-    PageBody(long announced, long patienceNanos, Runnable drained) {
-        this.announced = announced;
-        this.patienceNanos = patienceNanos;
-        this.drained = drained;
+    /// @param contentLength the Content-Length, if the client sent one
+    /// @param onDrained called when a full buffer has space again
+    PageBody(long contentLength, long timeoutNanos, Runnable onDrained) {
+        this.contentLength = contentLength;
+        this.timeoutNanos = timeoutNanos;
+        this.onDrained = onDrained;
     }
 
-    /// Before it is read.
-    void limit(long mostBytes) throws BodyTooLarge {
-        if (announced > mostBytes) throw new BodyTooLarge(mostBytes);
-        change(() -> limit = mostBytes);
+    /// Sets the maximum body size. Must be called before the body is read.
+    void limit(long maxBytes) throws BodyTooLargeException {
+        if (contentLength > maxBytes) throw new BodyTooLargeException(maxBytes);
+        change(() -> limit = maxBytes);
     }
 
-    /// @return false when there is no room for now
-    boolean hasRoom() {
+    boolean hasCapacity() {
         lock.lock();
         try {
-            return held < FULL;
+            return buffered < MAX_BUFFERED_BYTES;
         } finally {
             lock.unlock();
         }
@@ -56,7 +55,7 @@ final class PageBody extends InputStream {
         part.readBytes(bytes);
         change(() -> {
             parts.add(bytes);
-            held += bytes.length;
+            buffered += bytes.length;
         });
     }
 
@@ -64,7 +63,7 @@ final class PageBody extends InputStream {
         change(() -> ended = true);
     }
 
-    /// The client has gone.
+    /// Signals that the client has disconnected.
     void fail() {
         change(() -> broken = true);
     }
@@ -85,8 +84,8 @@ final class PageBody extends InputStream {
         return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
-    /// @throws BodyTooLarge behind the limit
-    /// @throws IOException when the client has gone or is too slow
+    /// @throws BodyTooLargeException if the body exceeds the limit
+    /// @throws IOException if the client disconnects or times out
     @Override
     public int read(byte[] into, int at, int length) throws IOException {
         if (length == 0) return 0;
@@ -96,21 +95,22 @@ final class PageBody extends InputStream {
         try {
             await();
             if (parts.isEmpty()) return -1;
-            boolean wasFull = held >= FULL;
+            boolean wasFull = buffered >= MAX_BUFFERED_BYTES;
             copied = copy(into, at, length);
-            roomAgain = wasFull && held < FULL;
+            roomAgain = wasFull && buffered < MAX_BUFFERED_BYTES;
         } finally {
             lock.unlock();
         }
-        if (roomAgain) drained.run();
+        if (roomAgain) onDrained.run();
         return copied;
     }
 
     private void await() throws IOException {
-        long left = patienceNanos;
+        long left = timeoutNanos;
         while (parts.isEmpty() && !ended) {
-            if (broken) throw new Unfinished("the client disconnected while sending the request body");
-            if (left <= 0) throw new Unfinished("timed out waiting for the client to send the request body");
+            if (broken) throw new IncompleteBodyException("the client disconnected while sending the request body");
+            if (left <= 0)
+                throw new IncompleteBodyException("timed out waiting for the client to send the request body");
             try {
                 left = changed.awaitNanos(left);
             } catch (InterruptedException stopped) {
@@ -120,14 +120,14 @@ final class PageBody extends InputStream {
         }
     }
 
-    private int copy(byte[] into, int at, int length) throws BodyTooLarge {
+    private int copy(byte[] into, int at, int length) throws BodyTooLargeException {
         byte[] first = parts.getFirst();
         int copied = Math.min(length, first.length - offset);
-        taken += copied;
-        if (taken > limit) throw new BodyTooLarge(limit);
+        bytesRead += copied;
+        if (bytesRead > limit) throw new BodyTooLargeException(limit);
         System.arraycopy(first, offset, into, at, copied);
         offset += copied;
-        held -= copied;
+        buffered -= copied;
         if (offset == first.length) {
             parts.removeFirst();
             offset = 0;
@@ -135,10 +135,11 @@ final class PageBody extends InputStream {
         return copied;
     }
 
-    /// nobody's fault here; becomes a 408, when there is still somebody to get it
-    static final class Unfinished extends IOException {
-        Unfinished(String why) {
-            super(why);
+    /// Signals that the client did not finish sending the body. The client receives status 408 if it is still
+    /// connected.
+    static final class IncompleteBodyException extends IOException {
+        IncompleteBodyException(String message) {
+            super(message);
         }
     }
 }

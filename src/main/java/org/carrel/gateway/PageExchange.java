@@ -3,25 +3,25 @@ package org.carrel.gateway;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.carrel.gateway.GatewayMetrics.Refusal;
-import org.carrel.gateway.http1.RawRequest;
-import org.carrel.gateway.http1.ReceivedHead;
+import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.base.http.Answer;
-import org.carrel.base.http.BodyTooLarge;
+import org.carrel.base.http.BodyTooLargeException;
 import org.carrel.base.http.Feed;
 import org.carrel.base.http.Handler;
 import org.carrel.base.http.Header;
-import org.carrel.auth.identity.Identities.Identity;
+import org.carrel.gateway.GatewayMetrics.Refusal;
+import org.carrel.gateway.http1.RawRequest;
+import org.carrel.gateway.http1.ReceivedHead;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A request answered by a handler of ours, on a virtual thread of its own; their number is bounded.
-final class PageExchange implements Exchange, EventStream.Asked {
+/// Runs one of Carrel's own request handlers on a virtual thread. The number of concurrent page exchanges is limited.
+final class PageExchange implements Exchange, EventStream.Responder {
     private static final Logger log = LoggerFactory.getLogger(PageExchange.class);
 
-    private final Client client;
-    private final GatewayParts parts;
+    private final GatewayClient client;
+    private final GatewayContext parts;
     private final ReceivedHead head;
     private final Identity identity;
     private final PageBody body;
@@ -29,10 +29,10 @@ final class PageExchange implements Exchange, EventStream.Asked {
     private final boolean http11;
     private final AtomicBoolean waitsForContinue;
     private volatile @Nullable EventStream stream;
-    private volatile boolean dismissed;
+    private volatile boolean signedOut;
     private volatile boolean over;
 
-    private PageExchange(Client client, RawRequest request, ReceivedHead head, Identity identity) {
+    private PageExchange(GatewayClient client, RawRequest request, ReceivedHead head, Identity identity) {
         this.client = client;
         this.parts = client.loop().parts;
         this.head = head;
@@ -42,53 +42,55 @@ final class PageExchange implements Exchange, EventStream.Asked {
         this.waitsForContinue = new AtomicBoolean(request.expectsContinue() && request.hasBody());
         this.body = new PageBody(
                 request.contentLength(),
-                parts.limits.silences().body().toNanos(),
+                parts.limits.timeouts().body().toNanos(),
                 () -> client.loop().run(client::resume));
         if (!request.hasBody()) body.end();
     }
 
-    static void begin(Client client, RawRequest request, Decision.Page page) {
-        GatewayParts parts = client.loop().parts;
+    static void start(GatewayClient client, RawRequest request, RoutingDecision.Page page) {
+        GatewayContext parts = client.loop().parts;
         if (!parts.pageSlots.tryAcquire()) {
-            parts.metrics.refused(Refusal.LIMIT);
+            parts.metrics.countRefusal(Refusal.LIMIT);
             client.fail(503, "the server is handling too many requests; try again in a moment");
             return;
         }
         PageExchange exchange = new PageExchange(client, request, page.head(), page.identity());
-        client.begin(exchange);
-        PageRequest asked = new PageRequest(
+        client.startExchange(exchange);
+        PageRequest pageRequest = new PageRequest(
                 page.head(),
                 page.identity(),
                 exchange.body,
                 parts.limits.sizes().pageBodyBytes(),
-                exchange::sayContinue);
-        Thread.ofVirtual().name("page-" + page.head().id()).start(() -> exchange.answer(asked, page.handler()));
+                exchange::sendContinue);
+        Thread.ofVirtual()
+                .name("page-" + page.head().id())
+                .start(() -> exchange.runHandler(pageRequest, page.handler()));
     }
 
-    private void answer(PageRequest asked, Handler handler) {
+    private void runHandler(PageRequest pageRequest, Handler handler) {
         Answer answer;
         try {
-            answer = handler.answer(asked);
-        } catch (BodyTooLarge tooLarge) {
-            parts.metrics.refused(Refusal.LIMIT);
+            answer = handler.answer(pageRequest);
+        } catch (BodyTooLargeException tooLarge) {
+            parts.metrics.countRefusal(Refusal.LIMIT);
             answer = Answer.text(413, "413: " + tooLarge.getMessage() + "\n");
-        } catch (PageBody.Unfinished unfinished) {
+        } catch (PageBody.IncompleteBodyException unfinished) {
             answer = Answer.text(408, "408: " + unfinished.getMessage() + "\n");
         } catch (IOException | RuntimeException | Error broken) {
-            answer = broke(broken);
+            answer = internalError(broken);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            answer = broke(stopped);
+            answer = internalError(stopped);
         } finally {
             parts.pageSlots.release();
         }
         switch (answer) {
-            case Answer.Whole whole -> give(whole);
+            case Answer.Whole whole -> respond(whole);
             case Answer.Events endless -> {
                 Feed<Answer.Event> feed = endless.feed();
                 EventStream events = new EventStream(client, parts, this, feed, http11);
                 stream = events;
-                if (dismissed) events.dismiss();
+                if (signedOut) events.endAsSignedOut();
                 if (over) feed.close();
                 else events.run(isHead);
             }
@@ -96,11 +98,11 @@ final class PageExchange implements Exchange, EventStream.Asked {
     }
 
     @Override
-    public void give(Answer.Whole answer) {
+    public void respond(Answer.Whole answer) {
         client.loop().run(() -> write(answer));
     }
 
-    private Answer.Whole broke(Throwable cause) {
+    private Answer.Whole internalError(Throwable cause) {
         log.error("could not serve page method={} path={} request={}", head.method(), head.path(), head.id(), cause);
         return Answer.text(
                 500, "500: internal server error. For details, search the server log for request " + head.id() + ".\n");
@@ -112,23 +114,23 @@ final class PageExchange implements Exchange, EventStream.Asked {
         boolean handlerCloses = answer.headers().contains(new Header("Connection", "close"));
         boolean close = !handlerCloses && (client.isLastRequest() || !client.isBodyRead());
         try {
-            bytes = Answers.whole(client.loop(), client.alloc(), answer, isHead, close);
-        } catch (IllegalArgumentException unsound) {
-            Answer.Whole instead = broke(unsound);
-            bytes = Answers.whole(client.loop(), client.alloc(), instead, isHead, close);
+            bytes = ResponseEncoder.encode(client.loop(), client.alloc(), answer, isHead, close);
+        } catch (IllegalArgumentException invalid) {
+            Answer.Whole instead = internalError(invalid);
+            bytes = ResponseEncoder.encode(client.loop(), client.alloc(), instead, isHead, close);
         }
-        client.answerBegins(answer.status());
+        client.onResponseStart(answer.status());
         client.write(bytes);
         client.flush();
         ended(!handlerCloses);
     }
 
-    /// The answer is written.
+    /// Completes the exchange after the response has been written.
     @Override
-    public void ended(boolean clear) {
+    public void ended(boolean keepAlive) {
         if (over) return;
         over = true;
-        client.answered(clear);
+        client.onResponseComplete(keepAlive);
     }
 
     @Override
@@ -136,19 +138,19 @@ final class PageExchange implements Exchange, EventStream.Asked {
         return over;
     }
 
-    private void sayContinue() {
+    private void sendContinue() {
         if (waitsForContinue.compareAndSet(true, false)) client.loop().run(this::writeContinue);
     }
 
     private void writeContinue() {
         if (over || client.isBodyRead()) return;
-        client.write(Answers.goOn(client.alloc()));
+        client.write(ResponseEncoder.continueResponse(client.alloc()));
         client.flush();
     }
 
     @Override
     public boolean wantsBody() {
-        return body.hasRoom();
+        return body.hasCapacity();
     }
 
     @Override
@@ -181,13 +183,14 @@ final class PageExchange implements Exchange, EventStream.Asked {
         if (open != null) open.stop();
     }
 
-    /// A page comes to its end; a stream would go on telling.
+    /// Ends an event stream if the user's credential is no longer valid. An ordinary response is allowed to finish.
     @Override
     public void recheck() {
-        if (!(identity instanceof Identity.Known known) || known.standing().holds()) return;
-        dismissed = true;
+        if (!(identity instanceof Identity.Known known)
+                || known.credentialStatus().isValid()) return;
+        signedOut = true;
         EventStream open = stream;
-        if (open != null) open.dismiss();
+        if (open != null) open.endAsSignedOut();
     }
 
     @Override

@@ -2,16 +2,16 @@ package org.carrel.gateway;
 
 import java.io.InputStream;
 import java.util.Optional;
-import org.carrel.domain.user.Principal;
-import org.carrel.base.http.BodyTooLarge;
+import org.carrel.auth.identity.Identities.Identity;
+import org.carrel.base.http.BodyTooLargeException;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.RequestHead;
-import org.carrel.auth.identity.Identities.Identity;
+import org.carrel.domain.user.Principal;
 
-/// What a page sees of a request.
-/// @param usualBytes of a body at most, unless the page says otherwise
-/// @param opened     told when the body is asked for: a client may be waiting for `100 Continue`
-record PageRequest(RequestHead head, Identity identity, PageBody content, long usualBytes, Runnable opened)
+/// The request that a page handler receives.
+/// @param defaultMaxBytes the maximum body size, unless the handler sets another limit
+/// @param onBodyOpened called when the handler opens the body, because the client may be waiting for `100 Continue`
+record PageRequest(RequestHead head, Identity identity, PageBody content, long defaultMaxBytes, Runnable onBodyOpened)
         implements Request {
     @Override
     public Optional<Principal> principal() {
@@ -19,19 +19,19 @@ record PageRequest(RequestHead head, Identity identity, PageBody content, long u
     }
 
     @Override
-    public Proof proof() {
-        return identity instanceof Identity.Known known ? known.proof() : Proof.NONE;
+    public AuthMethod authMethod() {
+        return identity instanceof Identity.Known known ? known.authMethod() : AuthMethod.NONE;
     }
 
     @Override
-    public InputStream body() throws BodyTooLarge {
-        return body(usualBytes);
+    public InputStream body() throws BodyTooLargeException {
+        return body(defaultMaxBytes);
     }
 
     @Override
-    public InputStream body(long mostBytes) throws BodyTooLarge {
-        content.limit(mostBytes);
-        opened.run();
+    public InputStream body(long maxBytes) throws BodyTooLargeException {
+        content.limit(maxBytes);
+        onBodyOpened.run();
         return content;
     }
 }

@@ -5,29 +5,30 @@ import java.io.IOException;
 import java.util.Optional;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.session.access.AccessRequest;
-import org.carrel.session.access.Admission.Hindrance;
+import org.carrel.session.access.Admission.ProxyFailure;
 import org.carrel.session.access.Admission.Verdict;
-import org.carrel.session.access.Carrier;
+import org.carrel.session.access.SessionRoute;
 import org.carrel.session.access.SocketOwner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A request that waits at the gate of its session. The body waits with it, unread.
+/// A request that is waiting for the access check of its session. The request body is not read until the check
+/// completes.
 final class PendingAdmission implements Exchange {
     private static final Logger log = LoggerFactory.getLogger(PendingAdmission.class);
 
-    /// Who goes on with the request.
+    /// Continues the request after the access check.
     interface Caller extends ProxyExchange.Caller {
-        void admitted(Client client, Decision.Proxy to, HeldLease held);
+        void admitted(GatewayClient client, RoutingDecision.Proxy to, HeldLease held);
     }
 
-    private final Client client;
-    private final Loop loop;
-    private final Decision.Proxy to;
+    private final GatewayClient client;
+    private final EventLoopContext loop;
+    private final RoutingDecision.Proxy to;
     private final Leases leases;
     private final Caller caller;
 
-    private PendingAdmission(Client client, Decision.Proxy to, Leases leases, Caller caller) {
+    private PendingAdmission(GatewayClient client, RoutingDecision.Proxy to, Leases leases, Caller caller) {
         this.client = client;
         this.loop = client.loop();
         this.to = to;
@@ -35,26 +36,26 @@ final class PendingAdmission implements Exchange {
         this.caller = caller;
     }
 
-    static void begin(Client client, Decision.Proxy to, Leases leases, Caller caller) {
-        GatewayParts parts = client.loop().parts;
+    static void start(GatewayClient client, RoutingDecision.Proxy to, Leases leases, Caller caller) {
+        GatewayContext parts = client.loop().parts;
         if (!parts.pageSlots.tryAcquire()) {
             client.fail(503, "the server is handling too many requests");
             return;
         }
         PendingAdmission waiting = new PendingAdmission(client, to, leases, caller);
-        client.keepRequest();
-        client.begin(waiting);
-        Thread.ofVirtual().name("admit-" + to.id()).start(() -> waiting.ask(parts));
+        client.retainRequest();
+        client.startExchange(waiting);
+        Thread.ofVirtual().name("admit-" + to.id()).start(() -> waiting.checkAccess(parts));
     }
 
-    private void ask(GatewayParts parts) {
+    private void checkAccess(GatewayContext parts) {
         LeaseKey key = to.lease();
         try {
             Verdict verdict = parts.admission.admit(
                     new AccessRequest(key.session(), key.by().principal(), key.kind()));
             switch (verdict) {
-                case Verdict.Open open -> opened(open);
-                case Verdict.Unavailable why -> failed(why);
+                case Verdict.Open open -> onAuthorized(open);
+                case Verdict.Unavailable reason -> failed(reason);
             }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
@@ -64,21 +65,22 @@ final class PendingAdmission implements Exchange {
                     key.session(),
                     to.id(),
                     broken);
-            loop.run(this::broke);
+            loop.run(this::sendInternalError);
         } finally {
             parts.pageSlots.release();
         }
     }
 
-    private void broke() {
+    private void sendInternalError() {
         if (client.isServing(this))
             client.fail(500, "internal server error; for details, search the server log for request " + to.id());
     }
 
-    /// Who may listen at its socket is looked up here, because event loops don't touch files.
-    private void opened(Verdict.Open open) {
+    /// Looks up the expected socket owner and then continues. The lookup accesses files, so it must not run on an
+    /// event loop.
+    private void onAuthorized(Verdict.Open open) {
         try {
-            Optional<SocketOwner> owner = open.carrier() instanceof Carrier.Near(Endpoint endpoint)
+            Optional<SocketOwner> owner = open.carrier() instanceof SessionRoute.Local(Endpoint endpoint)
                     ? SocketOwner.of(endpoint)
                     : Optional.empty();
             if (!loop.run(() -> admitted(open, owner))) open.lease().close();
@@ -86,9 +88,9 @@ final class PendingAdmission implements Exchange {
             open.lease().close();
             log.warn(
                     "could not find the session's socket session={} cause=\"{}\"",
-                    to.place().id(),
+                    to.destination().id(),
                     gone.toString());
-            failed(new Hindrance.Silent(false, "the session's socket no longer exists"));
+            failed(new ProxyFailure.NotResponding(false, "the session's socket no longer exists"));
         }
     }
 
@@ -99,10 +101,10 @@ final class PendingAdmission implements Exchange {
         client.resume();
     }
 
-    private void failed(Hindrance why) {
+    private void failed(ProxyFailure reason) {
         loop.run(() -> {
             if (!client.isServing(this)) return;
-            caller.failed(client, to, why, ProxyExchange.Remedy.ANOTHER_COPY);
+            caller.failed(client, to, reason, ProxyExchange.RetryOption.ANOTHER_REPLICA);
             client.resume();
         });
     }
@@ -127,12 +129,12 @@ final class PendingAdmission implements Exchange {
 
     @Override
     public void recheck() {
-        if (!to.lease().by().standing().holds())
+        if (!to.lease().by().credentialStatus().isValid())
             client.fail(401, "you were signed out while the request was in progress");
     }
 
     @Override
-    public Optional<LeaseKey> carriedFor() {
+    public Optional<LeaseKey> leaseKey() {
         return Optional.of(to.lease());
     }
 }

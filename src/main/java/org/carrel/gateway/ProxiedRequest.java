@@ -7,15 +7,16 @@ import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.route.Destination;
 import org.carrel.gateway.http1.RawRequest;
 
-/// What has to be known of a request for as long as it is carried: its head is parsed over by the next one.
-/// @param upgrade    the protocol it asks to switch to, or `""`
-/// @param query      of a request that asks to switch, else `""`
-/// @param head       `HEAD`: the answer has no body
-/// @param document   a navigation: the answer is a page for people
-/// @param repeatable doing it twice does no harm, and nothing of it is lost when it is sent again
-/// @param hasBody    something follows its head
-/// @param use        its user did it, not the page by itself
-/// @param prefix     what of the path is ours
+/// The properties of a request that are needed while it is proxied. They are copied because the next request overwrites
+/// the parsed head.
+/// @param upgrade the requested upgrade protocol, or `""`
+/// @param query the query string of an upgrade request, otherwise `""`
+/// @param head whether the method is `HEAD`, so that the response has no body
+/// @param document whether this is a browser navigation, whose response is a page
+/// @param repeatable whether the request is idempotent and can be sent again in full
+/// @param hasBody whether the request has a body
+/// @param userActivity whether the request counts as user activity rather than background polling
+/// @param prefix the part of the path that belongs to Carrel rather than the app
 record ProxiedRequest(
         String upgrade,
         String query,
@@ -24,42 +25,44 @@ record ProxiedRequest(
         boolean repeatable,
         boolean http11,
         boolean hasBody,
-        boolean use,
+        boolean userActivity,
         String prefix) {
-    static ProxiedRequest of(RawRequest request, Destination.InSession place, Optional<ProxyRules.Polls> polls) {
+    static ProxiedRequest of(RawRequest request, Destination.InSession destination, Optional<ProxyRules.Polls> polls) {
         return new ProxiedRequest(
                 request.upgrade(),
                 request.upgrade().isEmpty() ? "" : request.query(),
                 request.isMethod("HEAD"),
                 request.isDocument(),
-                request.isRepeatable(),
+                request.isRetryable(),
                 request.isHttp11(),
                 request.hasBody(),
-                polls.isEmpty() || !isPoll(request, place, polls.get()),
-                place.prefix());
+                polls.isEmpty() || !isPoll(request, destination, polls.get()),
+                destination.prefix());
     }
 
-    private static boolean isPoll(RawRequest request, Destination.InSession place, ProxyRules.Polls polls) {
-        return polls.paths().contains(place.below(request.path())) || request.says(polls.header(), polls.value());
+    private static boolean isPoll(RawRequest request, Destination.InSession destination, ProxyRules.Polls polls) {
+        return polls.paths().contains(destination.stripPrefix(request.path()))
+                || request.hasHeader(polls.header(), polls.value());
     }
 
-    /// With what is put into pages, also where the page is shown within somebody else's.
-    ProxiedRequest embedded(RawRequest request) {
+    /// Returns a copy for which the toolbar is injected even if the page is loaded in a frame.
+    ProxiedRequest withToolbarInFrames(RawRequest request) {
         boolean page = document || request.isFrame();
-        return new ProxiedRequest(upgrade, query, head, page, repeatable, http11, hasBody, use, prefix);
+        return new ProxiedRequest(upgrade, query, head, page, repeatable, http11, hasBody, userActivity, prefix);
     }
 
-    /// Not as a page for people: nothing is put into it.
-    ProxiedRequest plain() {
-        return new ProxiedRequest(upgrade, query, head, false, repeatable, http11, hasBody, use, prefix);
+    /// Returns a copy for which no toolbar is injected.
+    ProxiedRequest withoutToolbar() {
+        return new ProxiedRequest(upgrade, query, head, false, repeatable, http11, hasBody, userActivity, prefix);
     }
 
-    /// what is put into the head of the session's own pages
-    byte[] barLine() {
+    /// Returns the script tag that is injected into the session's pages.
+    byte[] toolbarScriptTag() {
         return ("<script defer src=\"" + prefix + "/.carrel/bar.js\"></script>").getBytes(US_ASCII);
     }
 
-    /// Refused, both connections end, so that neither side can think otherwise.
+    /// Returns whether this is an upgrade request. If an upgrade is refused, both connections are closed, so that
+    /// the two ends cannot disagree about the protocol.
     boolean isUpgrade() {
         return !upgrade.isEmpty();
     }

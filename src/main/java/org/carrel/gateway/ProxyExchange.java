@@ -5,71 +5,72 @@ import io.netty.channel.Channel;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.carrel.auth.AuthCookies;
-import org.carrel.domain.user.Visitor;
+import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.cluster.transport.EarlyResponse;
-import org.carrel.cluster.transport.Refused;
+import org.carrel.cluster.transport.StreamRefusedException;
+import org.carrel.domain.user.Visitor;
 import org.carrel.gateway.http1.BadMessageException;
 import org.carrel.gateway.http1.KnownField;
 import org.carrel.gateway.http1.RawRequest;
 import org.carrel.gateway.http1.RawResponse;
 import org.carrel.gateway.http1.ResponseRewrite;
-import org.carrel.session.access.Admission.Hindrance;
+import org.carrel.session.access.Admission.ProxyFailure;
 import org.carrel.session.access.Admission.Verdict;
-import org.carrel.session.access.Carrier;
-import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.session.access.Lease;
+import org.carrel.session.access.SessionRoute;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries one request to a session's workload and its answer back. Bytes are passed on as they come, in both
-/// directions, as fast as the slower side takes them.
+/// Forwards one request to a session's workload, and forwards the response to the client. Both directions are streamed
+/// with back-pressure.
 ///
-/// A request that can be repeated may go over a kept connection, and once more over a fresh one when that turns out to
-/// be dead; where it was for a service, also to another copy, and where a session's node is just being started anew,
-/// again when that is back. All others get a fresh connection:
-/// nobody can tell whether a lost request was carried out.
-final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDialer.Caller, UpstreamConnection.Asker {
+/// A repeatable request may use a pooled connection, and is retried on a new connection if the pooled one has closed.
+/// It may also be retried on another replica of a service, or after the session's node has restarted. Other requests
+/// always get a new connection, because it is impossible to know whether a lost request took effect.
+final class ProxyExchange
+        implements Exchange, UpstreamQueue.Waiter, UpstreamDialer.Caller, UpstreamConnection.ResponseListener {
     private static final Logger log = LoggerFactory.getLogger(ProxyExchange.class);
-    private static final String USER_MEANT = "sec-fetch-user";
+    private static final String SEC_FETCH_USER = "sec-fetch-user";
     private static final long LONG_LIVED_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /// Who knows what else can be done.
+    /// Decides how to handle a failed request.
     interface Caller {
-        void failed(Client client, Decision.Proxy to, Hindrance why, Remedy remedy);
+        void failed(GatewayClient client, RoutingDecision.Proxy to, ProxyFailure reason, RetryOption retry);
     }
 
-    /// What may be done with a request that failed.
-    enum Remedy {
-        /// it may have been carried out
+    /// The ways in which a failed request may be retried.
+    enum RetryOption {
+        /// The request must not be retried, because it may have taken effect.
         NONE,
-        /// The workload has got nothing of it, or it does no harm twice: another copy of a service may be asked.
-        ANOTHER_COPY,
-        /// The same session too: its node doesn't serve just now, and may be back in a moment.
-        AGAIN
+        /// The request was not sent or is idempotent, so another replica of the service may be tried.
+        ANOTHER_REPLICA,
+        /// The same session may also be tried again, because its node may be only briefly unavailable.
+        SAME_SESSION
     }
 
-    private final Client client;
-    private final Loop loop;
-    private final Decision.Proxy to;
+    private final GatewayClient client;
+    private final EventLoopContext loop;
+    private final RoutingDecision.Proxy to;
     private final HeldLease held;
     private final Caller caller;
     private final Lease lease;
-    private final Rewriting rewriting;
+    private final HeadRewriters rewriting;
     private final ProxiedRequest asked;
-    private final long begun;
+    private final long startNanos;
 
     private @Nullable UpstreamConnection upstream;
     private boolean pooled;
-    private boolean inLine;
+    private boolean queued;
     private boolean dialledInTurn;
     private boolean requestEnded;
-    private boolean answerBegun;
-    private boolean over;
+    private boolean responseStarted;
+    private boolean finished;
     private boolean longLived;
-    private long lastMove;
+    private long lastActivityNanos;
 
-    private ProxyExchange(Client client, ProxiedRequest asked, Decision.Proxy to, HeldLease held, Caller caller) {
+    private ProxyExchange(
+            GatewayClient client, ProxiedRequest asked, RoutingDecision.Proxy to, HeldLease held, Caller caller) {
         this.client = client;
         this.loop = client.loop();
         this.to = to;
@@ -79,34 +80,35 @@ final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDial
         this.rewriting = held.rewriting(to.asked());
         this.asked = asked;
         this.requestEnded = !asked.hasBody();
-        this.begun = loop.now;
-        this.lastMove = begun;
+        this.startNanos = loop.now;
+        this.lastActivityNanos = startNanos;
     }
 
-    static void begin(Client client, RawRequest request, Decision.Proxy to, HeldLease held, Caller caller) {
-        boolean visits = held.key.by().principal().user() instanceof Visitor;
-        // pages of a service or a rented machine have no bar
-        boolean plain = to.copies().isPresent() || held.open.carrier() instanceof Carrier.Rented;
+    static void start(
+            GatewayClient client, RawRequest request, RoutingDecision.Proxy to, HeldLease held, Caller caller) {
+        boolean isVisitor = held.key.by().principal().user() instanceof Visitor;
+        // The pages of services and cloud instances have no toolbar.
+        boolean plain = to.replicas().isPresent() || held.open.carrier() instanceof SessionRoute.Rented;
         ProxiedRequest whole =
-                ProxiedRequest.of(request, to.place(), held.open.rules().polls());
+                ProxiedRequest.of(request, to.destination(), held.open.rules().polls());
         ProxiedRequest asked = plain
-                ? whole.plain()
-                : visits || request.isFrameElsewhere(AuthCookies.FRAME) ? whole.embedded(request) : whole;
+                ? whole.withoutToolbar()
+                : isVisitor || request.isEmbeddedFrame(AuthCookies.FRAME) ? whole.withToolbarInFrames(request) : whole;
         ProxyExchange exchange = new ProxyExchange(client, asked, to, held, caller);
-        client.begin(exchange);
+        client.startExchange(exchange);
         held.use();
-        // by a click or an address, not by the page itself. Source: Fetch Metadata, Sec-Fetch-User
-        boolean meant = asked.document() && request.says(USER_MEANT, "?1");
-        if (meant || visits && request.isOldNavigation()) exchange.lease.sawInput(1);
-        exchange.begin(request);
+        // The Sec-Fetch-User header (Fetch Metadata) marks a navigation that the user started, rather than a script.
+        boolean userInitiated = asked.document() && request.hasHeader(SEC_FETCH_USER, "?1");
+        if (userInitiated || isVisitor && request.isLegacyNavigation()) exchange.lease.recordInput(1);
+        exchange.start(request);
     }
 
-    private void begin(RawRequest request) {
-        if ((!client.isMultiplexed() || held.line.isEmpty()) && takeIdle(request)) return;
-        client.keepRequest();
+    private void start(RawRequest request) {
+        if ((!client.isMultiplexed() || held.queue.isEmpty()) && takeIdle(request)) return;
+        client.retainRequest();
         if (client.isMultiplexed()) {
-            inLine = true;
-            held.line.join(this);
+            queued = true;
+            held.queue.enqueue(this);
         } else dial();
     }
 
@@ -114,7 +116,7 @@ final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDial
         Optional<UpstreamConnection> kept = asked.repeatable() && asked.http11() ? held.takeIdle() : Optional.empty();
         if (kept.isEmpty()) return false;
         pooled = true;
-        inLine = false;
+        queued = false;
         send(kept.get(), request);
         return true;
     }
@@ -126,13 +128,13 @@ final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDial
 
     @Override
     public boolean findsRoom() {
-        held.makeRoom();
-        return held.hasRoom();
+        held.evictIdleIfFull();
+        return held.hasCapacity();
     }
 
     @Override
     public void dialInTurn() {
-        inLine = false;
+        queued = false;
         dialledInTurn = true;
         dial();
     }
@@ -140,22 +142,22 @@ final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDial
     @Override
     public boolean waitsForRoom() {
         if (!client.isMultiplexed()) return false;
-        // a service has other copies to ask
-        long patience = loop.parts.limits.silences().connect().toNanos();
-        if (to.copies().isPresent() && loop.now - begun > patience) return false;
-        inLine = true;
+        // Limit the wait for a service, because other replicas can be tried.
+        long timeout = loop.parts.limits.timeouts().connect().toNanos();
+        if (to.replicas().isPresent() && loop.now - startNanos > timeout) return false;
+        queued = true;
         dialledInTurn = false;
-        held.line.rejoin(this);
+        held.queue.requeue(this);
         return true;
     }
 
     private void dial() {
-        UpstreamDialer.begin(loop, held, to.id(), this);
+        UpstreamDialer.start(loop, held, to.id(), this);
     }
 
     @Override
     public boolean stillWants() {
-        return !over;
+        return !finished;
     }
 
     @Override
@@ -166,20 +168,22 @@ final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDial
     }
 
     @Override
-    public void notConnected(Hindrance why, @Nullable Throwable cause) {
-        // however a door failed to answer: whether its node is waited for is decided when that is asked to admit anew
-        boolean unanswered = held.open.carrier() instanceof Carrier.Far && cause != null && !(cause instanceof Refused);
-        give(why, cause, unanswered ? Remedy.AGAIN : Remedy.ANOTHER_COPY);
+    public void notConnected(ProxyFailure reason, @Nullable Throwable cause) {
+        // Retry whenever a peer did not respond. The repeated access check decides whether to wait for that node.
+        boolean unanswered = held.open.carrier() instanceof SessionRoute.Remote
+                && cause != null
+                && !(cause instanceof StreamRefusedException);
+        reportFailure(reason, cause, unanswered ? RetryOption.SAME_SESSION : RetryOption.ANOTHER_REPLICA);
     }
 
     private void send(UpstreamConnection connection, RawRequest request) {
         upstream = connection;
-        connection.begin(this);
-        rewriting.there().write(request, to.id().value(), asked.document(), loop.out);
+        connection.start(this);
+        rewriting.request().write(request, to.id().value(), asked.document(), loop.out);
         Channel channel = connection.channel();
-        channel.write(loop.takeOut(channel.alloc(), 0), channel.voidPromise());
-        // a body that is already here goes out in the same write
-        if (requestEnded) loop.lateFlushes.add(channel);
+        channel.write(loop.copyOutput(channel.alloc(), 0), channel.voidPromise());
+        // If there is a body, delay the flush so that buffered body data is sent in the same write.
+        if (requestEnded) loop.deferredFlushes.add(channel);
     }
 
     @Override
@@ -194,8 +198,8 @@ final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDial
 
     @Override
     public void body(ByteBuf part) {
-        if (asked.use()) lease.sawInput(part.readableBytes());
-        lastMove = loop.now;
+        if (asked.userActivity()) lease.recordInput(part.readableBytes());
+        lastActivityNanos = loop.now;
         if (upstream == null) {
             part.release();
             return;
@@ -208,12 +212,12 @@ final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDial
     @Override
     public void bodyEnded() {
         requestEnded = true;
-        lastMove = loop.now;
+        lastActivityNanos = loop.now;
     }
 
     @Override
     public void flush() {
-        if (upstream != null) loop.lateFlushes.add(upstream.channel());
+        if (upstream != null) loop.deferredFlushes.add(upstream.channel());
     }
 
     @Override
@@ -222,8 +226,8 @@ final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDial
     }
 
     @Override
-    public void moved() {
-        lastMove = loop.now;
+    public void onResponseProgress() {
+        lastActivityNanos = loop.now;
     }
 
     @Override
@@ -232,121 +236,126 @@ final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDial
     }
 
     @Override
-    public ProxiedRequest asked() {
+    public ProxiedRequest proxiedRequest() {
         return asked;
     }
 
     @Override
-    public ResponseRewrite back() {
-        return rewriting.back();
+    public ResponseRewrite responseRewrite() {
+        return rewriting.response();
     }
 
     @Override
-    public Client client() {
+    public GatewayClient client() {
         return client;
     }
 
     @Override
-    public void answerBegins(RawResponse answer) {
-        answerBegun = true;
-        client.answerBegins(answer.status());
-        if (answer.isEventStream()) livesLong();
+    public void onResponseHead(RawResponse answer) {
+        responseStarted = true;
+        client.onResponseStart(answer.status());
+        if (answer.isEventStream()) markLongLived();
     }
 
     @Override
-    public void answered(boolean clear, boolean reusable) {
+    public void onResponseComplete(boolean keepAlive, boolean reusable) {
         UpstreamConnection done = upstream;
         stop();
-        if (done != null && !(reusable && requestEnded && held.giveBack(done))) done.close();
-        client.answered(clear);
+        if (done != null && !(reusable && requestEnded && held.returnToPool(done))) done.close();
+        client.onResponseComplete(keepAlive);
     }
 
     @Override
-    public boolean switches(RawResponse answer) throws BadMessageException {
+    public boolean onProtocolSwitch(RawResponse answer) throws BadMessageException {
         UpstreamConnection connection = upstream;
         if (connection == null || !asked.isUpgrade() || !answer.upgradesTo(asked.upgrade())) return false;
         if (!(client instanceof SwitchingClient switching)) return false;
-        boolean extended = answer.fields().times(KnownField.WEBSOCKET_EXTENSIONS) > 0;
-        rewriting.back().writeSwitch(answer, asked.upgrade(), loop.out);
-        client.answerBegins(101);
-        client.write(loop.takeOut(client.alloc(), 0));
+        boolean extended = answer.fields().occurrences(KnownField.WEBSOCKET_EXTENSIONS) > 0;
+        rewriting.response().writeSwitch(answer, asked.upgrade(), loop.out);
+        client.onResponseStart(101);
+        client.write(loop.copyOutput(client.alloc(), 0));
         client.flush();
         held.use();
         stop();
         Relay relay = asked.upgrade().equals("websocket")
                 ? new WebSocketRelay(switching, connection, held, asked.query(), extended)
                 : new RawRelay(switching, connection, held);
-        connection.become(relay);
+        connection.switchToRelay(relay);
         switching.become(relay);
         return true;
     }
 
     @Override
-    public void upstreamClosed(boolean begun) {
-        String how = begun
+    public void upstreamClosed(boolean headStarted) {
+        String detail = headStarted
                 ? "The app closed the connection while sending its response headers."
                 : "The app closed the connection without sending a response.";
-        upstreamFailed(begun ? new Hindrance.Unsound(how) : new Hindrance.BrokeOff(how), how);
+        upstreamFailed(
+                headStarted ? new ProxyFailure.InvalidResponse(detail) : new ProxyFailure.ConnectionClosed(detail),
+                detail);
     }
 
-    private void upstreamFailed(Hindrance why, String how) {
-        if (over) return;
-        if (answerBegun) {
+    private void upstreamFailed(ProxyFailure reason, String detail) {
+        if (finished) return;
+        if (responseStarted) {
             stop();
-            log.info("response interrupted session={} request={} why=\"{}\"", held.key.session(), to.id(), how);
-            client.cutOff();
+            log.info("response interrupted session={} request={} why=\"{}\"", held.key.session(), to.id(), detail);
+            client.abort();
             return;
         }
         if (pooled && asked.repeatable()) {
             pooled = false;
             upstream = null;
-            loop.parts.metrics.retried();
+            loop.parts.metrics.countRetry();
             dial();
             return;
         }
-        give(why, null, repeatable());
+        reportFailure(reason, null, retryOption());
     }
 
-    /// A connection to a session elsewhere breaks off with its node's program, too.
-    private Remedy repeatable() {
-        if (!asked.repeatable()) return Remedy.NONE;
-        return held.open.carrier() instanceof Carrier.Far ? Remedy.AGAIN : Remedy.ANOTHER_COPY;
+    /// Returns how the request may be retried. A connection to a remote session also closes when Carrel restarts on
+    /// that node.
+    private RetryOption retryOption() {
+        if (!asked.repeatable()) return RetryOption.NONE;
+        return held.open.carrier() instanceof SessionRoute.Remote
+                ? RetryOption.SAME_SESSION
+                : RetryOption.ANOTHER_REPLICA;
     }
 
-    /// Not a reason to try again.
+    /// Fails the request because the response was invalid. The request is not retried.
     @Override
-    public void upstreamBroke(String how) {
-        if (over) return;
-        Hindrance unsound = new Hindrance.Unsound(how);
-        if (answerBegun) upstreamFailed(unsound, how);
-        else give(unsound, null, Remedy.NONE);
+    public void onInvalidResponse(String detail) {
+        if (finished) return;
+        ProxyFailure invalid = new ProxyFailure.InvalidResponse(detail);
+        if (responseStarted) upstreamFailed(invalid, detail);
+        else reportFailure(invalid, null, RetryOption.NONE);
     }
 
-    private void give(Hindrance why, @Nullable Throwable cause, Remedy remedy) {
+    private void reportFailure(ProxyFailure reason, @Nullable Throwable cause, RetryOption retry) {
         stop();
-        if (why instanceof Hindrance.Silent silent) {
+        if (reason instanceof ProxyFailure.NotResponding unresponsive) {
             log.info(
                     "session did not respond session={} request={} busy={} detail=\"{}\" cause=\"{}\"",
                     held.key.session(),
                     to.id(),
-                    silent.busy(),
-                    silent.detail(),
+                    unresponsive.busy(),
+                    unresponsive.detail(),
                     cause == null ? "" : cause.getMessage());
-            if (!silent.busy()) held.end();
+            if (!unresponsive.busy()) held.end();
         }
-        if (why instanceof Hindrance.BrokeOff(var how))
+        if (reason instanceof ProxyFailure.ConnectionClosed(var detail))
             log.info(
                     "session closed the connection unexpectedly session={} request={} why=\"{}\"",
                     held.key.session(),
                     to.id(),
-                    how);
-        if (why instanceof Hindrance.Unsound(var how))
+                    detail);
+        if (reason instanceof ProxyFailure.InvalidResponse(var detail))
             log.info(
                     "session sent an invalid response session={} request={} why=\"{}\"",
                     held.key.session(),
                     to.id(),
-                    how);
-        caller.failed(client, to, why, remedy);
+                    detail);
+        caller.failed(client, to, reason, retry);
         client.resume();
     }
 
@@ -357,19 +366,19 @@ final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDial
         if (left != null) left.close();
     }
 
-    /// Gives back what this exchange holds; the workload's connection is no longer its.
+    /// Releases the exchange's resources and detaches it from the upstream connection.
     private void stop() {
-        if (over) return;
-        over = true;
+        if (finished) return;
+        finished = true;
         if (upstream != null) upstream.end();
         upstream = null;
         if (longLived) lease.connections(-1);
-        if (inLine) held.line.leave(this);
-        held.line.ended(this, dialledInTurn);
+        if (queued) held.queue.remove(this);
+        held.queue.ended(this, dialledInTurn);
         held.endUse(loop.now);
     }
 
-    private void livesLong() {
+    private void markLongLived() {
         if (longLived) return;
         longLived = true;
         lease.connections(1);
@@ -377,46 +386,46 @@ final class ProxyExchange implements Exchange, UpstreamLine.Waiter, UpstreamDial
 
     @Override
     public void tick(long now) {
-        Limits.Silences silences = loop.parts.limits.silences();
-        if (now - begun > LONG_LIVED_NANOS) livesLong();
+        GatewayLimits.Timeouts timeouts = loop.parts.limits.timeouts();
+        if (now - startNanos > LONG_LIVED_NANOS) markLongLived();
         if (upstream != null) upstream.tick(now);
         boolean waitsForClient = !client.isWritable() || !requestEnded && wantsBody();
-        if (waitsForClient) lastMove = now;
-        if (now - lastMove > silences.answer().toNanos()) {
-            UpstreamConnection silent = upstream;
+        if (waitsForClient) lastActivityNanos = now;
+        if (now - lastActivityNanos > timeouts.response().toNanos()) {
+            UpstreamConnection unresponsive = upstream;
             pooled = false;
-            String how = "the session did not respond within " + silences.answer();
-            upstreamFailed(new Hindrance.Silent(true, how), how);
-            if (silent != null) silent.close();
+            String detail = "the session did not respond within " + timeouts.response();
+            upstreamFailed(new ProxyFailure.NotResponding(true, detail), detail);
+            if (unresponsive != null) unresponsive.close();
         }
     }
 
-    /// Short answers of a session that is being stopped may still come to their end.
+    /// Ends the request if access was revoked. A session that is stopping may still finish short responses.
     @Override
     public void recheck() {
-        if (!held.isStillProved())
-            endForGood(new Hindrance.Unproved(
+        if (!held.isStillAuthenticated())
+            failWithoutRetry(new ProxyFailure.Unauthenticated(
                     new Identity.Refused(401, "you were signed out while the request was in progress")));
-        else if (longLived && !lease.stillAllowed()) endForGood(new Verdict.Absent());
+        else if (longLived && !lease.stillAllowed()) failWithoutRetry(new Verdict.Absent());
     }
 
-    private void endForGood(Hindrance why) {
+    private void failWithoutRetry(ProxyFailure reason) {
         UpstreamConnection left = upstream;
-        if (answerBegun) {
-            client.cutOff();
+        if (responseStarted) {
+            client.abort();
         } else {
-            give(why, null, Remedy.NONE);
+            reportFailure(reason, null, RetryOption.NONE);
             if (left != null) left.close();
         }
     }
 
     @Override
     public boolean isEndless() {
-        return longLived && answerBegun;
+        return longLived && responseStarted;
     }
 
     @Override
-    public Optional<LeaseKey> carriedFor() {
+    public Optional<LeaseKey> leaseKey() {
         return Optional.of(held.key);
     }
 }

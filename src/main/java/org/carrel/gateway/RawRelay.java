@@ -2,51 +2,51 @@ package org.carrel.gateway;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import org.carrel.cluster.transport.StreamBytes;
-import org.carrel.gateway.restart.Message.Talk;
+import org.carrel.cluster.transport.StreamSocketAdapter;
+import org.carrel.gateway.restart.HandoverMessage.Talk;
 import org.carrel.gateway.tls.ListenerTls;
 import org.jspecify.annotations.Nullable;
 
-/// Bytes both ways, after an upgrade to something that isn't a WebSocket. Each direction ends by itself: whoever has
-/// finished sending may go on reading.
+/// Relays bytes in both directions after an upgrade to a protocol other than WebSocket. Half-closing is supported, so
+/// an end that has finished sending can keep reading.
 final class RawRelay extends ByteRelay {
-    private long lastMove;
+    private long lastActivityNanos;
     private boolean clientFinished;
     private boolean upstreamFinished;
 
     RawRelay(SwitchingClient connection, UpstreamConnection upstream, HeldLease held) {
         super(connection, upstream, held);
-        this.lastMove = connection.loop().now;
-        StreamBytes.allowHalfClosure(client);
-        StreamBytes.allowHalfClosure(this.upstream);
+        this.lastActivityNanos = connection.loop().now;
+        StreamSocketAdapter.allowHalfClosure(client);
+        StreamSocketAdapter.allowHalfClosure(this.upstream);
     }
 
     @Override
     public void fromClient(ByteBuf bytes) {
-        lastMove = connection.loop().now;
-        lease.sawInput(bytes.readableBytes());
+        lastActivityNanos = connection.loop().now;
+        lease.recordInput(bytes.readableBytes());
         toUpstream(bytes);
     }
 
     @Override
     public void fromUpstream(ByteBuf bytes) {
-        lastMove = connection.loop().now;
+        lastActivityNanos = connection.loop().now;
         toClient(bytes);
     }
 
     @Override
     public void clientFinished() {
         clientFinished = true;
-        passEnd(upstream);
+        forwardShutdown(upstream);
     }
 
     @Override
     public void upstreamFinished() {
         upstreamFinished = true;
-        passEnd(client);
+        forwardShutdown(client);
     }
 
-    private void passEnd(Channel to) {
+    private void forwardShutdown(Channel to) {
         ListenerTls.finishOutput(to).addListener(_ -> {
             if (clientFinished && upstreamFinished) {
                 client.close();
@@ -57,12 +57,12 @@ final class RawRelay extends ByteRelay {
 
     @Override
     public void tick(long now) {
-        if (now - lastMove > silences.answer().toNanos()) client.close();
+        if (now - lastActivityNanos > timeouts.response().toNanos()) client.close();
     }
 
     @Override
     public void recheck() {
-        if (!held.isStillProved() || !lease.stillAllowed()) client.close();
+        if (!held.isStillAuthenticated() || !lease.stillAllowed()) client.close();
     }
 
     @Override
@@ -72,7 +72,7 @@ final class RawRelay extends ByteRelay {
 
     @Override
     @Nullable
-    Talk talk() {
+    Talk handoverState() {
         return null;
     }
 }

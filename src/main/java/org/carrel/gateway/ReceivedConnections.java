@@ -7,59 +7,61 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import org.carrel.auth.identity.Identities.Identity.Known;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.gateway.restart.HandedConnection;
-import org.carrel.gateway.restart.Message.Holder;
-import org.carrel.gateway.restart.Message.Kept;
-import org.carrel.gateway.restart.Message.Relayed;
-import org.carrel.gateway.restart.Message.Talk;
+import org.carrel.gateway.restart.HandoverMessage.Holder;
+import org.carrel.gateway.restart.HandoverMessage.Kept;
+import org.carrel.gateway.restart.HandoverMessage.Relayed;
+import org.carrel.gateway.restart.HandoverMessage.Talk;
 import org.carrel.session.access.AccessRequest;
 import org.carrel.session.access.Admission.Verdict;
-import org.carrel.session.access.Carrier;
-import org.carrel.auth.identity.Identities.Identity.Known;
+import org.carrel.session.access.SessionRoute;
 import org.carrel.session.access.SocketOwner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes up connections that another gateway gave away, each on one event loop. Whoever was connected to a session must
-/// be admitted again.
+/// Takes over connections from the previous process during a hot restart, and registers them on one event loop.
+/// Connections to sessions are authorized again.
 final class ReceivedConnections {
     private static final Logger log = LoggerFactory.getLogger(ReceivedConnections.class);
 
-    private final Worker worker;
-    private final Loop loop;
-    private final GatewayParts parts;
+    private final GatewayWorker worker;
+    private final EventLoopContext loop;
+    private final GatewayContext parts;
 
-    ReceivedConnections(Worker worker) {
+    ReceivedConnections(GatewayWorker worker) {
         this.worker = worker;
         this.loop = worker.loop;
         this.parts = loop.parts;
     }
 
-    /// The parcel's sockets are the gateway's from now on.
-    void take(HandedConnection handedConnection) {
-        boolean begun = switch (handedConnection.what()) {
-            case Kept(var early) -> loop.run(() -> kept(handedConnection.files().getFirst(), early));
+    /// Takes over the connection, including the ownership of its sockets.
+    void adopt(HandedConnection handedConnection) {
+        boolean started = switch (handedConnection.state()) {
+            case Kept(var early) ->
+                loop.run(() -> resumeIdle(handedConnection.files().getFirst(), early));
             case Relayed relayed -> {
                 Thread.ofVirtual().name("arrival").start(() -> admit(handedConnection, relayed));
                 yield true;
             }
         };
-        if (!begun) handedConnection.drop();
+        if (!started) handedConnection.drop();
     }
 
-    private void kept(int file, byte[] early) {
-        EpollSocketChannel channel = new EpollSocketChannel(file);
+    private void resumeIdle(int descriptor, byte[] early) {
+        EpollSocketChannel channel = new EpollSocketChannel(descriptor);
         Optional<ClientConnection> client = client(channel);
         if (client.isEmpty()) return;
         parts.offerTls(channel);
         channel.pipeline().addLast(client.get());
         register(channel);
         client.get().keepReading(true);
-        client.get().takeUp(early);
+        client.get().resumeAfterHandover(early);
     }
 
-    /// @return empty when the peer has gone, or there is no room for it; then the channel is closed
+    /// @return empty if the client has disconnected or a connection limit is reached, in which case the channel is
+    ///     closed
     private Optional<ClientConnection> client(EpollSocketChannel channel) {
         InetSocketAddress from = channel.remoteAddress();
         if (!channel.isActive() || from == null || !parts.enter(from.getAddress())) {
@@ -85,7 +87,7 @@ final class ReceivedConnections {
                             new AccessRequest(holder.sessionId(), known.get().principal(), holder.kind()));
             if (verdict instanceof Verdict.Open open) {
                 LeaseKey key = new LeaseKey(holder.sessionId(), known.get(), holder.kind());
-                if (admitted(handedConnection, relayed, key, open)) return;
+                if (scheduleRelay(handedConnection, relayed, key, open)) return;
                 open.lease().close();
             } else
                 log.info(
@@ -103,16 +105,16 @@ final class ReceivedConnections {
         handedConnection.drop();
     }
 
-    private boolean admitted(HandedConnection handedConnection, Relayed relayed, LeaseKey key, Verdict.Open open)
+    private boolean scheduleRelay(HandedConnection handedConnection, Relayed relayed, LeaseKey key, Verdict.Open open)
             throws IOException {
-        // only connections to sessions of this node are handed over
-        if (!(open.carrier() instanceof Carrier.Near(Endpoint endpoint))) return false;
+        // Only connections to local sessions are handed over.
+        if (!(open.carrier() instanceof SessionRoute.Local(Endpoint endpoint))) return false;
         Optional<SocketOwner> owner = SocketOwner.of(endpoint);
         return loop.run(
-                () -> relayed(handedConnection, relayed, worker.leases.hold(key, open, owner, loop.now), endpoint));
+                () -> resumeRelay(handedConnection, relayed, worker.leases.hold(key, open, owner, loop.now), endpoint));
     }
 
-    private void relayed(HandedConnection handedConnection, Relayed relayed, HeldLease held, Endpoint endpoint) {
+    private void resumeRelay(HandedConnection handedConnection, Relayed relayed, HeldLease held, Endpoint endpoint) {
         EpollSocketChannel channel =
                 new EpollSocketChannel(handedConnection.files().getFirst());
         Channel session = upstream(handedConnection.files().getLast(), endpoint);
@@ -131,19 +133,19 @@ final class ReceivedConnections {
         register(session);
         channel.pipeline().addLast(client.get());
         register(channel);
-        Talk talk = relayed.talk();
-        Relay relay = talk == null
+        Talk state = relayed.talk();
+        Relay relay = state == null
                 ? new RawRelay(client.get(), upstream, held)
-                : new WebSocketRelay(client.get(), upstream, held, talk);
-        upstream.become(relay);
+                : new WebSocketRelay(client.get(), upstream, held, state);
+        upstream.switchToRelay(relay);
         client.get().become(relay);
         upstream.keepReading(true);
     }
 
-    private static Channel upstream(int file, Endpoint endpoint) {
+    private static Channel upstream(int descriptor, Endpoint endpoint) {
         return switch (endpoint) {
-            case Endpoint.Tcp _ -> new EpollSocketChannel(file);
-            case Endpoint.Unix _ -> new EpollDomainSocketChannel(file);
+            case Endpoint.Tcp _ -> new EpollSocketChannel(descriptor);
+            case Endpoint.Unix _ -> new EpollDomainSocketChannel(descriptor);
         };
     }
 }

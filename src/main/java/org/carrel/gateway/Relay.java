@@ -2,13 +2,13 @@ package org.carrel.gateway;
 
 import io.netty.buffer.ByteBuf;
 
-/// Both directions of a connection that is no longer HTTP. Called on the client's event loop, which is also the
-/// workload's.
+/// Relays both directions of a connection after a protocol upgrade. All methods are called on the event loop that the
+/// client and upstream channels share.
 interface Relay {
-    /// @param bytes now owned by the relay
+    /// @param bytes the received data; the relay takes ownership of it
     void fromClient(ByteBuf bytes);
 
-    /// @param bytes now owned by the relay
+    /// @param bytes the received data; the relay takes ownership of it
     void fromUpstream(ByteBuf bytes);
 
     void clientReadComplete();
@@ -19,7 +19,7 @@ interface Relay {
 
     void upstreamWritable();
 
-    /// its input ended; the other direction may go on
+    /// Called when the client has finished sending. The other direction may continue.
     void clientFinished();
 
     void upstreamFinished();
@@ -30,15 +30,15 @@ interface Relay {
 
     void tick(long now);
 
-    /// A right may have been lost since it began: what is no longer allowed ends.
+    /// Checks the authorization again, and closes the connection if access has been revoked.
     void recheck();
 
-    /// The gateway goes away.
+    /// Called when the gateway is shutting down.
     void drain();
 
-    /// whose traffic it is
-    LeaseKey carriedFor();
+    /// Returns the session and user whose traffic is relayed.
+    LeaseKey leaseKey();
 
-    /// Gives both connections away as they are, when nothing is on its way between them.
-    void handOver(Departure to);
+    /// Hands both connections over to the new process, if no data is buffered between them.
+    void handOver(GatewayHandoff to);
 }

@@ -4,45 +4,46 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import org.carrel.gateway.http1.BadMessageException;
-import org.carrel.gateway.http1.Body;
+import org.carrel.gateway.http1.BodyFraming;
 import org.carrel.gateway.http1.ChunkTracker;
-import org.carrel.gateway.http1.HeadEnd;
+import org.carrel.gateway.http1.HeadEndFinder;
 import org.carrel.gateway.http1.RawRequest;
 import org.jspecify.annotations.Nullable;
 
-/// Cuts what one client sends into heads and bodies. What can't be used yet waits here: at most a head (its limit is
-/// kept) and what came in the same read, because a client whose bytes wait isn't read.
+/// Splits a client's input into request heads and bodies. It buffers at most one size-limited head plus the rest of the
+/// same read, because reading pauses while unprocessed data remains.
 final class RequestReader {
     private static final byte[] NOTHING = new byte[0];
 
     private final ByteBufAllocator allocator;
-    private final HeadEnd headEnd;
+    private final HeadEndFinder headEnd;
     private @Nullable ByteBuf pending;
     private byte[] head = NOTHING;
     private int headLength;
-    private Body body = Body.none();
+    private BodyFraming body = BodyFraming.none();
 
-    RequestReader(Limits limits, ByteBufAllocator allocator) {
+    RequestReader(GatewayLimits limits, ByteBufAllocator allocator) {
         this.allocator = allocator;
-        this.headEnd = new HeadEnd(limits.sizes().headBytes());
+        this.headEnd = new HeadEndFinder(limits.sizes().headBytes());
     }
 
-    /// @param in now owned by the reader
+    /// @param in the received data; the reader takes ownership of it
     void put(ByteBuf in) {
-        pending = Pending.join(allocator, pending, in);
+        pending = PendingBytes.join(allocator, pending, in);
     }
 
     boolean hasBytes() {
         return pending != null && pending.isReadable();
     }
 
-    /// Nothing is held, not even a buffer that has been read to its end: see `tidy`.
+    /// Returns whether the reader holds no buffer. A fully consumed buffer counts until `releaseIfConsumed`
+    /// releases it.
     boolean isEmpty() {
         return pending == null;
     }
 
-    /// To be called only when there are bytes.
-    /// @return whether a whole head was there; `parse` then says what it means
+    /// Consumes a request head if it is complete. Call this only if there are buffered bytes.
+    /// @return whether a head was consumed, in which case it can be passed through `parse`
     boolean takeHead() throws BadMessageException {
         ByteBuf in = waiting();
         byte first = in.getByte(in.readerIndex());
@@ -56,34 +57,34 @@ final class RequestReader {
         return true;
     }
 
-    /// Says what the present head means.
+    /// Parses the current request head.
     void parse(RawRequest into) throws BadMessageException {
         into.parse(head, headLength);
     }
 
-    /// From here on the bytes are this request's body. What is already here of it is checked before anybody behind us
-    /// hears of the request.
-    void beginBody(RawRequest request) throws BadMessageException {
-        body = Body.of(request);
-        if (request.isChunked()) Body.chunked().take(waiting(), ChunkTracker.Sink.NONE);
+    /// Starts reading the request's body. Any buffered chunk framing is validated first, before the request is
+    /// forwarded.
+    void startBody(RawRequest request) throws BadMessageException {
+        body = BodyFraming.of(request);
+        if (request.isChunked()) BodyFraming.chunked().take(waiting(), ChunkTracker.Sink.NONE);
     }
 
-    /// Gives what is here of the body. Taking it may end everything: the client may have gone.
-    /// @return whether that was the end of the body
-    boolean giveBody(Exchange taker) throws BadMessageException {
+    /// Delivers the buffered body data to the exchange. The connection may close during this call.
+    /// @return whether the body is complete
+    boolean deliverBody(Exchange exchange) throws BadMessageException {
         ByteBuf in = waiting();
-        if (taker.takesFraming()) {
+        if (exchange.takesFraming()) {
             int taken = body.take(in, ChunkTracker.Sink.NONE);
-            if (taken > 0) taker.body(in.readRetainedSlice(taken));
+            if (taken > 0) exchange.body(in.readRetainedSlice(taken));
         } else {
-            int taken = body.take(in, (data, from, length) -> taker.body(data.retainedSlice(from, length)));
+            int taken = body.take(in, (data, from, length) -> exchange.body(data.retainedSlice(from, length)));
             in.skipBytes(taken);
         }
         return body.isDone();
     }
 
-    /// What follows isn't HTTP.
-    /// @return bytes that came early; to be released by the caller
+    /// Stops reading HTTP after a protocol upgrade.
+    /// @return the remaining buffered bytes, which the caller must release
     ByteBuf takeRest() {
         ByteBuf rest = pending == null ? Unpooled.EMPTY_BUFFER : pending;
         pending = null;
@@ -91,7 +92,7 @@ final class RequestReader {
         return rest;
     }
 
-    /// What came and couldn't be used yet.
+    /// Returns a copy of the unprocessed bytes.
     byte[] waitingBytes() {
         ByteBuf in = waiting();
         byte[] bytes = new byte[in.readableBytes()];
@@ -99,11 +100,11 @@ final class RequestReader {
         return bytes;
     }
 
-    void tidy() {
-        if (pending != null && !pending.isReadable()) drop();
+    void releaseIfConsumed() {
+        if (pending != null && !pending.isReadable()) release();
     }
 
-    void drop() {
+    void release() {
         if (pending != null) pending.release();
         pending = null;
     }

@@ -1,16 +1,16 @@
 package org.carrel.gateway;
 
 import java.util.Optional;
+import org.carrel.auth.identity.Identities.Identity;
+import org.carrel.base.http.Answer;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.route.Destination;
 import org.carrel.gateway.http1.RawRequest;
 import org.carrel.gateway.http1.ReceivedHead;
-import org.carrel.base.http.Answer;
-import org.carrel.session.access.Admission.Hindrance;
-import org.carrel.auth.identity.Identities.Identity;
+import org.carrel.session.access.Admission.ProxyFailure;
 
-/// Carries requests to sessions: under a lease that is held already, or else asked for, and then in an exchange. Where
-/// one of these fails, another copy of a service is tried, or a page says why. One for each event loop.
+/// Forwards requests to sessions. It reuses or acquires a lease, and then starts a proxy exchange. If either step
+/// fails, it tries another replica of a service or shows an error page. Each event loop has its own instance.
 final class ReverseProxy implements PendingAdmission.Caller {
     private final Leases leases;
 
@@ -18,61 +18,70 @@ final class ReverseProxy implements PendingAdmission.Caller {
         this.leases = leases;
     }
 
-    void carry(Client client, RawRequest request, Decision.Proxy to) {
-        Optional<HeldLease> held = leases.find(to.lease());
-        if (held.isPresent()) carry(client, request, to, held.get());
-        else PendingAdmission.begin(client, to, leases, this);
+    void forward(GatewayClient client, RawRequest request, RoutingDecision.Proxy target) {
+        Optional<HeldLease> held = leases.find(target.lease());
+        if (held.isPresent()) forward(client, request, target, held.get());
+        else PendingAdmission.start(client, target, leases, this);
     }
 
     @Override
-    public void admitted(Client client, Decision.Proxy to, HeldLease held) {
-        carry(client, client.request(), to, held);
+    public void admitted(GatewayClient client, RoutingDecision.Proxy target, HeldLease held) {
+        forward(client, client.request(), target, held);
     }
 
-    private void carry(Client client, RawRequest request, Decision.Proxy to, HeldLease held) {
+    private void forward(GatewayClient client, RawRequest request, RoutingDecision.Proxy target, HeldLease held) {
         ProxyRules rules = held.open.rules();
         boolean keepsPrefix = rules.prefix() == ProxyRules.Prefix.KEEP;
-        // a service was started for where it is served
-        if (keepsPrefix && to.place().prefix().isEmpty() && to.copies().isEmpty())
-            Answers.reply(client, request, toItsPrefix(to.place(), request));
+        // A service needs no redirect, because it was started with the path under which it is served.
+        if (keepsPrefix
+                && target.destination().prefix().isEmpty()
+                && target.replicas().isEmpty())
+            ResponseEncoder.reply(client, request, redirectToPrefix(target.destination(), request));
         else if (rules.signOut().isPresent()
-                && isSignOut(to, request, rules.signOut().get()))
-            instead(client, request, to, new Hindrance.SigningOut());
-        else ProxyExchange.begin(client, request, to, held, this);
+                && isSignOut(target, request, rules.signOut().get()))
+            sendErrorPage(client, request, target, new ProxyFailure.SigningOut());
+        else ProxyExchange.start(client, request, target, held, this);
     }
 
-    private static boolean isSignOut(Decision.Proxy to, RawRequest request, String path) {
-        return request.isMethod("POST") && to.place().below(request.path()).equals(path);
+    private static boolean isSignOut(RoutingDecision.Proxy target, RawRequest request, String path) {
+        return request.isMethod("POST")
+                && target.destination().stripPrefix(request.path()).equals(path);
     }
 
-    /// A workload that was started with `/s/<id>` as its base lives there on its own origin too.
-    private static Answer.Whole toItsPrefix(Destination.InSession place, RawRequest request) {
+    /// Redirects to the path under `/s/<id>`. An app that was started with that base path also uses it on the
+    /// session's own origin.
+    private static Answer.Whole redirectToPrefix(Destination.InSession place, RawRequest request) {
         String query = request.query().isEmpty() ? "" : "?" + request.query();
         int status = request.isMethod("GET") || request.isMethod("HEAD") ? 302 : 307;
         return Answer.redirect(status, "/s/" + place.id() + request.path() + query);
     }
 
     @Override
-    public void failed(Client client, Decision.Proxy to, Hindrance why, ProxyExchange.Remedy remedy) {
-        Optional<Decision.Proxy> next = switch (remedy) {
+    public void failed(
+            GatewayClient client, RoutingDecision.Proxy target, ProxyFailure reason, ProxyExchange.RetryOption remedy) {
+        Optional<RoutingDecision.Proxy> next = switch (remedy) {
             case NONE -> Optional.empty();
-            case ANOTHER_COPY -> to.another();
-            case AGAIN -> to.another().or(to::again);
+            case ANOTHER_REPLICA -> target.nextReplica();
+            case SAME_SESSION -> target.nextReplica().or(target::retry);
         };
-        if (next.isPresent()) carry(client, client.request(), next.get());
-        else instead(client, client.request(), to, why);
+        if (next.isPresent()) forward(client, client.request(), next.get());
+        else sendErrorPage(client, client.request(), target, reason);
     }
 
-    private static void instead(Client client, RawRequest request, Decision.Proxy to, Hindrance why) {
-        Hindrance shown = to.copies().map(it -> it.shown(why)).orElse(why);
-        Identity identity =
-                to.copies().map(CopyAttempts::identity).orElse(to.lease().by());
-        Loop loop = client.loop();
-        ReceivedHead head =
-                ReceivedHead.of(request, to.asked().scheme(), to.asked().remote(), client.peer(), loop.nextId());
-        PageExchange.begin(
+    private static void sendErrorPage(
+            GatewayClient client, RawRequest request, RoutingDecision.Proxy target, ProxyFailure reason) {
+        ProxyFailure shown =
+                target.replicas().map(it -> it.toServiceError(reason)).orElse(reason);
+        Identity identity = target.replicas()
+                .map(ReplicaAttempts::identity)
+                .orElse(target.lease().by());
+        EventLoopContext loop = client.loop();
+        ReceivedHead head = ReceivedHead.of(
+                request, target.asked().scheme(), target.asked().remote(), client.peer(), loop.nextId());
+        PageExchange.start(
                 client,
                 request,
-                new Decision.Page(head, identity, page -> loop.parts.pages.instead(page, to.place(), shown)));
+                new RoutingDecision.Page(
+                        head, identity, page -> loop.parts.pages.proxyError(page, target.destination(), shown)));
     }
 }

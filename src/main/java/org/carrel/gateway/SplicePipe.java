@@ -16,17 +16,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Moves bytes from one socket to another inside the kernel, which passes their pages on through a pipe and copies
-/// nothing. The pipe is empty between two calls, so one serves all the connections of an event loop.
+/// Moves bytes between two sockets inside the kernel, through a pipe and without copying them. The pipe is empty
+/// between calls, so one instance serves all connections of an event loop.
 ///
-/// What can't be moved so is left to the channels' own reads and writes, which meet the same end or error and know what
-/// to do about it. Source: splice(2)
+/// If splicing fails, the data is left to the channels' normal reads and writes, which encounter and handle the same
+/// error or end of stream. Source: splice(2).
 final class SplicePipe implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SplicePipe.class);
-    /// in one call; then others have their turn
-    private static final long MOST_BYTES = 1024 * 1024;
+    /// The maximum number of bytes moved in one call, so that other connections are not starved.
+    private static final long MAX_BYTES_PER_CALL = 1024 * 1024;
 
-    /// All that a session's socket holds, and little more than may wait for a slow client anyway.
+    /// The pipe's capacity. It holds a session's whole socket buffer, and is only slightly more than may be queued
+    /// for a slow client anyway.
     private static final int PIPE_BYTES = 256 * 1024;
 
     private static final int F_SETPIPE_SZ = 1031;
@@ -36,13 +37,13 @@ final class SplicePipe implements AutoCloseable {
 
     private @Nullable Pipe pipe;
 
-    /// @param to takes bytes as they are; all that was written to it has been flushed
-    /// @return how many were taken from `from`; they are sent, or wait in `to`
-    long move(Channel from, Channel to, long most) {
+    /// @param to a channel that sends bytes unchanged, and whose earlier writes have all been flushed
+    /// @return the number of bytes read from `from`, which have been sent or are queued in `to`
+    long move(Channel from, Channel to, long maxBytes) {
         if (!(from instanceof UnixChannel source && to instanceof UnixChannel sink)) return 0;
-        long wanted = Math.min(most, MOST_BYTES);
+        long wanted = Math.min(maxBytes, MAX_BYTES_PER_CALL);
         long moved = 0;
-        while (moved < wanted && from.isActive() && isClear(to)) {
+        while (moved < wanted && from.isActive() && hasNoPendingWrites(to)) {
             Pipe through = pipe();
             if (through == null) break;
             int taken = splice(source.fd(), through.in, wanted - moved);
@@ -54,21 +55,21 @@ final class SplicePipe implements AutoCloseable {
         return moved;
     }
 
-    /// Nothing would be overtaken.
-    private static boolean isClear(Channel to) {
+    /// Returns whether the channel has no pending writes, which spliced bytes would overtake.
+    private static boolean hasNoPendingWrites(Channel to) {
         var waiting = to.unsafe().outboundBuffer();
         return to.isActive() && waiting != null && waiting.totalPendingWriteBytes() == 0;
     }
 
-    private static int splice(FileDescriptor from, FileDescriptor to, long most) {
+    private static int splice(FileDescriptor from, FileDescriptor to, long maxBytes) {
         try {
-            return Native.splice(from.intValue(), NO_OFFSET, to.intValue(), NO_OFFSET, most);
+            return Native.splice(from.intValue(), NO_OFFSET, to.intValue(), NO_OFFSET, maxBytes);
         } catch (IOException failed) {
             return 0;
         }
     }
 
-    /// What the socket had no room for waits in its channel.
+    /// Copies the bytes that did not fit into the socket from the pipe to the channel's write queue.
     private void copy(Pipe through, Channel to, int bytes) {
         ByteBuf rest = null;
         try {
@@ -79,7 +80,7 @@ final class SplicePipe implements AutoCloseable {
         } catch (IOException | OutOfMemoryError lost) {
             log.error("lost data while relaying between two sockets", lost);
             if (rest != null) rest.release();
-            close(); // what is left in it must reach nobody else
+            close(); // Leftover bytes must not reach another connection.
             to.close();
             return;
         }
@@ -91,16 +92,16 @@ final class SplicePipe implements AutoCloseable {
         try {
             FileDescriptor[] ends = FileDescriptor.pipe();
             pipe = new Pipe(ends[0], ends[1]);
-            widen(ends[0]);
+            enlarge(ends[0]);
         } catch (IOException noneLeft) {
-            log.debug("no pipe cause={}", noneLeft.toString());
+            log.debug("could not create pipe cause={}", noneLeft.toString());
         }
         return pipe;
     }
 
-    /// It stays as it is where that isn't allowed. Source: fcntl(2)
+    /// Enlarges the pipe. If that is not permitted, the pipe keeps its size. Source: fcntl(2).
     @SuppressWarnings("restricted")
-    private static void widen(FileDescriptor pipe) {
+    private static void enlarge(FileDescriptor pipe) {
         Linker linker = Linker.nativeLinker();
         MethodHandle fcntl = linker.downcallHandle(
                 linker.defaultLookup().findOrThrow("fcntl"),
@@ -108,7 +109,7 @@ final class SplicePipe implements AutoCloseable {
                 Linker.Option.firstVariadicArg(2));
         try {
             int bytes = (int) fcntl.invokeExact(pipe.intValue(), F_SETPIPE_SZ, PIPE_BYTES);
-            log.debug("pipe made bytes={}", bytes);
+            log.debug("created pipe bytes={}", bytes);
         } catch (Throwable bug) {
             throw new IllegalStateException(bug);
         }

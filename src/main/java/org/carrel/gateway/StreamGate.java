@@ -4,53 +4,56 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Lets the streams of one connection begin, so that it takes no more than the connections it stands for would have.
+/// Limits the active streams of one HTTP/2 connection, so that it uses no more resources than the equivalent HTTP/1.1
+/// connections.
 ///
-/// - Each stream under way beside the first needs a place. Those are counted as connections are, in all and by
-///   address. Without one it waits, as long as it has no body and the heads that wait stay below `WAITING_BYTES`; else
-///   it is refused, and its client may ask again.
-/// - Pages and admissions need a thread, of which the gateway has only so many. `THREADS` streams get one at a time;
-///   the others wait. One that is slow counts until the next tick only.
+/// - Each active stream after the first needs a permit. Permits are limited like connections, in total and per address.
+///   A stream without a permit waits if it has no body and the waiting heads stay below `MAX_WAITING_BYTES`. Otherwise
+///   it is refused, and the client may retry.
+/// - Pages and admissions need one of the gateway's limited threads. At most `MAX_THREADS` streams get a thread at a
+///   time, and the others wait. A slow stream counts toward this limit only until the next tick.
 final class StreamGate {
-    private static final int THREADS = 16;
-    private static final int WAITING_BYTES = 128 * 1024;
-    private static final int WAITING_BYTES_OF_A_LOOP = 2 * 1024 * 1024;
+    private static final int MAX_THREADS = 16;
+    private static final int MAX_WAITING_BYTES = 128 * 1024;
+    private static final int MAX_WAITING_BYTES_PER_LOOP = 2 * 1024 * 1024;
 
-    /// A stream that hasn't begun.
-    interface Entrant {
-        /// It has a place. It may call `awaitThread` instead of beginning.
+    /// A stream that has not started yet.
+    interface PendingStream {
+        /// Called when the stream has a permit. The stream either starts or calls `awaitThread`.
         void enter();
 
         int headBytes();
     }
 
-    private final Loop loop;
+    private final EventLoopContext loop;
     private final InetAddress peer;
-    private final List<Entrant> placeless = new ArrayList<>();
-    private final List<Entrant> threadless = new ArrayList<>();
-    /// taken beside the connection's own; those that are free again are given back at the next tick
-    private int places;
-    private int underWay;
+    private final List<PendingStream> awaitingPermit = new ArrayList<>();
+    private final List<PendingStream> awaitingThread = new ArrayList<>();
+    /// The number of permits held in addition to the connection's own. Unused permits are released at the next
+    /// tick.
+    private int permits;
+    private int activeStreams;
     private int waitingBytes;
     private int threads;
     private int round;
     private boolean waking;
 
-    StreamGate(Loop loop, InetAddress peer) {
+    StreamGate(EventLoopContext loop, InetAddress peer) {
         this.loop = loop;
         this.peer = peer;
     }
 
-    /// @return false when it is refused
-    boolean arrive(Entrant stream, boolean hasBody) {
-        if (placeless.isEmpty() && takePlace()) {
+    /// Starts or queues a new stream.
+    /// @return false if the stream is refused
+    boolean arrive(PendingStream stream, boolean hasBody) {
+        if (awaitingPermit.isEmpty() && acquirePermit()) {
             stream.enter();
             return true;
         }
-        if (hasBody || waitingBytes + stream.headBytes() > WAITING_BYTES) return false;
-        if (loop.waitingHeadBytes > WAITING_BYTES_OF_A_LOOP) return false;
+        if (hasBody || waitingBytes + stream.headBytes() > MAX_WAITING_BYTES) return false;
+        if (loop.waitingHeadBytes > MAX_WAITING_BYTES_PER_LOOP) return false;
         countWaiting(stream.headBytes());
-        placeless.add(stream);
+        awaitingPermit.add(stream);
         return true;
     }
 
@@ -59,41 +62,41 @@ final class StreamGate {
         loop.waitingHeadBytes += bytes;
     }
 
-    private boolean takePlace() {
-        if (underWay > places) {
-            if (!loop.parts.streamPlaces.enter(peer)) return false;
-            places++;
+    private boolean acquirePermit() {
+        if (activeStreams > permits) {
+            if (!loop.parts.streamPermits.tryAcquire(peer)) return false;
+            permits++;
         }
-        underWay++;
+        activeStreams++;
         return true;
     }
 
-    /// To be called once for each stream that arrived and wasn't refused.
-    void leave(Entrant stream) {
-        if (placeless.remove(stream)) countWaiting(-stream.headBytes());
+    /// Must be called once for each stream that `arrive` accepted.
+    void leave(PendingStream stream) {
+        if (awaitingPermit.remove(stream)) countWaiting(-stream.headBytes());
         else {
-            threadless.remove(stream);
-            underWay--;
+            awaitingThread.remove(stream);
+            activeStreams--;
         }
         wakeSoon();
     }
 
     boolean hasThread() {
-        return threads < THREADS;
+        return threads < MAX_THREADS;
     }
 
-    void awaitThread(Entrant stream) {
-        threadless.add(stream);
+    void awaitThread(PendingStream stream) {
+        awaitingThread.add(stream);
     }
 
-    /// @return what `giveThread` wants
-    int takeThread() {
+    /// @return the value to pass to `releaseThread`
+    int acquireThread() {
         threads++;
         return round;
     }
 
-    /// Not for a stream that was reset: its thread runs on.
-    void giveThread(int taken) {
+    /// Releases a thread. Do not call this method for a stream that was reset, because its thread is still running.
+    void releaseThread(int taken) {
         if (taken == round) threads--;
         wakeSoon();
     }
@@ -102,27 +105,29 @@ final class StreamGate {
         round++;
         threads = 0;
         wake();
-        giveBackPlaces();
+        releaseUnusedPermits();
     }
 
-    void giveBackPlaces() {
-        int free = places - Math.max(0, underWay - 1);
+    void releaseUnusedPermits() {
+        int free = permits - Math.max(0, activeStreams - 1);
         if (free == 0) return;
-        loop.parts.streamPlaces.leave(peer, free);
-        places -= free;
+        loop.parts.streamPermits.release(peer, free);
+        permits -= free;
     }
 
-    /// Not at once: whoever makes room is in the middle of using the loop's buffers.
+    /// Wakes the waiting streams in a later task, because the caller is still using the event loop's shared
+    /// buffers.
     private void wakeSoon() {
-        if (waking || placeless.isEmpty() && threadless.isEmpty()) return;
+        if (waking || awaitingPermit.isEmpty() && awaitingThread.isEmpty()) return;
         waking = loop.run(this::wake);
     }
 
     private void wake() {
         waking = false;
-        while (!threadless.isEmpty() && hasThread()) threadless.removeFirst().enter();
-        while (!placeless.isEmpty() && takePlace()) {
-            Entrant next = placeless.removeFirst();
+        while (!awaitingThread.isEmpty() && hasThread())
+            awaitingThread.removeFirst().enter();
+        while (!awaitingPermit.isEmpty() && acquirePermit()) {
+            PendingStream next = awaitingPermit.removeFirst();
             countWaiting(-next.headBytes());
             next.enter();
         }

@@ -2,16 +2,17 @@ package org.carrel.gateway;
 
 import io.netty.channel.Channel;
 
-/// A client whose request has a connection to itself, which can therefore switch to another protocol.
-interface SwitchingClient extends Client {
+/// A client whose request has exclusive use of its connection, so that the connection can switch to another protocol.
+interface SwitchingClient extends GatewayClient {
     Channel channel();
 
-    /// From now on the connection isn't HTTP.
-    void become(Relay begun);
+    /// Stops HTTP processing and hands the connection to the relay.
+    void become(Relay relay);
 
     void keepReading(boolean on);
 
-    /// Closes when the client has taken everything. Closing with unread bytes would destroy the answer on its way.
-    /// @param clean nothing more is expected from it; else what it still sends is read for 2 s
+    /// Closes the connection after all output has been sent. Closing a socket that has unread input would discard
+    /// the response in transit.
+    /// @param clean whether no more input is expected; otherwise input is drained for 2 seconds
     void closeAfterFlush(boolean clean);
 }

@@ -33,25 +33,26 @@ import java.time.Duration;
 import java.util.Optional;
 import jdk.net.ExtendedSocketOptions;
 import jdk.net.UnixDomainPrincipal;
+import org.carrel.cluster.transport.PersistentEpollHandler;
 import org.carrel.domain.machine.Endpoint;
-import org.carrel.cluster.transport.LastingRegistrations;
 import org.carrel.session.access.SocketOwner;
 
-/// How sockets are made: native epoll where it can be had, else what the JDK offers.
+/// The socket implementation: native epoll if it is available, otherwise the JDK's NIO.
 enum Transport {
     EPOLL,
     NIO;
 
-    /// Over the upper mark the other side isn't read; below the lower one it is again. A full read (64 KiB) must fit
-    /// below, or each one would stop and start the reading: two system calls.
+    /// Reading from the opposite connection pauses above the high mark and resumes below the low mark. A full read
+    /// (64 KiB) must fit under the marks. Otherwise every read would pause and resume reading, at the cost of two
+    /// system calls.
     static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(64 * 1024, 192 * 1024);
 
-    /// Buffers for reading shrink with what comes, but not below a head or a usual message: one that is filled is
-    /// followed by another read, up to 16 in a row. None is held between reads.
+    /// Read buffers adapt to the traffic, but stay large enough for a head or a typical message. A read that fills
+    /// its buffer is followed by another, up to 16 in a row. No buffer is retained between reads.
     static final RecvByteBufAllocator READS =
             new AdaptiveRecvByteBufAllocator(2048, 2048, 64 * 1024).maxMessagesPerRead(16);
 
-    /// A piece of a body from here on is sent at once, while it is in the processor's cache.
+    /// A piece of a body of at least this size is flushed immediately, while it is still in the CPU cache.
     static final int LARGE_PIECE = 32 * 1024;
 
     private static final ChannelOption<UnixDomainPrincipal> PEER =
@@ -63,45 +64,45 @@ enum Transport {
 
     IoHandlerFactory handlers(SelectStrategy strategy) {
         return this == EPOLL
-                ? LastingRegistrations.of(EpollIoHandler.newFactory(0, () -> strategy))
+                ? PersistentEpollHandler.of(EpollIoHandler.newFactory(0, () -> strategy))
                 : NioIoHandler.newFactory(SelectorProvider.provider(), () -> strategy);
     }
 
-    /// @param listening descriptor of a socket that listens already; only with epoll
+    /// @param listening the descriptor of a socket that is already listening, which is supported only with epoll
     ServerChannel server(Optional<Integer> listening) {
         if (this == NIO) return new NioServerSocketChannel();
         return listening.map(EpollServerSocketChannel::new).orElseGet(EpollServerSocketChannel::new);
     }
 
-    /// Connects to a session on the event loop of the client it is for.
-    ChannelFuture connect(EventLoop loop, Endpoint endpoint, Duration patience, ChannelHandler handler) {
+    /// Connects to a session, using the event loop of the client that the connection serves.
+    ChannelFuture connect(EventLoop loop, Endpoint endpoint, Duration timeout, ChannelHandler handler) {
         return switch (endpoint) {
             case Endpoint.Tcp tcp ->
-                connect(loop, new InetSocketAddress(InetAddress.getLoopbackAddress(), tcp.port()), patience, handler);
+                connect(loop, new InetSocketAddress(InetAddress.getLoopbackAddress(), tcp.port()), timeout, handler);
             case Endpoint.Unix unix ->
-                bootstrap(loop, patience, handler).channel(unix()).connect(unixAddress(unix.path()));
+                bootstrap(loop, timeout, handler).channel(unix()).connect(unixAddress(unix.path()));
         };
     }
 
-    ChannelFuture connect(EventLoop loop, SocketAddress tcp, Duration patience, ChannelHandler handler) {
-        return bootstrap(loop, patience, handler)
+    ChannelFuture connect(EventLoop loop, SocketAddress tcp, Duration timeout, ChannelHandler handler) {
+        return bootstrap(loop, timeout, handler)
                 .channel(tcp())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .connect(tcp);
     }
 
-    private static Bootstrap bootstrap(EventLoop loop, Duration patience, ChannelHandler handler) {
+    private static Bootstrap bootstrap(EventLoop loop, Duration timeout, ChannelHandler handler) {
         return new Bootstrap()
                 .group(loop)
                 .handler(handler)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
                 .option(ChannelOption.RECVBUF_ALLOCATOR, READS)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) patience.toMillis());
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis());
     }
 
-    /// Looks who listens at the other end of a session's socket; see `SocketOwner`.
-    /// @return who it is when it isn't the one it should be, or nobody can tell
-    static Optional<String> stranger(Channel connected, SocketOwner expected) {
+    /// Checks which system user is at the other end of a session's socket; see `SocketOwner`.
+    /// @return a description of the user if it is unexpected or unknown, otherwise empty
+    static Optional<String> unexpectedOwner(Channel connected, SocketOwner expected) {
         try {
             if (connected instanceof EpollDomainSocketChannel unix) {
                 int uid = unix.peerCredentials().uid();
@@ -112,8 +113,8 @@ enum Transport {
             return peer.user().equals(expected.user())
                     ? Optional.empty()
                     : Optional.of(peer.user().getName());
-        } catch (IOException | RuntimeException untold) {
-            return Optional.of("unknown: " + untold.getMessage());
+        } catch (IOException | RuntimeException failure) {
+            return Optional.of("unknown: " + failure.getMessage());
         }
     }
 

@@ -9,82 +9,85 @@ import io.netty.channel.unix.UnixChannel;
 import java.io.IOException;
 import java.nio.channels.NotYetConnectedException;
 import org.carrel.domain.session.SessionId;
-import org.carrel.gateway.SparingReads.Size;
+import org.carrel.gateway.SpliceAwareAllocator.Size;
 import org.carrel.gateway.http1.BadMessageException;
-import org.carrel.gateway.http1.Body;
+import org.carrel.gateway.http1.BodyFraming;
 import org.carrel.gateway.http1.ChunkTracker;
-import org.carrel.gateway.http1.HeadEnd;
+import org.carrel.gateway.http1.HeadEndFinder;
 import org.carrel.gateway.http1.RawResponse;
 import org.carrel.gateway.http1.ResponseRewrite;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One connection to a session's workload, on the event loop of the clients it serves: reads answers, one for each
-/// request given to it, and passes their bodies on as they come.
+/// One connection to a session's app, which runs on the event loop of the clients that it serves. It reads one response
+/// for each request, and streams the response body to the client.
 final class UpstreamConnection extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(UpstreamConnection.class);
-    /// a body of at most this many bytes that came with its head is copied behind it: one write instead of two
-    private static final int COPIED_BODY = 8 * 1024;
+    /// A body of up to this size that arrives with its head is copied into the head's buffer, which saves one
+    /// write.
+    private static final int MAX_COPIED_BODY_BYTES = 8 * 1024;
 
-    /// Whose connections it is one of.
+    /// The owner of a session's connections.
     interface Owner {
         SessionId session();
 
         void disconnected(UpstreamConnection gone);
     }
 
-    /// Who waits for the answer to the present request.
-    interface Asker {
-        Client client();
+    /// Receives the response to the current request.
+    interface ResponseListener {
+        GatewayClient client();
 
-        ProxiedRequest asked();
+        ProxiedRequest proxiedRequest();
 
-        /// how the head of the answer is written anew
-        ResponseRewrite back();
+        /// Returns the rewriter for the response head.
+        ResponseRewrite responseRewrite();
 
-        /// Some of the answer came.
-        void moved();
+        /// Called whenever part of the response arrives.
+        void onResponseProgress();
 
-        /// A head that begins the final answer was read and is about to be written to the client.
-        void answerBegins(RawResponse answer);
+        /// Called when the head of the final response has been read, before it is written to the client.
+        void onResponseHead(RawResponse response);
 
-        /// @param clear    the end of the answer was marked, so the client's connection can go on
-        /// @param reusable this connection can carry another request
-        void answered(boolean clear, boolean reusable);
+        /// Called when the response is complete.
+        /// @param isFramed whether the response had explicit framing, so that the client's connection can stay
+        ///     open
+        /// @param reusable whether this connection can be used for another request
+        void onResponseComplete(boolean isFramed, boolean reusable);
 
-        /// The workload agreed to another protocol.
-        /// @return false when nobody had asked for one
-        boolean switches(RawResponse answer) throws BadMessageException;
+        /// Called when the app switches to another protocol.
+        /// @return false if the client did not request the switch
+        boolean onProtocolSwitch(RawResponse response) throws BadMessageException;
 
         void upstreamWritable();
 
-        /// The connection ended before the answer did.
-        /// @param begun the first lines of the answer
-        void upstreamClosed(boolean begun);
+        /// Called when the connection closes before the response is complete.
+        /// @param headStarted whether part of the response head had arrived
+        void upstreamClosed(boolean headStarted);
 
-        /// What came isn't HTTP.
-        void upstreamBroke(String how);
+        /// Called when the response is not valid HTTP.
+        void onInvalidResponse(String reason);
     }
 
-    private final Loop loop;
+    private final EventLoopContext loop;
     private final Owner owner;
-    private final HeadEnd headEnd;
-    private final SparingReads reads = new SparingReads();
+    private final HeadEndFinder headEnd;
+    private final SpliceAwareAllocator reads = new SpliceAwareAllocator();
     private @Nullable Channel channel;
     private @Nullable ByteBuf pending;
-    private @Nullable Asker asker;
+    private @Nullable ResponseListener listener;
     private @Nullable Relay relay;
-    private @Nullable Body body;
-    private @Nullable BarFilter filter;
-    private @Nullable Client unflushed;
+    private @Nullable BodyFraming body;
+    private @Nullable ToolbarInjector filter;
+    private @Nullable GatewayClient unflushed;
     private boolean reusable;
     private long idleSince;
 
-    UpstreamConnection(Loop loop, Owner owner) {
+    UpstreamConnection(EventLoopContext loop, Owner owner) {
         this.loop = loop;
         this.owner = owner;
-        this.headEnd = new HeadEnd(loop.parts.limits.sizes().headBytes());
+        this.headEnd = new HeadEndFinder(loop.parts.limits.sizes().headBytes());
     }
 
     Channel channel() {
@@ -103,25 +106,25 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
         if (channel instanceof UnixChannel) channel.config().setRecvByteBufAllocator(reads);
     }
 
-    void begin(Asker begun) {
-        asker = begun;
+    void start(ResponseListener newListener) {
+        listener = newListener;
         body = null;
         headEnd.reset();
-        reads.next(Size.HEAD);
+        reads.setNextSize(Size.HEAD);
     }
 
-    /// The present request is over, well or not.
+    /// Ends the current request, whether or not it succeeded.
     void end() {
-        asker = null;
+        listener = null;
         body = null;
         filter = null;
         idleSince = loop.now;
     }
 
-    void become(Relay begun) {
-        asker = null;
-        relay = begun;
-        reads.next(Size.USUAL);
+    void switchToRelay(Relay newRelay) {
+        listener = null;
+        relay = newRelay;
+        reads.setNextSize(Size.DEFAULT);
     }
 
     void close() {
@@ -140,93 +143,95 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
             relay.fromUpstream(in);
             return;
         }
-        if (asker == null) {
-            // nobody asked: whatever this is, the next answer must not be mistaken
+        if (listener == null) {
+            // Close the connection, so that this unsolicited data is not mistaken for the next response.
             in.release();
             context.close();
             return;
         }
-        asker.moved();
-        pending = Pending.join(context.alloc(), pending, in);
+        listener.onResponseProgress();
+        pending = PendingBytes.join(context.alloc(), pending, in);
         try {
             advance();
         } catch (BadMessageException refused) {
             dropPending();
-            Asker broken = asker;
+            ResponseListener broken = listener;
             context.close();
-            if (broken != null) broken.upstreamBroke("The app's response is not valid HTTP: " + refused.why() + ".");
+            if (broken != null)
+                broken.onInvalidResponse("The app's response is not valid HTTP: " + refused.reason() + ".");
         }
     }
 
     private void advance() throws BadMessageException {
-        while (pending != null && asker != null && pending.isReadable()) {
-            boolean moved = body == null ? readHead(pending, asker) : readBody(pending, asker, body);
+        while (pending != null && listener != null && pending.isReadable()) {
+            boolean moved = body == null ? readHead(pending, listener) : readBody(pending, listener, body);
             if (!moved) break;
         }
         if (pending != null && !pending.isReadable()) dropPending();
     }
 
-    private boolean readHead(ByteBuf in, Asker asker) throws BadMessageException {
+    private boolean readHead(ByteBuf in, ResponseListener listener) throws BadMessageException {
         int length = headEnd.find(in);
         if (length < 0) return false;
         headEnd.reset();
         byte[] head = loop.headArray(length);
         in.readBytes(head, 0, length);
-        RawResponse answer = loop.response;
-        answer.parse(head, length);
-        Client client = asker.client();
-        if (answer.isInterim()) {
-            if (asker.asked().http11()) {
-                asker.back().writeInterim(answer, loop.out);
-                client.write(loop.takeOut(client.alloc(), 0));
+        RawResponse response = loop.response;
+        response.parse(head, length);
+        GatewayClient client = listener.client();
+        if (response.isInterim()) {
+            if (listener.proxiedRequest().http11()) {
+                listener.responseRewrite().writeInterim(response, loop.out);
+                client.write(loop.copyOutput(client.alloc(), 0));
                 unflushed = client;
             }
             return true;
         }
-        if (answer.status() == 101) {
-            switchProtocols(answer, asker);
+        if (response.status() == 101) {
+            switchProtocols(response, listener);
             return false;
         }
-        begins(answer, asker, in);
+        startResponse(response, listener, in);
         return true;
     }
 
-    private void begins(RawResponse answer, Asker asker, ByteBuf in) throws BadMessageException {
-        Client client = asker.client();
-        Body follows = answer.body(asker.asked().head());
-        if (follows.isChunked() && !asker.asked().http11())
+    private void startResponse(RawResponse response, ResponseListener listener, ByteBuf in) throws BadMessageException {
+        GatewayClient client = listener.client();
+        BodyFraming follows = response.body(listener.proxiedRequest().head());
+        if (follows.isChunked() && !listener.proxiedRequest().http11())
             throw new BadMessageException(400, "chunked encoding is not allowed in a response to an HTTP/1.0 request");
-        reusable = answer.keepsAlive()
+        reusable = response.keepsAlive()
                 && !follows.endsWithClose()
-                && !asker.asked().isUpgrade();
+                && !listener.proxiedRequest().isUpgrade();
         body = follows;
-        reads.next(Size.USUAL);
-        asker.answerBegins(answer);
+        reads.setNextSize(Size.DEFAULT);
+        listener.onResponseHead(response);
         boolean close = client.isLastRequest()
                 || follows.endsWithClose()
                 || !client.isBodyRead()
-                || asker.asked().isUpgrade();
-        if (asker.asked().document() && answer.isPlainHtml() && !follows.isDone()) {
-            filter = new BarFilter(asker.asked().barLine(), answer, follows, close, loop.now);
+                || listener.proxiedRequest().isUpgrade();
+        if (listener.proxiedRequest().document() && response.isPlainHtml() && !follows.isDone()) {
+            filter = new ToolbarInjector(
+                    listener.proxiedRequest().toolbarScriptTag(), response, follows, close, loop.now);
             return;
         }
-        asker.back().write(answer, close, 0, loop.out);
+        listener.responseRewrite().write(response, close, 0, loop.out);
         int here = in.readableBytes();
-        boolean copied = !follows.isDone() && here > 0 && here <= COPIED_BODY;
-        ByteBuf out = loop.takeOut(client.alloc(), copied ? here : 0);
+        boolean copied = !follows.isDone() && here > 0 && here <= MAX_COPIED_BODY_BYTES;
+        ByteBuf out = loop.copyOutput(client.alloc(), copied ? here : 0);
         if (copied) {
             int taken = follows.take(in, ChunkTracker.Sink.NONE);
             out.writeBytes(in, taken);
         }
         client.write(out);
         unflushed = client;
-        if (follows.isDone()) finish(asker);
+        if (follows.isDone()) finish(listener);
     }
 
-    private boolean readBody(ByteBuf in, Asker asker, Body present) throws BadMessageException {
-        Client client = asker.client();
+    private boolean readBody(ByteBuf in, ResponseListener listener, BodyFraming present) throws BadMessageException {
+        GatewayClient client = listener.client();
         if (filter != null) {
-            ByteBuf passed = filter.pass(in, asker.back(), loop);
+            ByteBuf passed = filter.filter(in, listener.responseRewrite(), loop);
             if (passed.isReadable()) client.write(passed);
             else passed.release();
         } else {
@@ -236,29 +241,34 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
             splice(client, present);
         }
         unflushed = client;
-        // a flush can end everything: the client may have gone
-        if (this.asker != asker) return false;
-        if (present.isDone()) finish(asker);
+        // The flush may have ended the exchange, if the client has disconnected.
+        if (this.listener != listener) return false;
+        if (present.isDone()) finish(listener);
         return true;
     }
 
-    /// The last byte is read: with it comes what a workload sends beyond its length, which is not the next answer.
-    private void splice(Client client, Body present) {
-        long moved = present.unseen() < Transport.LARGE_PIECE ? 0 : client.splice(channel(), present.unseen() - 1);
+    /// Splices a large body, except for its last byte. Reading that byte normally reveals any data that the app
+    /// sends beyond the declared length, which must not be treated as the next response.
+    private void splice(GatewayClient client, BodyFraming present) {
+        long moved = present.skippableBytes() < Transport.LARGE_PIECE
+                ? 0
+                : client.splice(channel(), present.skippableBytes() - 1);
         present.skip(moved);
-        reads.next(moved > 0 && present.unseen() >= Transport.LARGE_PIECE ? Size.PEEK : Size.USUAL);
+        reads.setNextSize(moved > 0 && present.skippableBytes() >= Transport.LARGE_PIECE ? Size.PEEK : Size.DEFAULT);
     }
 
-    private void finish(Asker asker) {
-        boolean clear = body != null && !body.endsWithClose() && !asker.asked().isUpgrade();
+    private void finish(ResponseListener listener) {
+        boolean isFramed = body != null
+                && !body.endsWithClose()
+                && !listener.proxiedRequest().isUpgrade();
         boolean clean = pending == null || !pending.isReadable();
         dropPending();
         keepReading(true);
-        asker.answered(clear, reusable && clean && channel().isActive());
+        listener.onResponseComplete(isFramed, reusable && clean && channel().isActive());
     }
 
-    private void switchProtocols(RawResponse answer, Asker asker) throws BadMessageException {
-        if (!asker.switches(answer))
+    private void switchProtocols(RawResponse response, ResponseListener listener) throws BadMessageException {
+        if (!listener.onProtocolSwitch(response))
             throw new BadMessageException(400, "the response switches to a protocol that the client did not request");
         ByteBuf early = pending;
         pending = null;
@@ -277,7 +287,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         if (relay != null) relay.upstreamWritable();
-        else if (asker != null && context.channel().isWritable()) asker.upstreamWritable();
+        else if (listener != null && context.channel().isWritable()) listener.upstreamWritable();
     }
 
     @Override
@@ -288,25 +298,25 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         owner.disconnected(this);
-        boolean begun = pending != null && pending.isReadable();
+        boolean headStarted = pending != null && pending.isReadable();
         dropPending();
         Relay cut = relay;
-        Asker left = asker;
-        Body present = body;
+        ResponseListener left = listener;
+        BodyFraming present = body;
         relay = null;
         if (cut != null) cut.upstreamClosed();
         if (left == null) return;
         if (present != null && present.endsWithClose()) {
-            if (filter != null) left.client().write(filter.finish(left.back(), loop));
-            left.answered(false, false);
-        } else left.upstreamClosed(begun);
+            if (filter != null) left.client().write(filter.finish(left.responseRewrite(), loop));
+            left.onResponseComplete(false, false);
+        } else left.upstreamClosed(headStarted);
     }
 
-    /// A held-back part of an answer must not wait for ever.
+    /// Sends the part of a response that the toolbar filter has buffered for too long.
     void tick(long now) {
-        if (filter == null || asker == null) return;
-        Client client = asker.client();
-        ByteBuf late = filter.tick(asker.back(), loop);
+        if (filter == null || listener == null) return;
+        GatewayClient client = listener.client();
+        ByteBuf late = filter.tick(listener.responseRewrite(), loop);
         if (late.isReadable()) {
             client.write(late);
             client.flush();
@@ -320,7 +330,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        // a reset between two looks at a socket shows as "not connected"
+        // A connection reset between two socket operations is reported as "not connected".
         if (!(cause instanceof IOException || cause instanceof NotYetConnectedException))
             log.error("the connection to the session failed session={}", owner.session(), cause);
         context.close();

@@ -8,114 +8,118 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.carrel.domain.machine.Endpoint;
-import org.carrel.cluster.transport.Preface;
-import org.carrel.cluster.transport.Refused;
-import org.carrel.cluster.transport.Status;
 import org.carrel.base.http.RequestId;
+import org.carrel.cluster.transport.SessionStreamHeader;
+import org.carrel.cluster.transport.SessionStreamStatus;
+import org.carrel.cluster.transport.StreamRefusedException;
+import org.carrel.domain.machine.Endpoint;
 import org.carrel.session.access.AccessRequest;
-import org.carrel.session.access.Admission.Hindrance;
-import org.carrel.session.access.Carrier;
+import org.carrel.session.access.Admission.ProxyFailure;
+import org.carrel.session.access.SessionRoute;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens a connection to a session's workload: waits a little while its queue is full, and hangs up when its socket is
-/// held by somebody else. Belongs to one request, on one event loop.
+/// Opens a connection to a session's app for one request, on one event loop. It retries briefly while the app's backlog
+/// is full, and disconnects if another system user owns the socket.
 final class UpstreamDialer {
     private static final Logger log = LoggerFactory.getLogger(UpstreamDialer.class);
     private static final int TRIES = 8;
     private static final long PAUSE_MILLIS = 50;
 
-    /// Who wants the connection. Exactly one of the last two is called, unless it is not wanted any more, or later.
+    /// Receives the result. Exactly one of `connected` and `notConnected` is called, unless the caller no longer
+    /// wants the connection or will retry later.
     interface Caller {
         boolean stillWants();
 
-        /// The workload is there and has no room for it.
-        /// @return whether the caller will ask again later
+        /// Called when the app is running but cannot accept another connection.
+        /// @return whether the caller will retry later
         boolean waitsForRoom();
 
-        void connected(UpstreamConnection fresh);
+        void connected(UpstreamConnection connection);
 
-        void notConnected(Hindrance why, @Nullable Throwable cause);
+        void notConnected(ProxyFailure reason, @Nullable Throwable cause);
     }
 
-    private final Loop loop;
+    private final EventLoopContext loop;
     private final HeldLease held;
     private final RequestId request;
     private final Caller caller;
 
-    private UpstreamDialer(Loop loop, HeldLease held, RequestId request, Caller caller) {
+    private UpstreamDialer(EventLoopContext loop, HeldLease held, RequestId request, Caller caller) {
         this.loop = loop;
         this.held = held;
         this.request = request;
         this.caller = caller;
     }
 
-    /// @param held what it is opened under; counts it
-    static void begin(Loop loop, HeldLease held, RequestId request, Caller caller) {
+    /// @param held the lease under which the connection is opened and counted
+    static void start(EventLoopContext loop, HeldLease held, RequestId request, Caller caller) {
         new UpstreamDialer(loop, held, request, caller).dial(TRIES);
     }
 
     private void dial(int triesLeft) {
-        if (!held.hasRoom()) {
+        if (!held.hasCapacity()) {
             if (caller.waitsForRoom()) return;
-            loop.parts.metrics.refused(GatewayMetrics.Refusal.LIMIT);
-            caller.notConnected(new Hindrance.Refused(503, "this session has too many open connections"), null);
+            loop.parts.metrics.countRefusal(GatewayMetrics.Refusal.LIMIT);
+            caller.notConnected(new ProxyFailure.Refused(503, "this session has too many open connections"), null);
             return;
         }
         held.connecting();
-        UpstreamConnection fresh = new UpstreamConnection(loop, held);
-        Duration patience = loop.parts.limits.silences().connect();
+        UpstreamConnection connection = new UpstreamConnection(loop, held);
+        Duration timeout = loop.parts.limits.timeouts().connect();
         switch (held.open.carrier()) {
-            case Carrier.Near(Endpoint endpoint) ->
-                dialling(loop.transport.connect(loop.executor, endpoint, patience, fresh), fresh, triesLeft);
-            case Carrier.Rented(SocketAddress machine) ->
-                dialling(loop.transport.connect(loop.executor, machine, patience, fresh), fresh, triesLeft);
-            case Carrier.Far(SocketAddress door, AccessRequest accessRequest) ->
-                loop.far()
-                        .open(door, Preface.of(accessRequest), patience, fresh)
-                        .addListener((Future<Channel> done) -> farDialled(done, fresh));
+            case SessionRoute.Local(Endpoint endpoint) ->
+                awaitDial(loop.transport.connect(loop.executor, endpoint, timeout, connection), connection, triesLeft);
+            case SessionRoute.Rented(SocketAddress machine) ->
+                awaitDial(loop.transport.connect(loop.executor, machine, timeout, connection), connection, triesLeft);
+            case SessionRoute.Remote(SocketAddress peer, AccessRequest accessRequest) ->
+                loop.remote()
+                        .open(peer, SessionStreamHeader.of(accessRequest), timeout, connection)
+                        .addListener((Future<Channel> done) -> onRemoteDialed(done, connection));
         }
     }
 
-    private void dialling(ChannelFuture connecting, UpstreamConnection fresh, int triesLeft) {
-        connecting.addListener(done -> dialled(done, connecting.channel(), fresh, triesLeft));
+    private void awaitDial(ChannelFuture connecting, UpstreamConnection connection, int triesLeft) {
+        connecting.addListener(done -> onDialed(done, connecting.channel(), connection, triesLeft));
     }
 
-    private void farDialled(Future<Channel> done, UpstreamConnection fresh) {
+    private void onRemoteDialed(Future<Channel> done, UpstreamConnection connection) {
         if (done.isSuccess()) {
             held.connected();
-            if (caller.stillWants()) caller.connected(fresh);
+            if (caller.stillWants()) caller.connected(connection);
             else done.getNow().close();
             return;
         }
         held.connectFailed();
         if (!caller.stillWants() || waitsForRoom(done.cause())) return;
         caller.notConnected(
-                done.cause() instanceof Refused refused ? hindrance(refused.status()) : unreached(), done.cause());
+                done.cause() instanceof StreamRefusedException refused ? hindrance(refused.status()) : unreachable(),
+                done.cause());
     }
 
-    /// The lease is asked for again when the owner's word has changed.
-    private static Hindrance hindrance(Status status) {
-        return status == Status.FULL
-                ? new Hindrance.Refused(503, status.sentence())
-                : new Hindrance.Silent(false, status.sentence());
+    /// Converts a refusal by the session's node to an error. The lease is requested again if that node's decision
+    /// has changed.
+    private static ProxyFailure hindrance(SessionStreamStatus status) {
+        return status == SessionStreamStatus.FULL
+                ? new ProxyFailure.Refused(503, status.message())
+                : new ProxyFailure.NotResponding(false, status.message());
     }
 
-    private static Hindrance unreached() {
-        return new Hindrance.Silent(false, "the session's node is unreachable");
+    private static ProxyFailure unreachable() {
+        return new ProxyFailure.NotResponding(false, "the session's node is unreachable");
     }
 
-    private void dialled(Future<?> done, Channel channel, UpstreamConnection fresh, int triesLeft) {
+    private void onDialed(Future<?> done, Channel channel, UpstreamConnection connection, int triesLeft) {
         if (!done.isSuccess()) {
             held.connectFailed();
             if (!caller.stillWants() || waitsForRoom(done.cause())) return;
             if (isQueueFull(done.cause()) && triesLeft > 0)
-                loop.executor.schedule(() -> again(triesLeft - 1), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+                loop.executor.schedule(() -> retry(triesLeft - 1), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
             else
                 caller.notConnected(
-                        new Hindrance.Silent(false, "the session is not accepting connections"), done.cause());
+                        new ProxyFailure.NotResponding(false, "the session is not accepting connections"),
+                        done.cause());
             return;
         }
         held.connected();
@@ -123,8 +127,8 @@ final class UpstreamDialer {
             channel.close();
             return;
         }
-        Optional<String> stranger = held.socketOwner.flatMap(owner -> Transport.stranger(channel, owner));
-        if (stranger.isPresent()) {
+        Optional<String> unexpectedOwner = held.socketOwner.flatMap(owner -> Transport.unexpectedOwner(channel, owner));
+        if (unexpectedOwner.isPresent()) {
             channel.close();
             log.warn(
                     "refused to connect to the session's socket because another user owns"
@@ -132,28 +136,31 @@ final class UpstreamDialer {
                     held.key.session(),
                     request,
                     held.socketOwner.get().uid(),
-                    stranger.get());
-            caller.notConnected(new Hindrance.Silent(false, "the session's socket is owned by another user"), null);
+                    unexpectedOwner.get());
+            caller.notConnected(
+                    new ProxyFailure.NotResponding(false, "the session's socket is owned by another user"), null);
             return;
         }
-        caller.connected(fresh);
+        caller.connected(connection);
     }
 
-    /// A port whose backlog is full says nothing, and another node's door tells no more than that it wasn't let in.
+    /// Lets the caller wait if the failure suggests that the app is overloaded. A TCP port with a full backlog
+    /// causes only a timeout, and a remote node reports only that its connection was not accepted.
     private boolean waitsForRoom(@Nullable Throwable cause) {
-        boolean crowded = cause instanceof Refused refused
-                ? refused.status() == Status.SILENT || refused.status() == Status.FULL
+        boolean isOverloaded = cause instanceof StreamRefusedException refused
+                ? refused.status() == SessionStreamStatus.SILENT || refused.status() == SessionStreamStatus.FULL
                 : cause instanceof ConnectTimeoutException || isQueueFull(cause);
-        return crowded && held.isConnected() && caller.waitsForRoom();
+        return isOverloaded && held.isConnected() && caller.waitsForRoom();
     }
 
-    private void again(int triesLeft) {
+    private void retry(int triesLeft) {
         if (caller.stillWants()) dial(triesLeft);
     }
 
-    /// A unix socket whose backlog is full says so at once instead of making us wait.
+    /// Returns whether a Unix socket's backlog was full. Unlike TCP, such a connection fails immediately instead of
+    /// timing out.
     private static boolean isQueueFull(@Nullable Throwable cause) {
-        String said = cause == null ? null : cause.getMessage();
-        return said != null && said.contains("Resource temporarily unavailable");
+        String message = cause == null ? null : cause.getMessage();
+        return message != null && message.contains("Resource temporarily unavailable");
     }
 }

@@ -4,57 +4,57 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFutureListener;
 import java.util.OptionalInt;
 import org.carrel.gateway.GatewayMetrics.Refusal;
-import org.carrel.gateway.restart.Message.Talk;
+import org.carrel.gateway.restart.HandoverMessage.Talk;
 import org.carrel.gateway.websocket.ControlFrames;
 import org.carrel.gateway.websocket.FrameException;
 import org.carrel.gateway.websocket.FrameTracker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A WebSocket between a browser and a workload: bytes pass as they are, frame headers are looked at on the way. So the
-/// gateway knows what came from the user, keeps broken frames from both sides, and can put a ping between two frames to
-/// notice a browser that has silently gone (workloads often don't).
+/// Relays a WebSocket between a browser and an app. Bytes are forwarded unchanged, but frame headers are inspected.
+/// This lets the gateway detect user activity and reject invalid frames in both directions. It also inserts pings
+/// between frames to detect a browser that has disappeared, which many apps do not do.
 final class WebSocketRelay extends ByteRelay {
     private static final Logger log = LoggerFactory.getLogger(WebSocketRelay.class);
-    private static final int MISSED_PINGS = 2;
+    private static final int MAX_MISSED_PINGS = 2;
 
     private final FrameTracker up;
     private final FrameTracker down;
     private final String query;
     private final boolean extended;
-    private long heard;
+    private long lastReceivedNanos;
     private int pings;
 
-    /// @param query    of the request that opened it
-    /// @param extended the workload agreed to an extension
+    /// @param query the query string of the handshake request
+    /// @param extended whether the app accepted a WebSocket extension
     WebSocketRelay(
             SwitchingClient connection, UpstreamConnection upstream, HeldLease held, String query, boolean extended) {
         super(connection, upstream, held);
         this.query = query;
         this.extended = extended;
-        long most = connection.loop().parts.limits.sizes().frameBytes();
-        // what an extension has packed can't be told by its first byte
+        long maxFrameBytes = connection.loop().parts.limits.sizes().frameBytes();
+        // A message that an extension has compressed cannot be classified by its first byte.
         this.up = new FrameTracker(
                 true,
                 extended,
-                most,
+                maxFrameBytes,
                 extended ? OptionalInt.empty() : held.open.rules().inputLetter(query));
-        this.down = new FrameTracker(false, extended, most);
-        this.heard = connection.loop().now;
+        this.down = new FrameTracker(false, extended, maxFrameBytes);
+        this.lastReceivedNanos = connection.loop().now;
         connection.loop().parts.metrics.webSockets(1);
     }
 
     @Override
     public void fromClient(ByteBuf bytes) {
-        if (over) {
+        if (ended) {
             bytes.release();
             return;
         }
-        heard = connection.loop().now;
+        lastReceivedNanos = connection.loop().now;
         pings = 0;
         try {
             long data = up.advance(bytes, bytes.readerIndex(), bytes.writerIndex());
-            if (data > 0) lease.sawInput(data);
+            if (data > 0) lease.recordInput(data);
         } catch (FrameException broken) {
             bytes.release();
             refuse(broken);
@@ -65,7 +65,7 @@ final class WebSocketRelay extends ByteRelay {
 
     @Override
     public void fromUpstream(ByteBuf bytes) {
-        if (over) {
+        if (ended) {
             bytes.release();
             return;
         }
@@ -80,7 +80,7 @@ final class WebSocketRelay extends ByteRelay {
     }
 
     private void refuse(FrameException broken) {
-        connection.loop().parts.metrics.refused(Refusal.FRAME);
+        connection.loop().parts.metrics.countRefusal(Refusal.FRAME);
         log.info(
                 "websocket frame refused code={} why=\"{}\" session={} user={}",
                 broken.code(),
@@ -90,16 +90,16 @@ final class WebSocketRelay extends ByteRelay {
         close(broken.code(), String.valueOf(broken.getMessage()));
     }
 
-    /// Tells both sides, where a frame can be put without breaking another.
-    private void close(int code, String why) {
-        if (over) return;
+    /// Closes both connections, and sends a close frame on each one that is not in the middle of a frame.
+    private void close(int code, String reason) {
+        if (ended) return;
         end();
         if (up.isBetweenFrames() && !up.isClosed())
-            upstream.writeAndFlush(ControlFrames.close(upstream.alloc(), code, why, true))
+            upstream.writeAndFlush(ControlFrames.close(upstream.alloc(), code, reason, true))
                     .addListener(ChannelFutureListener.CLOSE);
         else upstream.close();
         if (down.isBetweenFrames() && !down.isClosed())
-            connection.write(ControlFrames.close(client.alloc(), code, why, false));
+            connection.write(ControlFrames.close(client.alloc(), code, reason, false));
         connection.closeAfterFlush(false);
     }
 
@@ -121,15 +121,15 @@ final class WebSocketRelay extends ByteRelay {
 
     @Override
     public void tick(long now) {
-        if (over) return;
-        // while the workload is too slow to take more, the client isn't read and can't be heard
+        if (ended) return;
+        // Reading from the client is paused while the app is too slow, so the client's inactivity must not count.
         if (!client.config().isAutoRead()) {
-            heard = now;
+            lastReceivedNanos = now;
             return;
         }
-        long silent = now - heard;
-        if (silent < silences.ping().toNanos() * (pings + 1)) return;
-        if (pings == MISSED_PINGS) {
+        long idleNanos = now - lastReceivedNanos;
+        if (idleNanos < timeouts.ping().toNanos() * (pings + 1)) return;
+        if (pings == MAX_MISSED_PINGS) {
             log.info(
                     "websocket client stopped responding to pings session={} user={}",
                     held.key.session(),
@@ -146,19 +146,19 @@ final class WebSocketRelay extends ByteRelay {
 
     @Override
     public void recheck() {
-        if (over) return;
-        if (!held.isStillProved()) dismiss("you have signed out, or the token was revoked");
-        else if (!lease.stillAllowed()) dismiss("the session has ended, or you no longer have access");
+        if (ended) return;
+        if (!held.isStillAuthenticated()) closeForPolicy("you have signed out, or the token was revoked");
+        else if (!lease.stillAllowed()) closeForPolicy("the session has ended, or you no longer have access");
     }
 
-    private void dismiss(String why) {
+    private void closeForPolicy(String reason) {
         log.info(
                 "websocket closed code={} why=\"{}\" session={} user={}",
-                ControlFrames.POLICY,
-                why,
+                ControlFrames.POLICY_VIOLATION,
+                reason,
                 held.key.session(),
                 held.key.by().principal().user());
-        close(ControlFrames.POLICY, why);
+        close(ControlFrames.POLICY_VIOLATION, reason);
     }
 
     @Override
@@ -167,11 +167,11 @@ final class WebSocketRelay extends ByteRelay {
     }
 
     @Override
-    Talk talk() {
+    Talk handoverState() {
         return new Talk(query, extended, up.state(), down.state());
     }
 
-    /// Goes on with a talk that another gateway has begun.
+    /// Resumes a WebSocket connection that was handed over by the previous gateway process.
     WebSocketRelay(SwitchingClient connection, UpstreamConnection upstream, HeldLease held, Talk talk) {
         this(connection, upstream, held, talk.query(), talk.extended());
         up.resume(talk.up());

@@ -1,12 +1,12 @@
 package org.carrel.launch;
 
-/// A launch that could not be. The message is a sentence for the user, with the next step.
+/// Thrown when a workload cannot be launched. The message is a sentence for the user that includes what to do next.
 public final class LaunchException extends Exception {
-    public LaunchException(String sentence) {
-        super(sentence);
+    public LaunchException(String message) {
+        super(message);
     }
 
-    public LaunchException(String sentence, Throwable cause) {
-        super(sentence, cause);
+    public LaunchException(String message, Throwable cause) {
+        super(message, cause);
     }
 }

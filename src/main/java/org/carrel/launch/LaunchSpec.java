@@ -10,22 +10,23 @@ import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
 
-/// What to start. No secrets in `argv` or `environment`: both can be read in /proc.
-/// @param argv        program and arguments, no shell in between
-/// @param directory   working directory; empty: the session's own
-/// @param endpoint    where it is to listen; the launcher makes the directory of a unix socket, reachable by nobody
-/// else
-/// @param files       written into the session's own directory before the start, mode 0400, owned by its user: name to
-/// content
-/// @param limits      kept where the machine can
-/// @param account     of the machine whose workload it is, where it runs already and is only found; else empty
-/// @param port        the program listens on this port of a network of its own; the launcher carries the endpoint's
-///                    socket there, and refuses the start where it can't
-/// @param container   what it runs in; then an empty `argv` means the image's own
-/// @param keepsFiles  its user keeps files with it: it doesn't start without their home
-/// @param labels      for launchers whose engine puts some on what it runs, beside its container's own; together at
-///                    most 32
-/// @param gpus        names of those it may use; a process finds them in its environment
+/// Describes a workload to launch. `argv` and `environment` must not contain secrets, because both are visible in
+/// /proc.
+/// @param argv the program and its arguments, which no shell interprets
+/// @param directory the working directory, or an empty string for the session's own directory
+/// @param endpoint the address on which the workload must listen. For a Unix socket, the launcher creates a private
+///     directory
+/// @param files the startup files by name, which are written to the session's directory with mode 0400 and are owned by
+///     its user
+/// @param limits the resource limits, which are enforced where the machine supports it
+/// @param account the system account that owns the workload, if the launcher only attaches to an existing server
+/// @param port the port on which the program listens in a private network. The launcher relays the endpoint's socket to
+///     this port, or fails if it cannot
+/// @param container the container to run in. With a container, an empty `argv` selects the image's default command
+/// @param keepsFiles whether the user stores files with the app, so that the session cannot start without the user's
+///     home
+/// @param labels labels for launchers that support them. Together with the container's labels, at most 32 are allowed
+/// @param gpus the names of the GPUs that the workload may use, which a process finds in its environment
 public record LaunchSpec(
         SessionId id,
         Owner user,
@@ -42,7 +43,7 @@ public record LaunchSpec(
         Map<String, String> labels,
         List<String> gpus) {
 
-    /// to be started on this machine
+    /// Creates the specification of a plain local process.
     public LaunchSpec(
             SessionId id,
             Owner user,

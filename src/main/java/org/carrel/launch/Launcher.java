@@ -14,96 +14,102 @@ import org.carrel.domain.user.Owner;
 import org.carrel.launch.storage.HomeFiles;
 import org.carrel.launch.storage.ReplicaFiles;
 
-/// Turns a launch spec into a workload that outlives this program, and finds it again by its handle.
-/// Contract test: `LauncherContract`.
+/// Starts workloads that outlive the Carrel process, and finds them again by their handles. The contract test is
+/// `LauncherContract`.
 public interface Launcher extends AutoCloseable {
     String name();
 
-    /// Its sessions' users' homes, when they lie with it.
+    /// Returns access to the users' homes, if this launcher stores them.
     default Optional<HomeFiles> homes() {
         return Optional.empty();
     }
 
-    /// Second copies of such homes, when they can lie with it.
+    /// Returns access to the replicas of homes, if this launcher can store them.
     default Optional<ReplicaFiles> replicas() {
         return Optional.empty();
     }
 
-    /// The directory of a user's files, where that is one of this machine; made with their first workload.
+    /// Returns the user's home directory if it is on this machine. The directory is created with the user's first
+    /// workload.
     default Optional<Path> home(Owner user) {
         return Optional.empty();
     }
 
-    /// Returns when a user's home answers, which may take as long as a disk needs to wake; made where it is missing. No
-    /// part of a start.
-    /// @throws LaunchException when it doesn't, with the next step
+    /// Waits until the user's home is accessible, and creates the home if it is missing. This can take as long as a
+    /// disk needs to spin up, and does not count as part of a start.
+    /// @throws LaunchException if the home is not accessible
     default void awaitHome(Owner user) throws LaunchException, InterruptedException {}
 
-    /// Paths of users' files that don't answer, because their disk or file server hangs.
+    /// Returns the paths of users' files whose disk or file server is not responding.
     default List<String> hungFiles() throws IOException {
         return List.of();
     }
 
-    /// What it can tell and do of workloads that serve each connection by a process of its own.
-    default Optional<Forks> forks() {
+    /// Returns the operations for workloads that fork one process per connection, if this launcher supports them.
+    default Optional<ForkingServers> forks() {
         return Optional.empty();
     }
 
-    /// Its workloads run already, or come by themselves: it only finds them.
+    /// Returns whether this launcher attaches to externally started workloads instead of starting them.
     default boolean attaches() {
         return false;
     }
 
-    /// Whether this app's sessions are its. Of several launchers the first that says so.
-    default boolean takes(App app) {
-        return app.attachment().isPresent() == attaches() && !app.isContained();
+    /// Returns whether this launcher handles the app. The first launcher that returns true is used.
+    default boolean supports(App app) {
+        return app.attachment().isPresent() == attaches() && !app.runsInContainer();
     }
 
-    /// Why an app it takes can't be started now, with the next step; empty when it can. May block for a moment.
-    default Optional<String> obstacle(App app) {
+    /// Returns the reason why a supported app cannot start now and what to do, or empty if it can start. This
+    /// method may block briefly.
+    default Optional<String> problem(App app) {
         return Optional.empty();
     }
 
-    /// Begins the text of a 503 that tells who is silent at the end of a way that `reach` gave.
-    String SILENT_SERVER = "RStudio Server doesn't answer at ";
+    /// The prefix of the 503 response that an endpoint from `resolveEndpoint` sends when the server behind it is
+    /// unreachable.
+    String SERVER_UNREACHABLE_PREFIX = "RStudio Server doesn't answer at ";
 
-    /// Where this program reaches a server that runs already.
-    /// @param server as its app names it
-    default Endpoint reach(Endpoint server) {
+    /// Returns the endpoint through which Carrel connects to an already running server.
+    /// @param server the endpoint in the app's settings
+    default Endpoint resolveEndpoint(Endpoint server) {
         return server;
     }
 
-    /// Names what new sessions of an app are started from, where that may change while its settings stay the same: the
-    /// image that a tag means now. Sessions that wait for users with another one are out of date.
-    default Optional<String> edition(App app) {
+    /// Identifies the content from which new sessions start, if that can change while the settings stay the same.
+    /// An example is the image to which a tag currently refers. Warm sessions with a different value are outdated.
+    default Optional<String> contentVersion(App app) {
         return Optional.empty();
     }
 
-    /// Fetches what an app's sessions are started from, where that isn't here yet. May take minutes; no part of a
-    /// start.
-    /// @throws LaunchException as `launch`
-    default void prepare(App app, Fetched told) throws LaunchException, InterruptedException {}
+    /// Downloads what the app's sessions need, such as an image, if it is missing. This can take minutes and does
+    /// not count as part of a start.
+    /// @throws LaunchException if the download fails
+    default void prepare(App app, ProgressListener progress) throws LaunchException, InterruptedException {}
 
-    interface Fetched {
-        /// @param percent never falling; not said at all when there is nothing to fetch
-        void say(int percent) throws InterruptedException;
+    interface ProgressListener {
+        /// Reports the download progress. This method is not called if there is nothing to download.
+        /// @param percent the progress, which never decreases
+        void onProgress(int percent) throws InterruptedException;
     }
 
-    /// Starts it detached. Returns as soon as it has a handle; doesn't wait until it answers.
-    /// @throws LaunchException with a sentence for the user and the next step for the administrator
+    /// Starts the workload as a detached process. Returns as soon as a handle exists, without waiting for the
+    /// workload to become ready.
+    /// @throws LaunchException with a message for the user and advice for the administrator
     Handle launch(LaunchSpec spec) throws LaunchException, InterruptedException;
 
-    /// Where a session has its own things: `tmp/` and the files of its spec. Made by `launch`; belongs to the
-    /// launcher, so nobody else writes there. Goes into `KindDriver.Site.baseDirectory`.
+    /// Returns the session's directory, which contains `tmp/` and the startup files. `launch` creates the
+    /// directory, and only the launcher writes to it. The path becomes `KindDriver.Site.baseDirectory`.
     Path directory(SessionId id);
 
-    /// Puts another text into a file of its spec. Whoever reads it sees the one or the other, never a part.
-    /// @throws IOException also when it was launched without such a file
+    /// Atomically replaces the content of one of the session's startup files.
+    /// @throws IOException if writing fails or the session was launched without that file
     default void replaceFile(SessionId id, String name, String text) throws IOException {
         throw new IOException("the " + name() + " launcher does not store files for its sessions");
     }
 
-    /// Its standard output and error, appended. The agent may read and truncate it; the session's user may not.
+    /// Returns the file to which the session's standard output and standard error are appended. The agent may read
+    /// and truncate the file, but the session's user may not.
     Path log(SessionId id);
 
     /// A session that has this startup file runs in a working copy.
@@ -115,103 +121,107 @@ public interface Launcher extends AutoCloseable {
         return Optional.empty();
     }
 
-    /// It answers: from now on it runs at full priority. Starts are niced where the machine allows to take that back.
-    default void settled(Handle handle) throws IOException {}
+    /// Restores the normal priority of a workload that has become ready. Workloads start at a lower priority on
+    /// machines where the priority can be raised again.
+    default void onReady(Handle handle) throws IOException {}
 
-    /// What keeps one user's sessions from another's here, as a sentence for people.
+    /// Returns a sentence that describes how this launcher isolates users' sessions from each other.
     String isolation();
 
-    /// Never trusts a pid alone: pid, start time and boot id must all agree; a zombie counts as dead.
-    Life look(Handle handle);
+    /// Returns the workload's status. A pid alone is never trusted: the pid, the start time and the boot ID must
+    /// all match. A zombie counts as dead.
+    WorkloadStatus status(Handle handle);
 
-    /// Everything of ours that runs here, whether or not anybody remembers it.
+    /// Finds all of Carrel's workloads on this machine, including those without a session record.
     List<Found> scan() throws IOException;
 
-    /// Sends a signal to the whole workload, after checking its identity at the last moment. Gone already: no error.
+    /// Sends a signal to all processes of the workload, immediately after verifying its identity. Does nothing if
+    /// the workload has exited.
     void signal(Handle handle, Signal signal) throws IOException;
 
-    /// Of its main process, for people to see; empty when it is none of this node.
+    /// Returns the pid of the workload's main process for display, or empty if the process is not on this node.
     default OptionalLong pid(Handle handle) {
         return OptionalLong.empty();
     }
 
-    /// CPU time and memory of the whole process tree.
+    /// Returns the CPU time and memory of the whole process tree.
     Usage usage(Handle handle) throws IOException;
 
-    /// What its files say of its use, for workloads that keep such files.
+    /// Returns the activity that the workload records in its status files, if it keeps such files.
     default Optional<Activity> activity(Handle handle) throws IOException {
         return Optional.empty();
     }
 
-    /// @param working it computes, though nobody may be there
-    /// @param saving  it writes down what it holds, to end after that
-    /// @param lastUse by its user, as far as it knows
-    /// @param project the directory of what is being worked on, for people
+    /// @param working whether the workload is computing, even if no user is connected
+    /// @param saving whether the workload is saving its state before it exits
+    /// @param lastUse when the user last used the workload, if known
+    /// @param project the directory of the current project, for display
     record Activity(boolean working, boolean saving, Optional<Instant> lastUse, Optional<String> project) {}
 
-    /// What its users have begun themselves in the server it attaches to: no sessions of ours. At most
-    /// `GUESTS_MOST`, and what is left out is as if it weren't there.
+    /// Returns the sessions that users started directly in the attached server, without Carrel. Any guests beyond
+    /// `MAX_GUESTS` are ignored.
     default List<Guest> guests() throws IOException {
         return List.of();
     }
 
-    int GUESTS_MOST = 200;
+    int MAX_GUESTS = 200;
 
-    /// @param key     tells it from all others
-    /// @param account of the machine, whose it is
-    /// @param since   to about a second
+    /// @param key a unique ID of the guest's session
+    /// @param account the system account that owns the session
+    /// @param since the start time, accurate to about a second
     record Guest(String key, String account, Instant since, Usage usage, Optional<Activity> activity) {}
 
-    /// Who listens on a port of loopback, as far as a workload is concerned.
+    /// The owner of a listening loopback port, relative to a workload.
     enum Listener {
         NOBODY,
         WORKLOAD,
         STRANGER
     }
 
-    /// Whose the socket is that listens on this port of loopback: a stranger may have taken the port before the
-    /// workload did, and would be sent its users' requests. Fails closed: to a launcher that can't tell,
-    /// everybody is a stranger.
+    /// Determines who is listening on a loopback port. Another process may have bound the port first, and would
+    /// then receive the users' requests. The check fails closed: a launcher that cannot identify the listener
+    /// returns `STRANGER`.
     default Listener listener(Handle handle, Endpoint.Tcp endpoint) throws IOException {
         return Listener.STRANGER;
     }
 
-    /// Removes what an ended workload left behind: sockets, temporary files, processes that escaped its group. Keeps
-    /// its log.
+    /// Removes the sockets, temporary files and stray processes of an ended workload. The log is kept.
     void clean(SessionId id, Handle handle) throws IOException;
 
-    /// Removes everything of an ended session, its log too.
+    /// Deletes all data of an ended session, including its log.
     void forget(SessionId id) throws IOException;
 
-    /// Leaves workloads running.
+    /// Closes the launcher and leaves its workloads running.
     @Override
     void close();
 
     enum Signal {
         INT,
         TERM,
-        /// for those to whom they mean something; of others they are the end
+        /// The user-defined signals terminate any program that does not handle them.
         USR1,
         USR2,
         KILL
     }
 
-    /// @param cpuNanos  used since its start, never falling
-    /// @param pssBytes  proportional set size
+    /// @param cpuNanos the CPU time since the start, which never decreases
+    /// @param pssBytes the proportional set size
     record Usage(long cpuNanos, long pssBytes, int processes) {}
 
     record Found(SessionId id, Handle handle) {}
 
-    sealed interface Life {
-        record Alive() implements Life {}
+    sealed interface WorkloadStatus {
+        record Alive() implements WorkloadStatus {}
 
-        /// Nothing of it runs, and the next request brings it back: a suspended R, or one that nobody has used yet.
-        record Resting() implements Life {}
+        /// No process is running, but the next request starts one. Examples are a suspended R session and a
+        /// session that has not been used yet.
+        record Suspended() implements WorkloadStatus {}
 
-        /// @param status exit code, or 128 + signal
-        record Exited(int status) implements Life {}
+        /// @param status the exit code, or 128 plus the signal number
+        record Exited(int status) implements WorkloadStatus {}
 
-        /// gone without a word: killed with its shim, or the machine restarted
-        record Vanished() implements Life {}
+        /// The workload ended without an exit status, because its shim was also killed or the machine
+        /// restarted.
+        record Vanished() implements WorkloadStatus {}
     }
 }

@@ -4,14 +4,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// One process of this machine, whoever started it.
-/// @param user       name of its real uid; the number where no name is known
-/// @param created    wall clock, to about 20 ms
-/// @param cpuPercent of one core since the look before; 0 for a process seen the first time
-/// @param threads    how many it has
-/// @param words      its command line as it was given, cut at 4 KiB
-/// @param cwd        empty where nobody may tell it: only root sees it of other users' processes
-/// @param exe        the same
+/// A process on this machine, whether or not Carrel started it.
+/// @param user the name of the real user ID, or the number if it has no name
+/// @param created the start time, accurate to about 20 ms
+/// @param cpuPercent the usage since the previous sample as a percentage of one core, or 0 for a newly seen process
+/// @param threads the number of threads
+/// @param arguments the command line, truncated to 4 KiB
+/// @param cwd the working directory, or empty if it is inaccessible; only root can read it for other users' processes
+/// @param exe the executable, or empty if it is inaccessible
 public record OsProcess(
         long pid,
         long parent,
@@ -21,14 +21,14 @@ public record OsProcess(
         double cpuPercent,
         Memory memory,
         int threads,
-        List<String> words,
+        List<String> arguments,
         Optional<String> cwd,
         Optional<String> exe) {
     public OsProcess {
-        words = List.copyOf(words);
+        arguments = List.copyOf(arguments);
     }
 
-    public OsProcess at(String cwd, String exe) {
+    public OsProcess withPaths(String cwd, String exe) {
         return new OsProcess(
                 pid,
                 parent,
@@ -38,11 +38,11 @@ public record OsProcess(
                 cpuPercent,
                 memory,
                 threads,
-                words,
+                arguments,
                 Optional.of(cwd),
                 Optional.of(exe));
     }
 
-    /// In bytes, as the kernel counts pages. Source: proc(5), "/proc/pid/statm".
+    /// Memory sizes in bytes, converted from the kernel's page counts. Source: proc(5), "/proc/pid/statm".
     public record Memory(long resident, long virtual, long shared, long text, long data) {}
 }

@@ -2,14 +2,15 @@ package org.carrel.launch;
 
 import java.util.List;
 
-/// Carries connections from a unix socket to a port in a network nobody else is in, and runs the program that listens
-/// there. In Perl, which every Debian has, because a JVM for each session would cost more than most sessions.
+/// A script that runs a program and relays connections from a Unix socket to the program's port in a private network.
+/// The script is written in Perl, which every Debian system has, because a JVM would use more resources than most
+/// sessions.
 ///
-/// It ends with the program, with the program's status. INT and TERM are left to the program. Two small processes
-/// for each connection, one for each direction, so that neither waits for the other; an end on one side is passed
-/// on to the other.
+/// The relay exits with the program's status when the program exits. It ignores SIGINT and SIGTERM, which the program
+/// handles. Each connection uses one small process per direction, so that the directions do not block each other. End
+/// of stream is propagated in both directions.
 public final class PortRelay {
-    /// to listen on, where nothing speaks for another: the network is the session's own
+    /// The default port for the program. It cannot conflict, because each session has a private network.
     public static final int PORT = 8000;
 
     private static final String PROGRAM = """
@@ -30,7 +31,7 @@ public final class PortRelay {
 
     private PortRelay() {}
 
-    /// To be put between Perl and the program with its arguments.
+    /// Returns the arguments to insert between the Perl executable and the program's command.
     public static List<String> script(String socket, int port) {
         return List.of("-e", PROGRAM, socket, Integer.toString(port));
     }

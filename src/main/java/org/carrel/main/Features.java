@@ -5,19 +5,19 @@ import org.carrel.server.Feature;
 
 /// The list of Carrel's optional features. To build Carrel without a feature, delete its folder and its line here.
 public final class Features {
-/// Features open in this order, and each one can use what the features above it provide.
-public static final List<Feature> ALL = List.of(
-new org.carrel.feature.usage.UsageFeature(),
-new org.carrel.feature.users.UsersFeature(),
-new org.carrel.feature.publishing.PublishingFeature(),
-new org.carrel.feature.courses.CoursesFeature(),
-new org.carrel.feature.homes.HomesFeature(),
-new org.carrel.feature.notices.NoticesFeature(),
-new org.carrel.feature.backup.BackupFeature(),
-new org.carrel.feature.fronts.FrontsFeature(),
-new org.carrel.feature.pools.PoolsFeature(),
-new org.carrel.feature.compat.CompatibilityFeature(),
-new org.carrel.feature.alerts.AlertsFeature());
+    /// Features open in this order, and each one can use what the features above it provide.
+    public static final List<Feature> ALL = List.of(
+            new org.carrel.feature.usage.UsageFeature(),
+            new org.carrel.feature.users.UsersFeature(),
+            new org.carrel.feature.publishing.PublishingFeature(),
+            new org.carrel.feature.courses.CoursesFeature(),
+            new org.carrel.feature.homes.HomesFeature(),
+            new org.carrel.feature.notices.NoticesFeature(),
+            new org.carrel.feature.backup.BackupFeature(),
+            new org.carrel.feature.fronts.FrontsFeature(),
+            new org.carrel.feature.pools.PoolsFeature(),
+            new org.carrel.feature.compat.CompatibilityFeature(),
+            new org.carrel.feature.alerts.AlertsFeature());
 
-private Features() {}
+    private Features() {}
 }

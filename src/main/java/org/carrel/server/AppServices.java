@@ -13,45 +13,67 @@ import org.carrel.domain.route.Addresses;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.docker.DockerLauncher;
 import org.carrel.launch.process.ProcessLauncher;
-import org.carrel.session.agent.AppSources;
+import org.carrel.session.agent.DownloadingAppCatalog;
 
 /// Opens the launchers and the catalog of apps.
 public final class AppServices {
-public final KindRegistry kinds;
-public final ProcessLauncher processLauncher;
-/// The apps in the settings file and in the apps directory.
-public final LiveAppCatalog configured;
-final List<Launcher> launchers;
-final AppSources sources;
-private final Addresses fixedAddresses;
-private AppCatalog catalog;
+    public final KindRegistry kinds;
+    public final ProcessLauncher processLauncher;
+    /// The apps in the settings file and in the apps directory.
+    public final LiveAppCatalog configured;
+    final List<Launcher> launchers;
+    final DownloadingAppCatalog sources;
+    private final Addresses fixedAddresses;
+    private AppCatalog catalog;
 
-AppServices(Settings settings, Configuration configuration, KindRegistry kinds, ProcessLauncher processLauncher, UserServices users, Audit audit, InstantSource time, Closer closer) throws IOException {
-this.kinds = kinds; this.processLauncher = processLauncher;
-fixedAddresses = new SettingsMapping(settings).addresses();
-processLauncher.identifyUsersWith(users.registry);
-            launchers = List.of(
-                    processLauncher,
-                    processLauncher.attaching(),
-                    closer.add(new DockerLauncher(processLauncher, settings.node().docker().login())));
-            configured = closer.add(LiveAppCatalog.open(
-                    configuration, settings, app -> kinds.obstacle(app, launchers), users.directory::groupsOf, time, audit));
-            sources = closer.add(AppSources.open(
-                    configured,
-                    processLauncher,
-                    app -> kinds.obstacle(app, launchers),
-                    settings.node().labels(),
-                    Launchers.agentDirectory(settings).resolve("fetches"),
-                    settings.runDirectory()));
-catalog = sources;
-}
+    AppServices(
+            Settings settings,
+            Configuration configuration,
+            KindRegistry kinds,
+            ProcessLauncher processLauncher,
+            UserServices users,
+            Audit audit,
+            InstantSource time,
+            Closer closer)
+            throws IOException {
+        this.kinds = kinds;
+        this.processLauncher = processLauncher;
+        fixedAddresses = new SettingsMapping(settings).addresses();
+        processLauncher.identifyUsersWith(users.registry);
+        launchers = List.of(
+                processLauncher,
+                processLauncher.rsessionLauncher(),
+                closer.add(new DockerLauncher(
+                        processLauncher, settings.node().docker().login())));
+        configured = closer.add(LiveAppCatalog.open(
+                configuration,
+                settings,
+                app -> kinds.findProblem(app, launchers),
+                users.directory::groupsOf,
+                time,
+                audit));
+        sources = closer.add(DownloadingAppCatalog.open(
+                configured,
+                processLauncher,
+                app -> kinds.findProblem(app, launchers),
+                settings.node().labels(),
+                Launchers.agentDirectory(settings).resolve("fetches"),
+                settings.runDirectory()));
+        catalog = sources;
+    }
 
-/// Returns all apps, including the changes of the features that have opened so far.
-public AppCatalog catalog() { return catalog; }
+    /// Returns all apps, including the changes of the features that have opened so far.
+    public AppCatalog catalog() {
+        return catalog;
+    }
 
-/// Replaces [#catalog()] with a catalog that wraps it. Call this only from `Feature.open`.
-public void extendCatalog(AppCatalog wrapper) { catalog = wrapper; }
+    /// Replaces [#catalog()] with a catalog that wraps it. Call this only from `Feature.open`.
+    public void extendCatalog(AppCatalog wrapper) {
+        catalog = wrapper;
+    }
 
-/// Returns the current addresses, which change when services are added or removed.
-public Addresses addresses() { return fixedAddresses.with(configured.services()); }
+    /// Returns the current addresses, which change when services are added or removed.
+    public Addresses addresses() {
+        return fixedAddresses.with(configured.services());
+    }
 }

@@ -1,7 +1,6 @@
 package org.carrel.server;
 
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -15,63 +14,65 @@ import org.carrel.cluster.membership.ClusterViews;
 import org.carrel.cluster.membership.MdnsNames;
 import org.carrel.cluster.membership.Membership;
 import org.carrel.cluster.membership.TlsEngines;
-import org.carrel.cluster.trust.Mutual;
+import org.carrel.cluster.trust.ClusterTrust;
+import org.carrel.cluster.trust.MutualTls;
+import org.carrel.cluster.trust.RevokedNodeList;
 import org.carrel.cluster.trust.Role;
-import org.carrel.cluster.trust.ShutOutList;
-import org.carrel.cluster.trust.Trust;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.config.ClusterSettings;
 import org.carrel.config.Settings;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.feature.homes.HomesFeature;
 import org.carrel.server.metrics.Metrics;
-import org.carrel.session.agent.Agent;
 
-/// This node's membership: opened last, closed first. Nothing else waits for it.
+/// Maintains this node's cluster membership. This feature is opened last and closed first, and no other component waits
+/// for it.
 final class ClusterMembership implements Members, AutoCloseable {
     private final Membership membership;
-    private final Runnable watch;
+    private final Runnable stopWatching;
 
-    static ClusterMembership open(
-            ClusterServices.Peering side,
-            NodeContext context, SessionServices sessions) throws IOException {
-Settings settings = context.settings;
-AppCatalog appCatalog = context.apps.catalog();
-LegacyHomeDigest homeDigest = context.extensions.find(LegacyHomeDigest.class).orElse(() -> "");
-Trust trust = side.trust();
+    static ClusterMembership open(ClusterServices.Peering peering, NodeContext context, SessionServices sessions)
+            throws IOException {
+        Settings settings = context.settings;
+        AppCatalog appCatalog = context.apps.catalog();
+        LegacyHomeDigest homeDigest =
+                context.extensions.find(LegacyHomeDigest.class).orElse(() -> "");
+        ClusterTrust trust = peering.trust();
         ClusterSettings cluster =
-                settings.cluster().named(trust.cluster().value()).asking(side.issuers());
+                settings.cluster().withName(trust.cluster().value()).withAdditionalPeers(peering.issuers());
         Membership membership = Membership.open(new Membership.Parts(
-                new Membership.Self(trust.node(), settings.node().name(), cluster.door()),
+                new Membership.Self(trust.node(), settings.node().name(), cluster.peerPort()),
                 cluster,
                 new MdnsNames(trust.derive("callsigns")),
                 Launchers.membershipDirectory(settings),
                 sessions.agent,
-                side.wide(),
-                () -> new Membership.Offer(
-                        settings.node().labels(), startable(appCatalog), words(trust.roles()), homeDigest.current()),
-                side.probes(),
+                peering.clusterViews(),
+                () -> new Membership.Advertisement(
+                        settings.node().labels(),
+                        startableApps(appCatalog),
+                        roleNames(trust.roles()),
+                        homeDigest.current()),
+                peering.probes(),
                 Optional.of(engines(trust.mutual(Role.ALL))),
                 context.time));
-        side.server().claimsBy(membership);
-        measure(sessions.metrics, membership, side.wide());
-        return new ClusterMembership(membership, trust.shutOut());
+        peering.server().setProbeHandler(membership);
+        registerMetrics(sessions.metrics, membership, peering.clusterViews());
+        return new ClusterMembership(membership, trust.revokedNodes());
     }
 
-    private ClusterMembership(Membership membership, ShutOutList shutOut) {
+    private ClusterMembership(Membership membership, RevokedNodeList revokedNodes) {
         this.membership = membership;
-        watch = shutOut.watch(() -> membership.expel(shutOut::isOut));
+        stopWatching = revokedNodes.watch(() -> membership.expel(revokedNodes::isRevoked));
     }
 
-    private static void measure(Metrics metrics, Membership membership, ClusterViews wide) {
+    private static void registerMetrics(Metrics metrics, Membership membership, ClusterViews clusterViews) {
         for (OtherNode.State state : OtherNode.State.values())
             metrics.gauge(
                     "carrel_cluster_nodes",
                     "Number of other nodes in each state, as seen by this node",
                     Map.of("state", state.word()),
-                    () -> wide.current().others().values().stream()
+                    () -> clusterViews.current().others().values().stream()
                             .filter(node -> node.state() == state)
                             .count());
         metrics.gauge(
@@ -83,21 +84,21 @@ Trust trust = side.trust();
                 "carrel_cluster_candidates_passed_over",
                 "Number of discovered nodes that were ignored because the discovery limit was reached",
                 Map.of(),
-                membership::passedOver);
+                membership::ignoredCount);
     }
 
-    static Set<String> words(Set<Role> roles) {
+    static Set<String> roleNames(Set<Role> roles) {
         return roles.stream().map(Role::word).collect(Collectors.toSet());
     }
 
-    static Set<AppId> startable(AppCatalog appCatalog) {
+    static Set<AppId> startableApps(AppCatalog appCatalog) {
         return appCatalog.entries().stream()
-                .filter(entry -> entry.obstacle().isEmpty())
+                .filter(entry -> entry.problem().isEmpty())
                 .map(entry -> entry.app().id())
                 .collect(Collectors.toSet());
     }
 
-    private static TlsEngines.Source engines(Mutual mutual) {
+    private static TlsEngines.Source engines(MutualTls mutual) {
         return new TlsEngines.Source() {
             @Override
             public SSLEngine engine(boolean client, String host, int port, BooleanSupplier isStale) {
@@ -112,7 +113,7 @@ Trust trust = side.trust();
     }
 
     @Override
-    public Forgot forget(NodeName name) {
+    public ForgetResult forget(NodeName name) {
         return membership.forget(name);
     }
 
@@ -120,15 +121,15 @@ Trust trust = side.trust();
         return membership.isMember();
     }
 
-    /// Gives its place to another program of this node, without waiting.
+    /// Gives up the membership without waiting, so that another process on this node can take over.
     void abandon() {
-        watch.run();
+        stopWatching.run();
         membership.abandon();
     }
 
     @Override
     public void close() {
-        watch.run();
+        stopWatching.run();
         membership.close();
     }
 }

@@ -8,9 +8,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,119 +18,115 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.carrel.auth.Auth;
-import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.Closer;
-import org.carrel.base.audit.Audit;
-import org.carrel.cluster.DoorUrl;
 import org.carrel.cluster.Invites;
-import org.carrel.cluster.Node;
+import org.carrel.cluster.NodeRevocationService;
 import org.carrel.cluster.Nodes;
+import org.carrel.cluster.PeerUrl;
 import org.carrel.cluster.Peers;
 import org.carrel.cluster.Probes;
-import org.carrel.cluster.ShutOuts;
 import org.carrel.cluster.legacy.LegacyBridge;
 import org.carrel.cluster.legacy.LegacyMetadata;
 import org.carrel.cluster.legacy.LegacyRevokedNodes;
 import org.carrel.cluster.membership.ClusterViews;
 import org.carrel.cluster.membership.Membership;
 import org.carrel.cluster.rpc.ClusterAdmission;
-import org.carrel.cluster.rpc.ClusterCodes;
+import org.carrel.cluster.rpc.ClusterHandoverCodes;
 import org.carrel.cluster.rpc.ClusterSessions;
-import org.carrel.cluster.rpc.DoorProbes;
 import org.carrel.cluster.rpc.LegacyReplication;
-import org.carrel.cluster.rpc.Neighbours;
 import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.cluster.rpc.NodeServer;
+import org.carrel.cluster.rpc.PeerProbes;
+import org.carrel.cluster.rpc.PeerSessionViews;
+import org.carrel.cluster.rpc.RemoteCertificateRenewal;
 import org.carrel.cluster.rpc.RemoteNodes;
-import org.carrel.cluster.rpc.RemoteRenewal;
 import org.carrel.cluster.rpc.StoreReplication;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.transport.ConnectionLimiters;
-import org.carrel.cluster.transport.Door;
-import org.carrel.cluster.transport.DoorCounts;
-import org.carrel.cluster.transport.DoorLimits;
 import org.carrel.cluster.transport.JoinServer;
 import org.carrel.cluster.transport.PeerCalls;
-import org.carrel.cluster.transport.WebDoor;
+import org.carrel.cluster.transport.PeerServer;
+import org.carrel.cluster.transport.PeerServerCounters;
+import org.carrel.cluster.transport.PeerServerLimits;
+import org.carrel.cluster.transport.PeerWebSocketEndpoint;
 import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.cluster.trust.ClusterTrust;
 import org.carrel.cluster.trust.NodeIdentity;
 import org.carrel.cluster.trust.PeerRefusals;
+import org.carrel.cluster.trust.RevokedNodeList;
 import org.carrel.cluster.trust.Role;
-import org.carrel.cluster.trust.ShutOutList;
-import org.carrel.cluster.trust.Trust;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.Settings;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.membership.Candidate;
-import org.carrel.feature.usage.Books;
-import org.carrel.gateway.restart.Listening;
-import org.carrel.gateway.restart.Sockets;
+import org.carrel.gateway.restart.ListeningSocket;
+import org.carrel.gateway.restart.SocketDescriptors;
 import org.carrel.server.metrics.Metrics;
 import org.carrel.session.Sessions;
 import org.carrel.session.access.Admission;
 import org.carrel.session.access.HandOverCodes;
 import org.carrel.session.agent.Agent;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// The cluster as this node's parts see it, and the door by which the others see this node. Where there is no cluster
-/// key it is a cluster of one. Opened behind the agent and before the gateway.
+/// Gives this node's components access to the cluster, and opens the peer server to which other nodes connect. Without
+/// a cluster key, the cluster consists of this node only. This feature is opened after the agent and before the
+/// gateway.
 public final class ClusterServices implements AutoCloseable {
-    
+
     static final String COOKIES = "cookies";
 
     private final Closer closer = new Closer();
-final LocalNode localNode;
+    final LocalNode localNode;
     final Optional<Peering> peering;
-    /// each machine, this one too
+    /// Provides access to every node, including this node.
     public final Nodes nodes;
-    /// with the sessions of all nodes
+    /// The cluster views, which include the sessions of all nodes.
     public final Views views;
     public final Sessions sessions;
     public final Admission admission;
     final HandOverCodes codes;
-    /// of this node's workloads that speak first
-    public final ConnectionLimiters gates;
+    /// Limits the connections to local workloads whose protocol starts with a greeting from the server.
+    public final ConnectionLimiters connectionLimiters;
     private final Settings settings;
-    private final Heard heard;
-    private final BooleanSupplier othersAnswer;
-    /// whether a peer runs a version without the replicated store
+    private final InitialSync initialSync;
+    private final BooleanSupplier hasRespondingPeers;
+    /// Reports whether any peer runs a version without the replicated store.
     private final BooleanSupplier hasLegacyPeers;
-    private final Optional<Carrying> carrying;
+    private final Optional<SessionTransport> transport;
 
-    /// What connections to sessions need, of this node's users and of others'.
-    private record Carrying(PeerCalls calls, Door door, ClusterAdmission admission) {}
+    /// The components that forward session connections from and to other nodes.
+    private record SessionTransport(PeerCalls calls, PeerServer peerServer, ClusterAdmission admission) {}
 
-    private interface Heard {
+    private interface InitialSync {
         void await(long deadline) throws InterruptedException;
     }
 
-    /// What there is only with a cluster key.
-    /// @param wide    the agent's view, where membership puts the other nodes
-    /// @param probes  of other nodes' place in the cluster
-    /// @param server  answers the others
-    /// @param joins   where the cluster's private key is
-    /// @param webDoor what the public listener leads to, where the settings want it
+    /// The components that exist only if the node has a cluster key.
+    /// @param clusterViews the agent's view, to which cluster membership adds the other nodes
+    /// @param probes queries the membership status of other nodes
+    /// @param server handles calls from other nodes
+    /// @param joins handles join requests, if this node has the cluster's private key
+    /// @param webPeerServer accepts peer connections through the public listener, if the settings enable this
     record Peering(
-            Trust trust,
-            ClusterViews wide,
+            ClusterTrust trust,
+            ClusterViews clusterViews,
             Probes probes,
             NodeServer server,
             Optional<JoinServer> joins,
-            Optional<WebDoor> webDoor) {
-        /// doors of nodes that can sign, as they were named when this node joined
+            Optional<PeerWebSocketEndpoint> webPeerServer) {
+        /// Returns the peer addresses of the nodes that can sign certificates, as they were received when this
+        /// node joined.
         List<Candidate> issuers() {
             return ClusterServices.issuers(trust);
         }
     }
 
-    /// To be asked while root: as root's it can be read by nobody else.
-    /// @return empty where this node is alone
-    /// @throws IOException when it can't be used, or must not be; the message says what to do
-    static Optional<ClusterKey> key(Settings settings) throws IOException {
+    /// Loads the cluster key. This method must be called before root privileges are dropped, because only root can
+    /// read the key.
+    /// @return empty if this is a standalone node
+    /// @throws IOException if the key is unusable or unsafe to use; the message says what to do
+    static Optional<ClusterKey> loadKey(Settings settings) throws IOException {
         if (!Files.exists(settings.cluster().key())) return Optional.empty();
         if (!Privileges.isRoot())
             throw new IOException("a cluster node must be started as root, because only root"
@@ -145,28 +138,35 @@ final LocalNode localNode;
     }
 
     /// @param listening the socket of the peer port, if it is already open
-static ClusterServices open(NodeContext node, SessionServices local, NodeProtocol protocol, Optional<Listening> listening) throws IOException {
-if (node.clusterKey.isEmpty()) return new ClusterServices(node, local, protocol);
-Trust trust = node.closer.add(Trust.open(node.clusterKey.get(), node.identity.orElseThrow(), Launchers.nodeDirectory(node.settings), node.settings.node().roles(), node.time));
-return new ClusterServices(node, local, protocol, trust, listening);
-}
+    static ClusterServices open(
+            NodeContext node, SessionServices local, NodeProtocol protocol, Optional<ListeningSocket> listening)
+            throws IOException {
+        if (node.clusterKey.isEmpty()) return new ClusterServices(node, local, protocol);
+        ClusterTrust trust = node.closer.add(ClusterTrust.open(
+                node.clusterKey.get(),
+                node.identity.orElseThrow(),
+                Launchers.nodeDirectory(node.settings),
+                node.settings.node().roles(),
+                node.time));
+        return new ClusterServices(node, local, protocol, trust, listening);
+    }
 
-/// Creates a cluster of one node.
-private ClusterServices(NodeContext node, SessionServices local, NodeProtocol protocol) {
-settings = node.settings;
-localNode = new LocalNode(node, local, protocol);
-Agent agent = local.agent;
-NodeName me = settings.node().name();
+    /// Creates a cluster of one node.
+    private ClusterServices(NodeContext node, SessionServices local, NodeProtocol protocol) {
+        settings = node.settings;
+        localNode = new LocalNode(node, local, protocol);
+        Agent agent = local.agent;
+        NodeName me = settings.node().name();
         peering = Optional.empty();
-        carrying = Optional.empty();
-        heard = _ -> {};
-        othersAnswer = () -> false;
+        transport = Optional.empty();
+        initialSync = _ -> {};
+        hasRespondingPeers = () -> false;
         hasLegacyPeers = () -> false;
         views = agent;
         sessions = agent;
         admission = agent;
         codes = node.users.auth.codes();
-        gates = new ConnectionLimiters();
+        connectionLimiters = new ConnectionLimiters();
         nodes = name -> {
             if (!name.equals(me))
                 throw new IOException("this node is not part of a cluster, so there are no other nodes");
@@ -174,71 +174,84 @@ NodeName me = settings.node().name();
         };
     }
 
-    private ClusterServices(NodeContext node, SessionServices local, NodeProtocol protocol, Trust trust, Optional<Listening> listening) throws IOException {
-settings = node.settings;
-localNode = new LocalNode(node, local, protocol);
-Agent agent = local.agent;
-ReplicatedStore store = node.store;
-LegacyBridge legacy = node.legacy;
-try {
+    private ClusterServices(
+            NodeContext node,
+            SessionServices local,
+            NodeProtocol protocol,
+            ClusterTrust trust,
+            Optional<ListeningSocket> listening)
+            throws IOException {
+        settings = node.settings;
+        localNode = new LocalNode(node, local, protocol);
+        Agent agent = local.agent;
+        ReplicatedStore store = node.store;
+        LegacyBridge legacy = node.legacy;
+        try {
             NodeName me = settings.node().name();
-            legacy.add(new LegacyRevokedNodes(store, trust.shutOut().keepIn(store), trust.shutOut()));
+            legacy.add(new LegacyRevokedNodes(store, trust.revokedNodes().attachTo(store), trust.revokedNodes()));
             PeerCalls calls = closer.add(new PeerCalls(trust));
-            ClusterViews wide = closer.add(new ClusterViews(agent));
-            ScheduledExecutorService lookout = Executors.newSingleThreadScheduledExecutor(
+            ClusterViews clusterViews = closer.add(new ClusterViews(agent));
+            ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().daemon().name("door-lookout").factory());
-            closer.add(lookout::shutdownNow); // its own close would wait for a name that is being looked up
-            Peers doors = new KnownDoors(
-                    settings.cluster().web().doors(),
+            // Closing the executor normally would wait for a pending DNS lookup.
+            closer.add(scheduler::shutdownNow);
+            Peers knownPeers = new KnownPeers(
+                    settings.cluster().web().peerUrls(),
                     Stream.concat(settings.cluster().peers().stream(), issuers(trust).stream())
                             .toList(),
-                    Membership.remembered(Launchers.membershipDirectory(settings)),
-                    wide);
-            Peers asGateway = () -> isGateway(trust) ? doors.doors() : List.of();
-            Neighbours neighbours = closer.add(new Neighbours(trust.node(), wide, lookout, asGateway, calls, node.users.statuses, node.time));
-            NodeServer server = closer.add(
-                    new NodeServer(new NodeServer.Parts(trust, me, localNode, agent, agent, store, legacy, node.users.auth.codes(), protocol)));
-            trust.renewBy(new RemoteRenewal(calls, doors::doors));
+                    Membership.savedPeers(Launchers.membershipDirectory(settings)),
+                    clusterViews);
+            Peers asGateway = () -> isGateway(trust) ? knownPeers.peerAddresses() : List.of();
+            PeerSessionViews neighbours = closer.add(new PeerSessionViews(
+                    trust.node(), clusterViews, scheduler, asGateway, calls, node.users.statuses, node.time));
+            NodeServer server = closer.add(new NodeServer(new NodeServer.Parts(
+                    trust, me, localNode, agent, agent, store, legacy, node.users.auth.codes(), protocol)));
+            trust.setRenewal(new RemoteCertificateRenewal(calls, knownPeers::peerAddresses));
             Optional<JoinServer> joins = trust.issuer()
-                    .map(issuer -> new JoinServer(issuer, id -> isAlive(wide, id), () -> ownDoors(settings), node.audit));
+                    .map(issuer -> new JoinServer(
+                            issuer, id -> isAlive(clusterViews, id), () -> localPeerAddresses(settings), node.audit));
             OptionalInt descriptor =
                     listening.isPresent() ? OptionalInt.of(listening.get().descriptor()) : OptionalInt.empty();
-            Door door = closer.add(
-                    Door.open(address(settings), DoorLimits.DEFAULT, trust, agent, agent, server, joins, descriptor));
+            PeerServer peerServer = closer.add(PeerServer.open(
+                    address(settings), PeerServerLimits.DEFAULT, trust, agent, agent, server, joins, descriptor));
             store.joinCluster(() -> isGateway(trust));
-            StoreReplication records = closer.add(new StoreReplication(trust.node(), lookout, doors, calls, store));
-            LegacyReplication legacyRecords =
-                    closer.add(new LegacyReplication(lookout, records::legacyPeers, calls, trust::roles, legacy, protocol));
-            Optional<WebDoor> webDoor =
-                    settings.cluster().web().door() ? Optional.of(closer.add(new WebDoor(door))) : Optional.empty();
-            RemoteNodes others = new RemoteNodes(calls, neighbours, wide, protocol);
-            peering = Optional.of(new Peering(trust, wide, new DoorProbes(calls), server, joins, webDoor));
-            heard = deadline -> {
-                neighbours.awaitAsked(deadline);
+            StoreReplication records =
+                    closer.add(new StoreReplication(trust.node(), scheduler, knownPeers, calls, store));
+            LegacyReplication legacyRecords = closer.add(
+                    new LegacyReplication(scheduler, records::legacyPeers, calls, trust::roles, legacy, protocol));
+            Optional<PeerWebSocketEndpoint> webPeerServer =
+                    settings.cluster().web().acceptsPeers()
+                            ? Optional.of(closer.add(new PeerWebSocketEndpoint(peerServer)))
+                            : Optional.empty();
+            RemoteNodes others = new RemoteNodes(calls, neighbours, clusterViews, protocol);
+            peering =
+                    Optional.of(new Peering(trust, clusterViews, new PeerProbes(calls), server, joins, webPeerServer));
+            initialSync = deadline -> {
+                neighbours.awaitFirstPoll(deadline);
                 records.awaitCaughtUp(deadline);
                 legacyRecords.awaitCaughtUp(deadline);
             };
-            // by a WebSocket a node reaches others without ever being a member
-            othersAnswer = () -> neighbours.doors().stream().anyMatch(at -> !(at instanceof DoorUrl));
+            // Peers that are reached over a WebSocket do not count, because that connection never leads to membership.
+            hasRespondingPeers = () -> neighbours.respondingPeers().stream().anyMatch(at -> !(at instanceof PeerUrl));
             hasLegacyPeers = () -> !records.legacyPeers().isEmpty();
             views = neighbours;
             sessions = new ClusterSessions(agent, neighbours, others);
             ClusterAdmission gate = closer.add(new ClusterAdmission(agent, neighbours, calls, node.users.statuses));
             admission = gate;
-            carrying = Optional.of(new Carrying(calls, door, gate));
-            codes = new ClusterCodes(agent, node.users.auth.codes(), neighbours, calls);
-            gates = door.gates();
+            transport = Optional.of(new SessionTransport(calls, peerServer, gate));
+            codes = new ClusterHandoverCodes(agent, node.users.auth.codes(), neighbours, calls);
+            connectionLimiters = peerServer.connectionLimiters();
             nodes = name -> name.equals(me) ? localNode : others.at(name);
-            bind(local.metrics, trust, door.counts());
+            registerMetrics(local.metrics, trust, peerServer.counts());
         } catch (IOException | RuntimeException failed) {
             close();
             throw failed;
         }
     }
 
-    /// Call this before the agent opens. If the disk was copied from another node, the journal lists that node's sessions, so
-/// it is moved aside.
-static NodeIdentity identity(Settings settings) throws IOException {
+    /// Call this before the agent opens. If the disk was copied from another node, the journal lists that node's
+    /// sessions, so it is moved aside.
+    static NodeIdentity identity(Settings settings) throws IOException {
         NodeIdentity me = NodeIdentity.open(Launchers.nodeDirectory(settings));
         if (me.copiedFrom().isEmpty()) return me;
         NodeId other = me.copiedFrom().get();
@@ -248,39 +261,42 @@ static NodeIdentity identity(Settings settings) throws IOException {
     }
 
     /// Keeps one kind of record in step with the node metadata, where earlier versions store it. Only gateways do this.
-public void reconcileLegacyMetadata(LegacyMetadata.Part part) { if (isGateway()) closer.add(new LegacyMetadata(List.of(part), views, hasLegacyPeers)); }
-
-/// Whether there are other nodes that this one may become a member with.
-    boolean othersAnswer() {
-        return othersAnswer.getAsBoolean();
+    public void reconcileLegacyMetadata(LegacyMetadata.Part part) {
+        if (isGateway()) closer.add(new LegacyMetadata(List.of(part), views, hasLegacyPeers));
     }
 
-    /// Waits until the other nodes have told what runs there and who signed out. One that doesn't answer is waited for
-    /// as long at most as a connection takes.
-    void awaitOthers(Duration patience) throws InterruptedException {
-        heard.await(System.nanoTime() + patience.toNanos());
+    /// Returns whether any nodes respond with which this node could form a cluster.
+    boolean hasRespondingPeers() {
+        return hasRespondingPeers.getAsBoolean();
     }
 
-    public Optional<Trust> trust() {
+    /// Waits until the other nodes have sent their sessions and sign-outs. A node that does not respond delays this
+    /// method by at most the connection timeout.
+    void awaitInitialSync(Duration timeout) throws InterruptedException {
+        initialSync.await(System.nanoTime() + timeout.toNanos());
+    }
+
+    public Optional<ClusterTrust> trust() {
         return peering.map(Peering::trust);
     }
 
-    /// Those of its certificate; alone those of the settings.
+    /// Returns the roles in this node's certificate, or the configured roles on a standalone node.
     public Set<Role> roles() {
-        return trust().map(Trust::roles).orElse(settings.node().roles());
+        return trust().map(ClusterTrust::roles).orElse(settings.node().roles());
     }
 
-    /// By its certificate. Else the other nodes answer nothing that is asked for a user.
+    /// Returns whether this node is standalone or has the gateway role in its certificate. Without that role, other
+    /// nodes reject its calls on behalf of users.
     public boolean isGateway() {
         return trust().isEmpty() || isGateway(trust().get());
     }
 
-    private static boolean isGateway(Trust trust) {
+    private static boolean isGateway(ClusterTrust trust) {
         return trust.roles().contains(Role.GATEWAY);
     }
 
-    /// Tokens for machines that shall become nodes; only where the cluster's private key is.
-    Invites.Invited invite(Duration life, Set<String> words) {
+    /// Creates a join token for a new node. This requires the cluster's private key.
+    Invites.Invited invite(Duration lifetime, Set<String> roleNames) {
         if (peering.isEmpty())
             return new Invites.Invited.Impossible(
                     "this node is not part of a cluster; create a cluster with `carrel init`");
@@ -288,19 +304,21 @@ public void reconcileLegacyMetadata(LegacyMetadata.Part part) { if (isGateway())
         if (joins.isEmpty())
             return new Invites.Invited.Impossible("this node does not have the cluster's private key, because it"
                     + " joined with a token; run the command on a node that has the key");
-        Set<Role> roles = words.stream().flatMap(word -> Role.of(word).stream()).collect(Collectors.toSet());
+        Set<Role> roles = roleNames.stream()
+                .flatMap(roleName -> Role.of(roleName).stream())
+                .collect(Collectors.toSet());
         return joins.get()
-                .invite(life, roles)
+                .invite(lifetime, roles)
                 .<Invites.Invited>map(token -> new Invites.Invited.Token(token.text(), token.id(), token.expires()))
-                .orElseGet(Invites.Invited.Crowded::new);
+                .orElseGet(Invites.Invited.TooManyTokens::new);
     }
 
-    /// Machines that are let in no more.
-    ShutOuts shutOuts() {
-        return new ClusterShutOuts(trust(), views);
+    /// Returns the service that revokes and readmits nodes.
+    NodeRevocationService revocations() {
+        return new ClusterNodeRevocations(trust(), views);
     }
 
-    private static List<Candidate> issuers(Trust trust) {
+    private static List<Candidate> issuers(ClusterTrust trust) {
         return trust.issuers().stream().map(Candidate::of).toList();
     }
 
@@ -309,31 +327,31 @@ public void reconcileLegacyMetadata(LegacyMetadata.Part part) { if (isGateway())
                 .anyMatch(node -> node.id().equals(id) && node.state() != OtherNode.State.UNREACHABLE);
     }
 
-    private static List<String> ownDoors(Settings settings) {
+    private static List<String> localPeerAddresses(Settings settings) {
         try {
             InetAddress address = Membership.address(settings.cluster());
             return List.of(
-                    new Candidate(address.getHostAddress(), settings.cluster().door()).toString());
+                    new Candidate(address.getHostAddress(), settings.cluster().peerPort()).toString());
         } catch (IOException unknown) {
             throw new UncheckedIOException("could not determine this node's address", unknown);
         }
     }
 
-    /// where the door listens
+    /// Returns the address on which the peer server listens.
     static InetSocketAddress address(Settings settings) {
         Optional<InetAddress> address = settings.cluster().address();
-        int port = settings.cluster().door();
+        int port = settings.cluster().peerPort();
         return address.map(it -> new InetSocketAddress(it, port)).orElseGet(() -> new InetSocketAddress(port));
     }
 
-    private static void bind(Metrics metrics, Trust trust, DoorCounts counts) {
-        for (DoorCounts.Turned why : DoorCounts.Turned.values())
+    private static void registerMetrics(Metrics metrics, ClusterTrust trust, PeerServerCounters counts) {
+        for (PeerServerCounters.RejectionReason reason : PeerServerCounters.RejectionReason.values())
             metrics.counter(
                     "carrel_door_turned_away",
                     "Number of connections from other nodes that this node"
                             + " rejected, including connections to sessions",
-                    Map.of("why", why.word()),
-                    () -> counts.turned(why));
+                    Map.of("why", reason.word()),
+                    () -> counts.rejections(reason));
         for (PeerRefusals.Cause cause : PeerRefusals.Cause.values())
             metrics.counter(
                     "carrel_peers_refused",
@@ -344,8 +362,8 @@ public void reconcileLegacyMetadata(LegacyMetadata.Part part) { if (isGateway())
                 "carrel_nodes_shut_out",
                 "Number of revoked nodes",
                 Map.of(),
-                () -> trust.shutOut().words().stream()
-                        .filter(ShutOutList.Word::out)
+                () -> trust.revokedNodes().decisions().stream()
+                        .filter(RevokedNodeList.RevocationDecision::out)
                         .count());
         metrics.gauge(
                 "carrel_door_connections",
@@ -369,34 +387,38 @@ public void reconcileLegacyMetadata(LegacyMetadata.Part part) { if (isGateway())
                 () -> trust.validUntil().getEpochSecond());
     }
 
-    /// Second descriptors of the door's socket; owned by the caller. None without native epoll: then its port is free
-    /// for whoever comes after.
-    List<Listening> listening() throws IOException {
-        Optional<UnixChannel> listener = carrying.flatMap(it -> it.door().listener());
+    /// Returns duplicate descriptors of the peer port's socket, which the caller must close. Without native epoll,
+    /// the list is empty and the successor binds the port itself.
+    List<ListeningSocket> listening() throws IOException {
+        Optional<UnixChannel> listener = transport.flatMap(it -> it.peerServer().listener());
         if (listener.isEmpty()) return List.of();
-        return List.of(
-                new Listening(address(settings), Sockets.of(listener.get()).getFirst()));
+        return List.of(new ListeningSocket(
+                address(settings), SocketDescriptors.duplicate(listener.get()).getFirst()));
     }
 
     int sessionStreams() {
-        return carrying.map(it -> it.door().sessionStreams()).orElse(0);
+        return transport.map(it -> it.peerServer().sessionStreams()).orElse(0);
     }
 
-    /// Another program takes this one's place. What is under way to sessions goes on behind the next `close`.
+    /// Prepares for another process to replace this one. Open connections to sessions survive the next call to
+    /// `close`.
     void leave() {
-        if (carrying.isEmpty()) return;
-        Carrying stays = carrying.get();
-        stays.door().leave();
-        List.of(stays.calls(), stays.door(), stays.admission()).forEach(closer::release);
+        if (transport.isEmpty()) return;
+        SessionTransport stays = transport.get();
+        stays.peerServer().leave();
+        List.of(stays.calls(), stays.peerServer(), stays.admission()).forEach(closer::release);
     }
 
-    void closeRest() {
-        if (carrying.isEmpty()) return;
-        Carrying left = carrying.get();
+    void closeTransport() {
+        if (transport.isEmpty()) return;
+        SessionTransport left = transport.get();
         left.admission().close();
-        left.door().close();
+        left.peerServer().close();
         left.calls().close();
     }
 
-@Override public void close() { closer.close(); }
+    @Override
+    public void close() {
+        closer.close();
+    }
 }

@@ -6,22 +6,31 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// Holds the implementations that features provide, by interface. The interface belongs to whoever needs it: to the core
-/// (such as `Homes`), or to a feature's `api` package, which is the only part of a feature that other features may import.
+/// Holds the implementations that features provide, by interface. The interface belongs to whoever needs it: to the
+/// core (such as `Homes`), or to a feature's `api` package, which is the only part of a feature that other features may
+/// import.
 public final class Extensions {
-private final Map<Class<?>, List<Object>> byType = new ConcurrentHashMap<>();
+    private final Map<Class<?>, List<Object>> byType = new ConcurrentHashMap<>();
 
-public <T> void provide(Class<T> type, T implementation) { byType.computeIfAbsent(type, _ -> new CopyOnWriteArrayList<>()).add(implementation); }
+    public <T> void provide(Class<T> type, T implementation) {
+        byType.computeIfAbsent(type, _ -> new CopyOnWriteArrayList<>()).add(implementation);
+    }
 
-/// Returns all implementations, in the order in which they were provided.
-public <T> List<T> all(Class<T> type) { return byType.getOrDefault(type, List.of()).stream().map(type::cast).toList(); }
+    /// Returns all implementations, in the order in which they were provided.
+    public <T> List<T> all(Class<T> type) {
+        return byType.getOrDefault(type, List.of()).stream().map(type::cast).toList();
+    }
 
-/// Returns the implementation of an interface that at most one feature may provide.
-public <T> Optional<T> find(Class<T> type) {
-List<T> all = all(type);
-if (all.size() > 1) throw new IllegalStateException("several features provide " + type.getName());
-return all.stream().findFirst();
-}
+    /// Returns the implementation of an interface that at most one feature may provide.
+    public <T> Optional<T> find(Class<T> type) {
+        List<T> all = all(type);
+        if (all.size() > 1) throw new IllegalStateException("several features provide " + type.getName());
+        return all.stream().findFirst();
+    }
 
-public <T> T require(Class<T> type) { return find(type).orElseThrow(() -> new IllegalStateException("no feature has provided " + type.getName() + "; check the order in main.Features")); }
+    public <T> T require(Class<T> type) {
+        return find(type)
+                .orElseThrow(() -> new IllegalStateException(
+                        "no feature has provided " + type.getName() + "; check the order in main.Features"));
+    }
 }

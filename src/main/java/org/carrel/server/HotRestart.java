@@ -7,104 +7,107 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionState;
-import org.carrel.gateway.Departure;
+import org.carrel.gateway.GatewayHandoff;
 import org.carrel.gateway.restart.HandedConnection;
-import org.carrel.gateway.restart.Listening;
+import org.carrel.gateway.restart.ListeningSocket;
 import org.carrel.gateway.restart.Successor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A server that gives its place to a successor. Until that has truly taken it, everything that was given is kept
-/// here too, so that the place can be had back.
+/// Hands a running server over to a successor process. This process keeps all sockets and connections that it passes on
+/// until the successor confirms the takeover, so that it can resume serving if the restart fails.
 final class HotRestart {
     private static final Logger log = LoggerFactory.getLogger(HotRestart.class);
-    /// promised sessions aren't written down; at most so long is waited for a moment without any
-    private static final Duration PROMISES = Duration.ofSeconds(3);
-    private static final Duration PAGES = Duration.ofSeconds(5);
-    private static final Duration TOOK = Duration.ofSeconds(30);
+    /// The maximum time to wait until no session is in the reserved state. Reservations are not persisted, so a
+    /// restart would lose them.
+    private static final Duration RESERVATION_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration PAGE_REQUEST_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TAKEOVER_TIMEOUT = Duration.ofSeconds(30);
 
     private final Server server;
-    private final Departure departure;
-    /// of the door, where the successor takes it
-    private final List<Listening> door;
+    private final GatewayHandoff departure;
+    /// The listening sockets of the peer port, if the successor takes them over.
+    private final List<ListeningSocket> peerListeners;
 
-    private final List<HandedConnection> kept = new ArrayList<>();
+    private final List<HandedConnection> retained = new ArrayList<>();
 
-    private HotRestart(Server server, Departure departure, List<Listening> door) {
-        this.door = door;
+    private HotRestart(Server server, GatewayHandoff departure, List<ListeningSocket> peerListeners) {
+        this.peerListeners = peerListeners;
         this.server = server;
         this.departure = departure;
     }
 
-    /// @throws IOException when it can't even begin: the server is as before
-    static HotRestart begin(Server server, boolean withDoor) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + PROMISES.toNanos();
-        while (hasPromises(server) && System.nanoTime() < deadline) TimeUnit.MILLISECONDS.sleep(20);
-        List<Listening> door = withDoor ? server.doorListening() : List.of();
+    /// @throws IOException if the restart cannot be started, in which case the server is unchanged
+    static HotRestart start(Server server, boolean includesPeerPort) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + RESERVATION_TIMEOUT.toNanos();
+        while (hasReservations(server) && System.nanoTime() < deadline) TimeUnit.MILLISECONDS.sleep(20);
+        List<ListeningSocket> peerListeners = includesPeerPort ? server.peerListeners() : List.of();
         try {
-            return new HotRestart(server, server.gateway().leave(), door);
+            return new HotRestart(server, server.gateway().startHandoff(), peerListeners);
         } catch (IOException impossible) {
-            door.forEach(Listening::close);
+            peerListeners.forEach(ListeningSocket::close);
             throw impossible;
         }
     }
 
-    private static boolean hasPromises(Server server) {
+    private static boolean hasReservations(Server server) {
         for (Session session : server.agent().current().sessions().values())
             if (session.state() instanceof SessionState.Reserved) return true;
         return false;
     }
 
-    /// @return it has taken our place; else the caller opens another server, with what `listeners` and `parcels` give
-    boolean to(Successor successor) throws InterruptedException {
-        long began = System.nanoTime();
-        boolean behind = false;
+    /// Hands the server over to the successor.
+    /// @return true if the successor has taken over. Otherwise, the caller must open a new server with the results
+    ///     of `listeners` and `retainedConnections`.
+    boolean handOverTo(Successor successor) throws InterruptedException {
+        long startNanos = System.nanoTime();
+        boolean serverClosed = false;
         try {
-            departure.settle(PAGES);
-            give(successor);
-            server.closeBehind();
-            behind = true;
+            departure.awaitPages(PAGE_REQUEST_TIMEOUT);
+            sendConnections(successor);
+            server.closeForHandoff();
+            serverClosed = true;
             departure.sweep();
-            give(successor);
-            successor.yours(departure.connections());
-            successor.awaitTook(TOOK);
-            kept.forEach(HandedConnection::drop);
-            kept.clear();
-            listeners().forEach(Listening::close);
+            sendConnections(successor);
+            successor.transferControl(departure.connections());
+            successor.awaitTakeover(TAKEOVER_TIMEOUT);
+            retained.forEach(HandedConnection::drop);
+            retained.clear();
+            listeners().forEach(ListeningSocket::close);
             log.info(
                     "hot restart completed successor={} left={} took_ms={}",
                     successor.pid(),
                     departure.connections(),
-                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
+                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
             return true;
         } catch (IOException failed) {
             log.warn(
                     "hot restart failed, so this process continues to serve requests successor={} cause=\"{}\"",
                     successor.pid(),
                     failed.getMessage());
-            if (!behind) server.closeBehind();
+            if (!serverClosed) server.closeForHandoff();
             return false;
         }
     }
 
-    private void give(Successor successor) throws IOException {
-        List<HandedConnection> parcels = departure.parcels();
-        kept.addAll(parcels);
-        for (HandedConnection handedConnection : parcels) successor.give(handedConnection);
+    private void sendConnections(Successor successor) throws IOException {
+        List<HandedConnection> connections = departure.takeHandedOver();
+        retained.addAll(connections);
+        for (HandedConnection handedConnection : connections) successor.sendConnection(handedConnection);
     }
 
-    List<Listening> listeners() {
-        List<Listening> all = new ArrayList<>(departure.listeners());
-        all.addAll(door);
+    List<ListeningSocket> listeners() {
+        List<ListeningSocket> all = new ArrayList<>(departure.listeners());
+        all.addAll(peerListeners);
         return all;
     }
 
-    /// What was given to a successor that didn't take it.
-    List<HandedConnection> parcels() {
-        return kept;
+    /// Returns the connections that were passed to a successor that failed to take over.
+    List<HandedConnection> retainedConnections() {
+        return retained;
     }
 
-    Departure departure() {
+    GatewayHandoff departure() {
         return departure;
     }
 }

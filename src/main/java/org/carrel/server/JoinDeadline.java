@@ -3,14 +3,16 @@ package org.carrel.server;
 import java.time.Duration;
 import java.time.Instant;
 
-/// Until when a node that has just started begins no session on its own: another member may have it already.
+/// The deadline until which a newly started node waits to join the cluster before it starts sessions on its own. The
+/// node waits because another member may already be running the same session.
 record JoinDeadline(Instant started) {
-    /// Who finds no cluster in this time goes on alone.
-    private static final Duration UNHEARD = Duration.ofSeconds(30);
-    /// Others answer, so there is a cluster; a busy machine takes long to join it.
-    private static final Duration HEARD = Duration.ofMinutes(2);
+    /// A node that finds no cluster within this time continues on its own.
+    private static final Duration TIMEOUT_WITHOUT_PEERS = Duration.ofSeconds(30);
+    /// The timeout that applies if other nodes respond. It is longer because a cluster exists, and a busy node can
+    /// be slow to join.
+    private static final Duration TIMEOUT_WITH_PEERS = Duration.ofMinutes(2);
 
-    boolean isOver(Instant now, boolean othersAnswer) {
-        return now.isAfter(started.plus(othersAnswer ? HEARD : UNHEARD));
+    boolean hasPassed(Instant now, boolean hasRespondingPeers) {
+        return now.isAfter(started.plus(hasRespondingPeers ? TIMEOUT_WITH_PEERS : TIMEOUT_WITHOUT_PEERS));
     }
 }

@@ -14,108 +14,117 @@ import org.carrel.domain.kind.AppKinds;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.kind.ProxyRules;
-import org.carrel.session.kind.CookieKeys;
+import org.carrel.feature.publishing.build.DirectoryLauncher;
+import org.carrel.launch.Launcher;
 import org.carrel.session.kind.JupyterDriver;
 import org.carrel.session.kind.KindDriver;
+import org.carrel.session.kind.RStudioCookieKeys;
 import org.carrel.session.kind.RStudioDriver;
 import org.carrel.session.kind.RserveDriver;
 import org.carrel.session.kind.ShinyDriver;
 import org.carrel.session.kind.WebDriver;
-import org.carrel.launch.Launcher;
-import org.carrel.feature.publishing.build.DirectoryLauncher;
 
-/// The plug-ins of this program, named one by one: what isn't in this list isn't in the program.
+/// Holds the drivers of all supported app kinds. The drivers are listed explicitly and are not discovered at runtime.
 public final class KindRegistry {
     private final Map<KindId, KindDriver> kinds = new LinkedHashMap<>();
 
     private final AppKinds traits;
-    private final CookieKeys keys = new CookieKeys();
+    private final RStudioCookieKeys keys = new RStudioCookieKeys();
 
-    /// @param apart every user's sessions have a uid of their own, as when this program was started by root
-    public KindRegistry(boolean apart) {
+    /// @param isolatesUsers whether each user's sessions run under a separate uid, which is the case if Carrel was
+    ///     started as root
+    public KindRegistry(boolean isolatesUsers) {
         for (KindDriver kind : List.of(
-                new ShinyDriver(apart),
+                new ShinyDriver(isolatesUsers),
                 new JupyterDriver(),
-                new RStudioDriver(keys, apart),
+                new RStudioDriver(keys, isolatesUsers),
                 new RserveDriver(),
-                new WebDriver(new DirectoryLauncher(), apart))) kinds.put(kind.id(), kind);
+                new WebDriver(new DirectoryLauncher(), isolatesUsers))) kinds.put(kind.id(), kind);
         traits = new AppKinds(kinds.values().stream().collect(Collectors.toMap(KindDriver::id, KindDriver::traits)));
     }
 
-    /// To be asked while root, if at all: afterwards nobody knows.
+    /// Creates the registry for this machine. This method must be called before root privileges are dropped,
+    /// because it checks whether the process runs as root.
     public static KindRegistry ofThisMachine() throws IOException {
         return new KindRegistry(Privileges.isRoot());
     }
 
-    /// While this program is root: what kinds need of root's own files.
+    /// Reads the root-owned files that the drivers need. This method must be called before root privileges are
+    /// dropped.
     void readAsRoot(Collection<App> apps) {
-        for (App app : apps) app.attachment().ifPresent(attachment -> keys.look(attachment.key()));
+        for (App app : apps) app.attachment().ifPresent(attachment -> keys.preload(attachment.key()));
     }
 
     List<KindDriver> kinds() {
         return List.copyOf(kinds.values());
     }
 
-    /// What settings must know of them.
+    /// Returns the traits of the app kinds, which are needed to read the settings.
     public AppKinds traits() {
         return traits;
     }
 
-    /// Why an app can't run on this machine, with the next step; empty when it can.
-    public Optional<String> obstacle(App app) {
+    /// Returns a message that says why the app cannot run on this machine and what to do, or empty if the app can
+    /// run.
+    public Optional<String> findProblem(App app) {
         KindDriver kind = kinds.get(app.kind());
         if (kind == null) return Optional.of("this version of Carrel does not support the app kind " + app.kind());
         if (app.service().flatMap(Service::front).isPresent() && !hasFront(app))
-            return Optional.of("`port` is only for app kinds that do not use HTTP (" + withFronts()
+            return Optional.of("`port` is only for app kinds that do not use HTTP (" + kindsWithFronts()
                     + "). Clients reach a service of kind " + app.kind() + " by its host name");
-        if (app.isContained() && !traits.has(app.kind(), KindTrait.FITS_IN_CONTAINERS))
+        if (app.runsInContainer() && !traits.has(app.kind(), KindTrait.FITS_IN_CONTAINERS))
             return Optional.of(
                     "apps of kind " + app.kind() + " cannot run in containers. To use a container, set `kind: "
                             + traits.namesWith(KindTrait.RUNS_ANY_IMAGE)
                             + "` and specify a command that serves HTTP on `{port}`");
-        return kind.obstacle(app);
+        return kind.startProblem(app);
     }
 
-    /// The same, with what would start it here.
-    public Optional<String> obstacle(App app, List<Launcher> launchers) {
-        Optional<Launcher> its =
-                launchers.stream().filter(launcher -> launcher.takes(app)).findFirst();
-        App reached = its.isPresent() && app.attachment().isPresent()
+    /// Returns the reason why the app cannot run on this machine, also checking the launcher that would start it.
+    public Optional<String> findProblem(App app, List<Launcher> launchers) {
+        Optional<Launcher> appLauncher =
+                launchers.stream().filter(launcher -> launcher.supports(app)).findFirst();
+        App reached = appLauncher.isPresent() && app.attachment().isPresent()
                 ? app.attachedTo(app.attachment()
                         .get()
-                        .at(its.get().reach(app.attachment().get().server())))
+                        .at(appLauncher
+                                .get()
+                                .resolveEndpoint(app.attachment().get().server())))
                 : app;
-        Optional<String> noWay = its.filter(Launcher::attaches).flatMap(launcher -> launcher.obstacle(app));
-        return noWay.or(() -> obstacle(reached)).or(() -> its.flatMap(launcher -> launcher.obstacle(app)));
+        Optional<String> attachProblem =
+                appLauncher.filter(Launcher::attaches).flatMap(launcher -> launcher.problem(app));
+        return attachProblem
+                .or(() -> findProblem(reached))
+                .or(() -> appLauncher.flatMap(launcher -> launcher.problem(app)));
     }
 
-    /// The same as `obstacle`, after a trial that may take some seconds.
-    public Optional<String> trial(App app) {
-        return obstacle(app).or(() -> Optional.ofNullable(kinds.get(app.kind())).flatMap(kind -> kind.trial(app)));
+    /// Performs the checks of `findProblem`, followed by a trial run that may take several seconds.
+    public Optional<String> runTrial(App app) {
+        return findProblem(app)
+                .or(() -> Optional.ofNullable(kinds.get(app.kind())).flatMap(kind -> kind.trial(app)));
     }
 
-    /// Whether its kind is reached through a port of its own.
+    /// Returns whether clients reach apps of this kind through a dedicated TCP port.
     public boolean hasFront(App app) {
         KindDriver kind = kinds.get(app.kind());
         return kind != null && kind.greeting().isPresent();
     }
 
-    private String withFronts() {
+    private String kindsWithFronts() {
         return kinds.values().stream()
                 .filter(kind -> kind.greeting().isPresent())
                 .map(kind -> kind.id().value())
                 .collect(Collectors.joining(", "));
     }
 
-    /// Whether its sessions need a home: their user's, or the app's storage.
+    /// Returns whether the app's sessions need a home directory, which is either the user's home or the app's
+    /// storage.
     public boolean keepsFiles(App app) {
         return app.storage().isPresent() || app.where().files().orElse(traits.has(app.kind(), KindTrait.KEEPS_FILES));
     }
 
-    /// How sessions of a kind are addressed. An adopted session's kind may be gone from the program: it is carried
-    /// plainly.
-    /// Whether its sessions can be started before their users are known.
-    public boolean warms(App app) {
+    /// Returns whether the app's sessions can be started before their users are known.
+    public boolean supportsWarmSessions(App app) {
         return traits().has(app.kind(), KindTrait.STARTS_FOR_ANYBODY)
                 && !keepsFiles(app)
                 && app.launching().container().stream()

@@ -2,17 +2,14 @@ package org.carrel.server;
 
 import java.io.IOException;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.carrel.auth.file.UsersFile;
 import org.carrel.auth.identity.FileUsers;
 import org.carrel.base.audit.AuditLine;
-import org.carrel.base.audit.AuditLog;
 import org.carrel.base.audit.AuditQuery;
 import org.carrel.cluster.Node;
 import org.carrel.cluster.rpc.NodeProtocol;
@@ -28,44 +25,32 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.backup.service.BackupDesk;
-import org.carrel.feature.fronts.service.Fronts;
-import org.carrel.feature.homes.service.HomeDesk;
-import org.carrel.feature.homes.service.ReplicaDesk;
-import org.carrel.feature.pools.service.Pools;
-import org.carrel.feature.publishing.service.PublishDesk;
-import org.carrel.feature.usage.SessionLedger;
-import org.carrel.feature.usage.api.Tally;
-import org.carrel.feature.usage.api.UsageQuery;
-import org.carrel.feature.usage.model.MachineFacts;
-import org.carrel.feature.usage.model.MachinePeriods.Ran;
 import org.carrel.launch.process.Directories;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.session.ServiceStatus;
 import org.carrel.session.WrittenFiles;
 import org.carrel.session.agent.Agent;
-import org.carrel.session.agent.ChildGauge;
-import org.carrel.session.agent.ChildKeeper;
-import org.carrel.session.agent.Connections;
-import org.carrel.session.agent.EndedLogs;
-import org.carrel.session.history.SessionHistory;
-import org.carrel.session.placement.NodeAnswers;
 import org.carrel.session.sharing.SharingAnswer;
 
 /// Implements [Node] for this node. The node's own pages and placements use it, and so do calls from other nodes.
 final class LocalNode implements Node {
-private static final int ACCOUNT_SECONDS = 5;
+    private static final int ACCOUNT_LOOKUP_TIMEOUT_SECONDS = 5;
 
-private final NodeContext node;
-private final Agent agent;
-private final SessionServices sessions;
-private final NodeProtocol protocol;
+    private final NodeContext node;
+    private final Agent agent;
+    private final SessionServices sessions;
+    private final NodeProtocol protocol;
 
-LocalNode(NodeContext node, SessionServices sessions, NodeProtocol protocol) { this.node = node; this.agent = sessions.agent; this.sessions = sessions; this.protocol = protocol; }
+    LocalNode(NodeContext node, SessionServices sessions, NodeProtocol protocol) {
+        this.node = node;
+        this.agent = sessions.agent;
+        this.sessions = sessions;
+        this.protocol = protocol;
+    }
 
-@Override
+    @Override
     public PlacementReply place(PlacementCall call) throws IOException, InterruptedException {
-        return sessions.placementHandler.answer(call);
+        return sessions.placementHandler.handle(call);
     }
 
     @Override
@@ -85,13 +70,13 @@ LocalNode(NodeContext node, SessionServices sessions, NodeProtocol protocol) { t
 
     @Override
     public void accessToken(SessionId id, String token) throws IOException {
-        agent.accessToken(id, token);
+        agent.updateAccessToken(id, token);
     }
 
     @Override
     public List<String> log(SessionId id, int lines) {
         List<String> present = agent.log(id, lines);
-        return present.isEmpty() ? sessions.endedLogs.last(id, lines) : present;
+        return present.isEmpty() ? sessions.endedLogs.lastLines(id, lines) : present;
     }
 
     @Override
@@ -126,7 +111,7 @@ LocalNode(NodeContext node, SessionServices sessions, NodeProtocol protocol) { t
 
     @Override
     public FileUsers fileUsers(String known) throws IOException {
-        return node.users.file.told(known);
+        return node.users.file.summarize(known);
     }
 
     @Override
@@ -136,19 +121,24 @@ LocalNode(NodeContext node, SessionServices sessions, NodeProtocol protocol) { t
 
     @Override
     public String account(UserId user) throws IOException, InterruptedException {
-        // no session of PAM is opened for a question from afar
+        // Do not open a PAM session for a remote query.
         Directories plain = Launchers.directories(node.settings).withPamService(Optional.empty());
-        FutureTask<String> lookup = new FutureTask<>(() -> ProcessLauncher.account(plain, user));
-        // the C library may ask a directory, and would keep a virtual thread's carrier meanwhile
+        FutureTask<String> lookup = new FutureTask<>(() -> ProcessLauncher.describeAccount(plain, user));
+        // Use a platform thread, because the C library may query a directory server and would pin a virtual thread's
+        // carrier.
         Thread.ofPlatform().daemon().name("account-lookup").start(lookup);
         try {
-            return lookup.get(ACCOUNT_SECONDS, TimeUnit.SECONDS);
+            return lookup.get(ACCOUNT_LOOKUP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException failed) {
             throw new IOException("this node could not look up the Linux account of " + user, failed);
         }
     }
 
     @Override
-    public <T> T api(Class<T> type) throws IOException { return node.extensions.find(type).orElseThrow(() -> new IOException("this node has no " + protocol.describe(type) + ", or the node is still starting"));
+    public <T> T api(Class<T> type) throws IOException {
+        return node.extensions
+                .find(type)
+                .orElseThrow(() -> new IOException(
+                        "this node has no " + protocol.describe(type) + ", or the node is still starting"));
     }
 }

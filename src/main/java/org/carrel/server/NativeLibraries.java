@@ -4,31 +4,33 @@ import java.io.File;
 import java.io.IOException;
 import java.util.stream.Stream;
 
-/// Where Netty unpacks its native part: without that there is no local socket and no `carrel upgrade`.
+/// Selects the directory into which Netty extracts its native library. The local socket and `carrel upgrade` both need
+/// that library.
 final class NativeLibraries {
-    /// Netty's name for it; read when its first class is used
-    private static final String DIRECTORY = "io.netty.native.workdir";
+    /// Netty reads this system property when its first class is used.
+    private static final String WORKDIR_PROPERTY = "io.netty.native.workdir";
 
-    /// several times what it has
-    private static final long ROOM_BYTES = 2 << 20;
+    /// The required free space, which is several times the library's size.
+    private static final long MIN_FREE_BYTES = 2 << 20;
 
     private NativeLibraries() {}
 
-    /// `/tmp` as usual; where that is full, another directory that everybody may write and programs may run from.
-    static void findRoom() {
-        if (System.getProperty(DIRECTORY) != null) return;
-        String usual = System.getProperty("java.io.tmpdir");
-        Stream.of(usual, "/var/tmp", "/dev/shm")
-                .filter(NativeLibraries::hasRoom)
+    /// Keeps the default temporary directory unless it is full. In that case, selects another world-writable
+    /// directory that allows execution.
+    static void selectDirectory() {
+        if (System.getProperty(WORKDIR_PROPERTY) != null) return;
+        String defaultDirectory = System.getProperty("java.io.tmpdir");
+        Stream.of(defaultDirectory, "/var/tmp", "/dev/shm")
+                .filter(NativeLibraries::hasSpace)
                 .findFirst()
-                .filter(found -> !found.equals(usual))
-                .ifPresent(found -> System.setProperty(DIRECTORY, found));
+                .filter(found -> !found.equals(defaultDirectory))
+                .ifPresent(found -> System.setProperty(WORKDIR_PROPERTY, found));
     }
 
-    private static boolean hasRoom(String directory) {
+    private static boolean hasSpace(String directory) {
         try {
             return File.createTempFile("carrel", null, new File(directory)).delete()
-                    && new File(directory).getUsableSpace() > ROOM_BYTES;
+                    && new File(directory).getUsableSpace() > MIN_FREE_BYTES;
         } catch (IOException full) {
             return false;
         }

@@ -15,29 +15,41 @@ import org.carrel.session.agent.SteadyClock;
 
 /// The parts of the core that open first: storage, users and apps. A [Feature] receives them when it opens.
 public final class NodeContext {
-public final Settings settings;
-public final Configuration configuration;
-/// The cluster key, which is empty if this node is not part of a cluster.
-public final Optional<ClusterKey> clusterKey;
-public final InstantSource time = SteadyClock.from(InstantSource.system());
-/// Closes everything that was added to it when the server closes.
-public final Closer closer;
-public final Extensions extensions = new Extensions();
-public final AuditLog audit;
-public final ReplicatedStore store;
-public final LegacyBridge legacy;
-public final UserServices users;
-public final AppServices apps;
-/// The node's identity in its cluster, which is empty without a cluster key.
-public final Optional<NodeIdentity> identity;
+    public final Settings settings;
+    public final Configuration configuration;
+    /// The cluster key, which is empty if this node is not part of a cluster.
+    public final Optional<ClusterKey> clusterKey;
+    public final InstantSource time = SteadyClock.from(InstantSource.system());
+    /// Closes everything that was added to it when the server closes.
+    public final Closer closer;
+    public final Extensions extensions = new Extensions();
+    public final AuditLog audit;
+    public final ReplicatedStore store;
+    public final LegacyBridge legacy;
+    public final UserServices users;
+    public final AppServices apps;
+    /// The node's identity in its cluster, which is empty without a cluster key.
+    public final Optional<NodeIdentity> identity;
 
-NodeContext(Settings settings, Configuration configuration, KindRegistry kinds, Launchers launchers, Optional<ClusterKey> clusterKey, Closer closer) throws IOException {
-this.settings = settings; this.configuration = configuration; this.clusterKey = clusterKey; this.closer = closer;
-audit = closer.add(AuditLog.open(Launchers.auditDirectory(settings), time));
-store = closer.add(ReplicatedStore.open(Launchers.storeDirectory(settings), time));
-legacy = closer.add(new LegacyBridge(settings.stateDirectory()));
-users = new UserServices(settings, store, legacy, launchers.passwordProviders(), clusterKey, audit, time, closer);
-apps = new AppServices(settings, configuration, kinds, closer.add(launchers.launcher()), users, audit, time, closer);
-identity = clusterKey.isPresent() ? Optional.of(ClusterServices.identity(settings)) : Optional.empty();
-}
+    NodeContext(
+            Settings settings,
+            Configuration configuration,
+            KindRegistry kinds,
+            Launchers launchers,
+            Optional<ClusterKey> clusterKey,
+            Closer closer)
+            throws IOException {
+        this.settings = settings;
+        this.configuration = configuration;
+        this.clusterKey = clusterKey;
+        this.closer = closer;
+        audit = closer.add(AuditLog.open(Launchers.auditDirectory(settings), time));
+        store = closer.add(ReplicatedStore.open(Launchers.storeDirectory(settings), time));
+        legacy = closer.add(new LegacyBridge(settings.stateDirectory()));
+        users = new UserServices(
+                settings, store, legacy, launchers.passwordProviders(), clusterKey, audit, time, closer);
+        apps = new AppServices(
+                settings, configuration, kinds, closer.add(launchers.launcher()), users, audit, time, closer);
+        identity = clusterKey.isPresent() ? Optional.of(ClusterServices.identity(settings)) : Optional.empty();
+    }
 }

@@ -3,23 +3,23 @@ package org.carrel.server;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import org.carrel.domain.session.PageError;
-import org.carrel.domain.session.SessionId;
-import org.carrel.session.PageErrors;
 import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.domain.session.PageError;
+import org.carrel.domain.session.SessionId;
+import org.carrel.session.PageErrors;
 
 /// Page errors in the replicated store: every node writes those of its sessions, and gateways read all (docs/adr/0064).
 final class PageErrorStore implements PageErrors {
     private static final int MAX_SESSIONS = 50_000;
-    private static final Duration KEPT = Duration.ofDays(32);
-    /// By session ID.
+    private static final Duration RETENTION = Duration.ofDays(32);
+    /// The records are keyed by session ID.
     private static final RecordType<PageError> TYPE = RecordType.of(
                     "page-errors", PageError.class, PageError::merged, MAX_SESSIONS)
             .writtenBy(NodeGroup.ALL_NODES)
-            .keptUntil(error -> error.last().plus(KEPT))
+            .keptUntil(error -> error.last().plus(RETENTION))
             .validIf((id, _) -> SessionId.isWellFormed(id));
 
     private final ReplicatedMap<PageError> errors;

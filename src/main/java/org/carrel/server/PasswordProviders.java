@@ -16,7 +16,8 @@ import org.carrel.config.PamSettings;
 import org.carrel.config.ProviderSettings;
 import org.carrel.domain.user.ProviderId;
 
-/// The providers whose people type their passwords here, and what they need of root.
+/// Sets up the identity providers that check passwords entered in Carrel (LDAP and PAM), including the steps that need
+/// root.
 public final class PasswordProviders implements AutoCloseable {
     private final List<ProviderSettings> settings;
     private final Map<ProviderId, PamProcess> pam = new HashMap<>();
@@ -25,23 +26,23 @@ public final class PasswordProviders implements AutoCloseable {
         this.settings = settings;
     }
 
-    /// To be called while this program is still root, if it ever is.
-    /// @throws IOException when it was installed without a library that a provider needs
-    public static PasswordProviders begin(List<ProviderSettings> settings) throws IOException {
+    /// Performs the privileged setup. Call this before root privileges are dropped.
+    /// @throws IOException if Carrel was installed without a library that a provider needs
+    public static PasswordProviders start(List<ProviderSettings> settings) throws IOException {
         PasswordProviders providers = new PasswordProviders(settings);
         for (ProviderSettings each : settings)
-            if (each.way() instanceof LdapSettings) PasswordProvider.openLdap();
-            else if (each.way() instanceof PamSettings service)
+            if (each.mechanism() instanceof LdapSettings) PasswordProvider.openLdap();
+            else if (each.mechanism() instanceof PamSettings service)
                 providers.pam.put(each.id(), PamProcess.open(PamService.of(service)));
         return providers;
     }
 
-    /// Those of the settings, in their order.
+    /// Creates the providers in the order in which they are configured.
     public List<PasswordProvider> open(InstantSource time) throws IOException {
         List<PasswordProvider> opened = new ArrayList<>();
         for (ProviderSettings each : settings)
-            if (each.way() instanceof LdapSettings ldap) opened.add(PasswordProvider.ldap(each.id(), ldap, time));
-            else if (each.way() instanceof PamSettings)
+            if (each.mechanism() instanceof LdapSettings ldap) opened.add(PasswordProvider.ldap(each.id(), ldap, time));
+            else if (each.mechanism() instanceof PamSettings)
                 opened.add(new PamProvider(each.id(), Objects.requireNonNull(pam.get(each.id())), time));
         return List.copyOf(opened);
     }

@@ -6,108 +6,108 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
-import org.carrel.gateway.Departure;
 import org.carrel.gateway.Gateway;
+import org.carrel.gateway.GatewayHandoff;
 import org.carrel.gateway.restart.HandedConnection;
-import org.carrel.gateway.restart.Message.Use;
+import org.carrel.gateway.restart.HandoverMessage.Use;
 import org.carrel.gateway.restart.Successor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The last days of a gateway whose place was taken: what is under way goes to its end, also through the door; each
-/// connection that comes to rest is given to the one who took over.
+/// Drains the old gateway after a hot restart. Requests in progress finish, including those from other nodes, and each
+/// connection is handed to the new gateway when it becomes idle.
 final class RetiredGateway {
     private static final Logger log = LoggerFactory.getLogger(RetiredGateway.class);
-    private static final long BRISK_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long BRISK_MILLIS = 10;
-    private static final long CALM_MILLIS = 100;
+    private static final long FAST_POLL_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long FAST_POLL_MILLIS = 10;
+    private static final long SLOW_POLL_MILLIS = 100;
 
-    /// Who took over.
-    interface Heir {
-        /// The sockets stay the caller's.
-        void give(HandedConnection handedConnection) throws IOException;
+    /// The gateway that receives the connections.
+    interface Receiver {
+        /// Hands a connection over to the new gateway.
+        void handOver(HandedConnection handedConnection) throws IOException;
 
-        void busy(List<Use> uses) throws IOException;
+        void reportInUse(List<Use> uses) throws IOException;
 
-        static Heir of(Successor successor) {
-            return new Heir() {
+        static Receiver of(Successor successor) {
+            return new Receiver() {
                 @Override
-                public void give(HandedConnection handedConnection) throws IOException {
-                    successor.give(handedConnection);
+                public void handOver(HandedConnection handedConnection) throws IOException {
+                    successor.sendConnection(handedConnection);
                     handedConnection.drop();
                 }
 
                 @Override
-                public void busy(List<Use> uses) throws IOException {
-                    successor.busy(uses);
+                public void reportInUse(List<Use> uses) throws IOException {
+                    successor.reportBusy(uses);
                 }
             };
         }
 
-        /// in the same program, after a successor that failed
-        static Heir of(Gateway gateway, RetiredSessions counts) {
-            return new Heir() {
+        /// Returns a receiver in this process, for rolling back a failed hot restart.
+        static Receiver of(Gateway gateway, PredecessorSessionLeases counts) {
+            return new Receiver() {
                 @Override
-                public void give(HandedConnection handedConnection) {
+                public void handOver(HandedConnection handedConnection) {
                     gateway.adopt(handedConnection);
                 }
 
                 @Override
-                public void busy(List<Use> uses) {
-                    counts.uses(uses);
+                public void reportInUse(List<Use> uses) {
+                    counts.update(uses);
                 }
             };
         }
     }
 
-    private final Departure departure;
-    private final IntSupplier throughDoor;
-    private final Heir heir;
-    private boolean heirGone;
+    private final GatewayHandoff handoff;
+    private final IntSupplier peerStreams;
+    private final Receiver receiver;
+    private boolean receiverGone;
 
-    /// @param throughDoor connections of other nodes' users, which end by themselves
-    RetiredGateway(Departure departure, IntSupplier throughDoor, Heir heir) {
-        this.departure = departure;
-        this.throughDoor = throughDoor;
-        this.heir = heir;
+    /// @param peerStreams supplies the number of session streams from other nodes, which end by themselves
+    RetiredGateway(GatewayHandoff handoff, IntSupplier peerStreams, Receiver receiver) {
+        this.handoff = handoff;
+        this.peerStreams = peerStreams;
+        this.receiver = receiver;
     }
 
-    /// Blocks until nothing is left, the deadline is over, or somebody is in a hurry.
-    void run(Duration deadline, BooleanSupplier hurry) throws InterruptedException {
-        long began = System.nanoTime();
-        while (departure.connections() + throughDoor.getAsInt() > 0) {
-            long past = System.nanoTime() - began;
-            if (past > deadline.toNanos() || hurry.getAsBoolean()) break;
-            departure.sweep();
-            for (HandedConnection handedConnection : departure.parcels()) give(handedConnection);
-            tell(departure.staying());
-            TimeUnit.MILLISECONDS.sleep(past < BRISK_NANOS ? BRISK_MILLIS : CALM_MILLIS);
+    /// Blocks until no connections remain, the deadline passes or `stopRequested` returns true.
+    void run(Duration deadline, BooleanSupplier stopRequested) throws InterruptedException {
+        long startNanos = System.nanoTime();
+        while (handoff.connections() + peerStreams.getAsInt() > 0) {
+            long elapsed = System.nanoTime() - startNanos;
+            if (elapsed > deadline.toNanos() || stopRequested.getAsBoolean()) break;
+            handoff.sweep();
+            for (HandedConnection handedConnection : handoff.takeHandedOver()) handOver(handedConnection);
+            reportRemaining(handoff.remaining());
+            TimeUnit.MILLISECONDS.sleep(elapsed < FAST_POLL_PERIOD_NANOS ? FAST_POLL_MILLIS : SLOW_POLL_MILLIS);
         }
-        for (HandedConnection handedConnection : departure.parcels()) give(handedConnection);
-        tell(List.of());
+        for (HandedConnection handedConnection : handoff.takeHandedOver()) handOver(handedConnection);
+        reportRemaining(List.of());
         log.info(
                 "finished draining connections cut_off={} took_s={}",
-                departure.connections() + throughDoor.getAsInt(),
-                TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began));
+                handoff.connections() + peerStreams.getAsInt(),
+                TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos));
     }
 
-    private void give(HandedConnection handedConnection) {
+    private void handOver(HandedConnection handedConnection) {
         try {
-            if (!heirGone) {
-                heir.give(handedConnection);
+            if (!receiverGone) {
+                receiver.handOver(handedConnection);
                 return;
             }
         } catch (IOException gone) {
-            heirGone = true;
+            receiverGone = true;
         }
         handedConnection.drop();
     }
 
-    private void tell(List<Use> uses) {
+    private void reportRemaining(List<Use> uses) {
         try {
-            if (!heirGone) heir.busy(uses);
+            if (!receiverGone) receiver.reportInUse(uses);
         } catch (IOException gone) {
-            heirGone = true; // whoever comes after it adopts; what is under way here still ends well
+            receiverGone = true; // Requests in progress still finish, and the next process adopts the sessions.
         }
     }
 }

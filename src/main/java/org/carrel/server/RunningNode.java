@@ -6,4 +6,9 @@ import org.carrel.session.placement.Placements;
 
 /// The parts of the core that a [Feature] can use in the last step of its startup.
 /// @param certificate the TLS certificate of the public listener, if it has one
-public record RunningNode(SessionServices sessions, ClusterServices cluster, Placements placements, WebServices web, Optional<ListenerCertificate> certificate) {}
+public record RunningNode(
+        SessionServices sessions,
+        ClusterServices cluster,
+        Placements placements,
+        WebServices web,
+        Optional<ListenerCertificate> certificate) {}

@@ -11,31 +11,32 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.carrel.base.ProgramVersion;
+import org.carrel.cluster.legacy.LegacyBridge;
+import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.config.Configuration;
 import org.carrel.config.Settings;
 import org.carrel.domain.session.End;
-import org.carrel.gateway.Departure;
+import org.carrel.gateway.GatewayHandoff;
 import org.carrel.gateway.restart.ControlSocket;
 import org.carrel.gateway.restart.HandedConnection;
-import org.carrel.gateway.restart.Listening;
-import org.carrel.gateway.restart.Message.Me;
+import org.carrel.gateway.restart.HandoverMessage.Me;
+import org.carrel.gateway.restart.ListeningSocket;
 import org.carrel.gateway.restart.Successor;
 import org.carrel.launch.Launcher;
-import org.carrel.cluster.legacy.LegacyBridge;
-import org.carrel.cluster.trust.ClusterKey;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A server from its opening to the signal that ends it, or to the successor that takes its place.
+/// Runs a server from startup until a signal stops it or a new process takes over.
 public final class ServerProcess {
     private static final Logger log = LoggerFactory.getLogger(ServerProcess.class);
-    private static final int BACK_TRIES = 60;
-    private static final Duration FAREWELL = Duration.ofSeconds(20);
+    private static final int MAX_REOPEN_ATTEMPTS = 60;
+    private static final Duration SESSION_STOP_TIMEOUT = Duration.ofSeconds(20);
 
-    /// What a kind of run does before it is open, says when it is, and does before it closes.
-    public interface Manner {
-        /// With the rights this program was started with; the starter comes up meanwhile.
+    /// Hooks that let a command customize the server's startup and shutdown.
+    public interface Lifecycle {
+        /// Called before the server opens and before root privileges are dropped, while the starter is
+        /// launching.
         default void opening() throws IOException, InterruptedException {}
 
         default Path uids(Settings settings) {
@@ -47,7 +48,7 @@ public final class ServerProcess {
         void closing(Server server) throws InterruptedException;
     }
 
-    public static final Manner LEAVING_SESSIONS = new Manner() {
+    public static final Lifecycle KEEPING_SESSIONS = new Lifecycle() {
         @Override
         public void opened(Server server) {
             System.out.println("Carrel is at " + server.publicAddress());
@@ -55,92 +56,93 @@ public final class ServerProcess {
 
         @Override
         public void closing(Server server) {
-            // sessions go on; the next start adopts them
+            // Sessions keep running, and the next start adopts them.
         }
     };
 
-    /// Where nothing outlives this program: nobody new comes, who is served may finish, and then the sessions end here
-    /// rather than by a kill. A node without sessions takes leave of its cluster.
-    public static Manner endingSessions(Duration drain) {
-        return new Manner() {
+    /// Returns the hooks for an environment in which sessions cannot outlive this process. At shutdown, new
+    /// sessions are refused, connected clients may finish, and all sessions are then stopped gracefully. A node
+    /// without sessions leaves its cluster.
+    public static Lifecycle endingSessions(Duration drain) {
+        return new Lifecycle() {
             @Override
             public void opened(Server server) {
-                LEAVING_SESSIONS.opened(server);
+                KEEPING_SESSIONS.opened(server);
             }
 
             @Override
             public void closing(Server server) throws InterruptedException {
-                server.agent().takeNoMore();
-                server.awaitQuietFronts(drain);
-                int left = server.agent().stopAll(new End.Stopped("the end of this node"), FAREWELL);
-                if (left > 0)
+                server.agent().stopAcceptingSessions();
+                server.awaitIdleFronts(drain);
+                int remaining = server.agent().stopAll(new End.Stopped("the end of this node"), SESSION_STOP_TIMEOUT);
+                if (remaining > 0)
                     log.warn(
                             "some sessions did not stop before the timeout still_running={} timeout_s={}",
-                            left,
-                            FAREWELL.toSeconds());
+                            remaining,
+                            SESSION_STOP_TIMEOUT.toSeconds());
             }
         };
     }
 
-    private final Optional<RootAhead> ahead;
+    private final Optional<RootPreloader> preloader;
     private final Settings settings;
     private final Configuration configuration;
     private final KindRegistry plugIns;
-    private final Manner manner;
-    /// a successor, or nobody: the signal to end
-    private final BlockingQueue<Optional<Successor>> asked = new LinkedBlockingQueue<>();
+    private final Lifecycle lifecycle;
+    /// The requests to stop. Each is either a process that wants to take over, or empty for a shutdown signal.
+    private final BlockingQueue<Optional<Successor>> stopRequests = new LinkedBlockingQueue<>();
 
-    private volatile @Nullable Server present;
+    private volatile @Nullable Server current;
 
-    /// @param ahead begun by this program; empty without root
+    /// @param preloader the preloader that this process started; empty if it is not running as root
     public ServerProcess(
-            Optional<RootAhead> ahead,
+            Optional<RootPreloader> preloader,
             Settings settings,
             Configuration configuration,
             KindRegistry plugIns,
-            Manner manner) {
-        this.ahead = ahead;
+            Lifecycle lifecycle) {
+        this.preloader = preloader;
         this.settings = settings;
         this.configuration = configuration;
         this.plugIns = plugIns;
-        this.manner = manner;
+        this.lifecycle = lifecycle;
     }
 
-    /// Blocks until TERM or INT, or until a successor has taken over and everything here has ended.
-    /// @param rehearsal of one that takes over, before anybody waits for it
-    /// @return exit status
-    public int until(Me me, TakeOver from, Runnable rehearsal)
-            throws IOException, StartException, InterruptedException {
+    /// Runs the server until SIGTERM or SIGINT, or until a new process has taken over and all remaining requests
+    /// have finished.
+    /// @param warmUpTask a warm-up task that runs before a takeover, while no client is waiting yet
+    /// @return the exit status
+    public int run(Me me, TakeOver from, Runnable warmUpTask) throws IOException, StartException, InterruptedException {
         CountDownLatch done = new CountDownLatch(1);
         Thread hook = new Thread(() -> {
-            asked.add(Optional.empty());
+            stopRequests.add(Optional.empty());
             try {
-                done.await(); // the JVM ends when its hooks have ended
+                done.await(); // The JVM exits as soon as its shutdown hooks return.
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
         });
-        List<Listening> listening = StartupChecks.forRoot(settings, from.listeners());
-        try (Launchers launchers = Launchers.begin(ahead, settings, manner.uids(settings));
-                SpareMemory _ = SpareMemory.begin()) {
-            manner.opening();
-            Optional<ClusterKey> clusterKey = ClusterServices.key(settings);
+        List<ListeningSocket> listening = StartupChecks.bindPrivilegedPorts(settings, from.listeners());
+        try (Launchers launchers = Launchers.start(preloader, settings, lifecycle.uids(settings));
+                HeapTrimmer _ = HeapTrimmer.start()) {
+            lifecycle.opening();
+            Optional<ClusterKey> clusterKey = ClusterServices.loadKey(settings);
             plugIns.readAsRoot(settings.apps());
-            launchers.giveUpRoot(settings);
-            if (from.isReal()) {
-                StartupChecks.users(settings.usersFile());
-                rehearse(launchers, rehearsal);
+            launchers.dropRootPrivileges(settings);
+            if (from.hasPredecessor()) {
+                StartupChecks.checkUsersFile(settings.usersFile());
+                warmUp(launchers, warmUpTask);
             }
             from.receive();
             Server server = Server.open(settings, configuration, plugIns, launchers, clusterKey, listening);
-            present = server;
+            current = server;
             Runtime.getRuntime().addShutdownHook(hook);
-            if (from.isReal()) from.begin(server);
+            if (from.hasPredecessor()) from.complete(server);
             else {
                 server.accept();
-                manner.opened(server);
+                lifecycle.opened(server);
             }
-            Optional<ControlSocket> control = control(me);
+            Optional<ControlSocket> control = openControlSocket(me);
             try {
                 serve(server, launchers, clusterKey, control);
             } finally {
@@ -152,34 +154,34 @@ public final class ServerProcess {
         return 0;
     }
 
-    /// What is slow the first time is done once before anybody waits for it.
-    private static void rehearse(Launchers launchers, Runnable rehearsal) throws IOException {
+    /// Runs the code that is slow on first use, before any client has to wait for it.
+    private static void warmUp(Launchers launchers, Runnable warmUpTask) throws IOException {
         try (Launcher launcher = launchers.launcher()) {
             launcher.scan();
         }
-        rehearsal.run();
+        warmUpTask.run();
     }
 
-    private Optional<ControlSocket> control(Me me) {
+    private Optional<ControlSocket> openControlSocket(Me me) {
         try {
             return Optional.of(ControlSocket.open(
                     TakeOver.controlSocket(settings),
                     me,
                     this::listeners,
-                    successor -> asked.add(Optional.of(successor))));
-        } catch (IOException | IllegalArgumentException without) {
+                    successor -> stopRequests.add(Optional.of(successor))));
+        } catch (IOException | IllegalArgumentException failure) {
             log.warn(
                     "`carrel upgrade` will not work, because the control socket could not be opened cause=\"{}\"",
-                    without.toString());
+                    failure.toString());
             return Optional.empty();
         }
     }
 
-    private List<Listening> listeners(boolean door) throws IOException {
-        Server now = present;
+    private List<ListeningSocket> listeners(boolean includePeerPort) throws IOException {
+        Server now = current;
         if (now == null) throw new IOException("Carrel is still starting");
-        List<Listening> all = new ArrayList<>(now.gateway().duplicates());
-        if (door) all.addAll(now.doorListening());
+        List<ListeningSocket> all = new ArrayList<>(now.gateway().duplicateListeners());
+        if (includePeerPort) all.addAll(now.peerListeners());
         return all;
     }
 
@@ -188,29 +190,30 @@ public final class ServerProcess {
             throws IOException, InterruptedException {
         Server server = first;
         while (true) {
-            Optional<Successor> next = asked.take();
+            Optional<Successor> next = stopRequests.take();
             if (next.isEmpty()) {
                 try (Server last = server) {
-                    manner.closing(last);
+                    lifecycle.closing(last);
                 }
                 return;
             }
             try (Successor successor = next.get()) {
-                Optional<HotRestart> begun = begin(server, successor);
-                if (begun.isEmpty()) continue;
-                HotRestart hotRestart = begun.get();
-                Server left = server;
-                if (hotRestart.to(successor)) {
+                Optional<HotRestart> started = startHotRestart(server, successor);
+                if (started.isEmpty()) continue;
+                HotRestart hotRestart = started.get();
+                Server oldServer = server;
+                if (hotRestart.handOverTo(successor)) {
                     control.ifPresent(ControlSocket::close);
-                    leave(left, hotRestart.departure(), successor);
+                    drainAfterHandoff(oldServer, hotRestart.departure(), successor);
                     return;
                 }
-                server = again(left, hotRestart, launchers, clusterKey);
+                server = rollBack(oldServer, hotRestart, launchers, clusterKey);
             }
         }
     }
 
-    private static Optional<HotRestart> begin(Server server, Successor successor) throws InterruptedException {
+    private static Optional<HotRestart> startHotRestart(Server server, Successor successor)
+            throws InterruptedException {
         if (LegacyBridge.predatesStore(successor.version())) {
             successor.refuse("version " + successor.version() + " cannot read the users, tokens and apps that version "
                     + ProgramVersion.current().number() + " has stored. Nothing was changed. To downgrade,"
@@ -218,36 +221,38 @@ public final class ServerProcess {
             return Optional.empty();
         }
         try {
-            return Optional.of(HotRestart.begin(server, successor.takesDoor()));
+            return Optional.of(HotRestart.start(server, successor.takesPeerPort()));
         } catch (IOException impossible) {
             successor.refuse(String.valueOf(impossible.getMessage()));
             return Optional.empty();
         }
     }
 
-    private void leave(Server server, Departure departure, Successor successor) throws InterruptedException {
-        int left = departure.connections() + server.sessionStreams();
+    private void drainAfterHandoff(Server server, GatewayHandoff handoff, Successor successor)
+            throws InterruptedException {
+        int remaining = handoff.connections() + server.sessionStreams();
         System.out.println("carrel: process " + successor.pid() + " took over"
-                + (left == 0 ? "" : "; this process will exit after finishing " + left + " requests"));
-        new RetiredGateway(departure, server::sessionStreams, RetiredGateway.Heir.of(successor))
-                .run(settings.upgradeDrain(), this::isToEnd);
-        server.closeRest();
+                + (remaining == 0 ? "" : "; this process will exit after finishing " + remaining + " requests"));
+        new RetiredGateway(handoff, server::sessionStreams, RetiredGateway.Receiver.of(successor))
+                .run(settings.upgradeDrain(), this::isShutdownRequested);
+        server.closeAfterHandoff();
     }
 
-    private boolean isToEnd() {
-        return asked.stream().anyMatch(Optional::isEmpty);
+    private boolean isShutdownRequested() {
+        return stopRequests.stream().anyMatch(Optional::isEmpty);
     }
 
-    /// Whoever is connected waits meanwhile, so what stands in the way for a moment is waited for.
-    private Server open(HotRestart hotRestart, Launchers launchers, Optional<ClusterKey> clusterKey)
+    /// Reopens the server after a failed hot restart. Failures are retried, because they may be transient and
+    /// clients are still waiting.
+    private Server reopen(HotRestart hotRestart, Launchers launchers, Optional<ClusterKey> clusterKey)
             throws IOException, InterruptedException {
         for (int tries = 1; ; tries++) {
-            List<Listening> listening = new ArrayList<>();
-            for (Listening kept : hotRestart.listeners()) listening.add(kept.duplicate());
+            List<ListeningSocket> listening = new ArrayList<>();
+            for (ListeningSocket kept : hotRestart.listeners()) listening.add(kept.duplicate());
             try {
                 return Server.open(settings, configuration, plugIns, launchers, clusterKey, listening);
             } catch (IOException failed) {
-                if (tries == BACK_TRIES) throw failed;
+                if (tries == MAX_REOPEN_ATTEMPTS) throw failed;
                 log.error(
                         "could not resume serving requests after a failed hot"
                                 + " restart (Carrel will try again) attempts={} cause=\"{}\"",
@@ -258,30 +263,31 @@ public final class ServerProcess {
         }
     }
 
-    /// The successor failed with the place half given: it is taken back.
-    private Server again(Server left, HotRestart hotRestart, Launchers launchers, Optional<ClusterKey> clusterKey)
+    /// Rolls back a hot restart in which the new process failed during the handover.
+    private Server rollBack(
+            Server oldServer, HotRestart hotRestart, Launchers launchers, Optional<ClusterKey> clusterKey)
             throws IOException, InterruptedException {
-        Server server = open(hotRestart, launchers, clusterKey);
-        present = server;
-        hotRestart.listeners().forEach(Listening::close);
+        Server server = reopen(hotRestart, launchers, clusterKey);
+        current = server;
+        hotRestart.listeners().forEach(ListeningSocket::close);
         server.accept();
-        for (HandedConnection handedConnection : hotRestart.parcels())
+        for (HandedConnection handedConnection : hotRestart.retainedConnections())
             server.gateway().adopt(handedConnection);
         RetiredGateway rest = new RetiredGateway(
                 hotRestart.departure(),
-                left::sessionStreams,
-                RetiredGateway.Heir.of(server.gateway(), new RetiredSessions(server.agent())));
+                oldServer::sessionStreams,
+                RetiredGateway.Receiver.of(server.gateway(), new PredecessorSessionLeases(server.agent())));
         Thread.ofPlatform().daemon().name("lingering").start(() -> {
             try {
-                rest.run(settings.upgradeDrain(), this::isToEnd);
+                rest.run(settings.upgradeDrain(), this::isShutdownRequested);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
-            left.closeRest();
+            oldServer.closeAfterHandoff();
         });
         log.info(
                 "the hot restart was rolled back connections={}",
-                hotRestart.parcels().size());
+                hotRestart.retainedConnections().size());
         return server;
     }
 }

@@ -6,57 +6,65 @@ import java.time.InstantSource;
 import java.util.Map;
 import org.carrel.base.Closer;
 import org.carrel.server.metrics.Metrics;
-import org.carrel.server.metrics.SessionTally;
+import org.carrel.server.metrics.SessionMetricsRecorder;
 import org.carrel.session.Homes;
 import org.carrel.session.SessionExtras;
 import org.carrel.session.agent.Agent;
-import org.carrel.session.agent.EndedLogs;
 import org.carrel.session.agent.PageErrorMonitor;
-import org.carrel.session.history.SessionEntries;
+import org.carrel.session.agent.SessionLogArchive;
+import org.carrel.session.history.SessionAuditor;
 import org.carrel.session.history.SessionHistory;
 import org.carrel.session.placement.GrantStore;
-import org.carrel.session.placement.NodeAnswers;
+import org.carrel.session.placement.PlacementCallHandler;
 
 /// Opens the agent, which adopts the running sessions, and the components that observe this node's sessions.
 public final class SessionServices {
-/// The time just before the agent opened.
-public final Instant openedAt;
-public final Agent agent;
-public final Metrics metrics;
-public final Homes homes;
-final PageErrorStore pageErrors;
-final EndedLogs endedLogs;
-final SessionHistory history;
-final NodeAnswers placementHandler;
-final GrantStore grants;
+    /// The time just before the agent opened.
+    public final Instant openedAt;
+    public final Agent agent;
+    public final Metrics metrics;
+    public final Homes homes;
+    final PageErrorStore pageErrors;
+    final SessionLogArchive endedLogs;
+    final SessionHistory history;
+    final PlacementCallHandler placementHandler;
+    final GrantStore grants;
 
-SessionServices(NodeContext node) throws IOException {
-InstantSource time = node.time;
-Closer closer = node.closer;
-SettingsMapping settingsMapping = new SettingsMapping(node.settings);
-SessionExtras extras = node.extensions.find(SessionExtras.class).orElse(SessionExtras.NONE);
-openedAt = time.instant();
-agent = closer.add(Agent.open(settingsMapping.agent(node.apps.processLauncher), node.apps.catalog(), node.apps.launchers, node.apps.kinds.kinds(), time, node.users.tokenProviders.beside(extras), node.users.statuses));
-node.apps.sources.spare(agent::directories);
-            pageErrors = new PageErrorStore(node.store);
-            closer.add(new PageErrorMonitor(agent, pageErrors::report, time));
-            metrics = closer.add(new Metrics(agent));
-            closer.add(new SessionTally(agent, metrics, time));
-            closer.add(new SessionEntries(agent, node.audit, time));
-            endedLogs = closer.add(new EndedLogs(
-                    agent, agent::log, agent.writtenFiles()::deleteBefore, settingsMapping.endedLogs(), time));
-            history = closer.add(new SessionHistory(agent, Launchers.historyFile(node.settings), node.users.statuses, time));
-            metrics.counter(
-                    "carrel.audit.entries", "Number of entries written to the audit log", Map.of(), node.audit::written);
-            metrics.counter(
-                    "carrel.audit.lost",
-                    "Number of audit entries that went to Carrel's main"
-                            + " log because the audit log could not be written",
-                    Map.of(),
-                    node.audit::lost);
+    SessionServices(NodeContext node) throws IOException {
+        InstantSource time = node.time;
+        Closer closer = node.closer;
+        SettingsMapping settingsMapping = new SettingsMapping(node.settings);
+        SessionExtras extras = node.extensions.find(SessionExtras.class).orElse(SessionExtras.NONE);
+        openedAt = time.instant();
+        agent = closer.add(Agent.open(
+                settingsMapping.agent(node.apps.processLauncher),
+                node.apps.catalog(),
+                node.apps.launchers,
+                node.apps.kinds.kinds(),
+                time,
+                node.users.tokenProviders.addTo(extras),
+                node.users.statuses));
+        node.apps.sources.enableCleanup(agent::appDirectoriesInUse);
+        pageErrors = new PageErrorStore(node.store);
+        closer.add(new PageErrorMonitor(agent, pageErrors::report, time));
+        metrics = closer.add(new Metrics(agent));
+        closer.add(new SessionMetricsRecorder(agent, metrics, time));
+        closer.add(new SessionAuditor(agent, node.audit, time));
+        endedLogs = closer.add(new SessionLogArchive(
+                agent, agent::log, agent.writtenFiles()::deleteBefore, settingsMapping.endedLogs(), time));
+        history =
+                closer.add(new SessionHistory(agent, Launchers.historyFile(node.settings), node.users.statuses, time));
+        metrics.counter(
+                "carrel.audit.entries", "Number of entries written to the audit log", Map.of(), node.audit::written);
+        metrics.counter(
+                "carrel.audit.lost",
+                "Number of audit entries that went to Carrel's main"
+                        + " log because the audit log could not be written",
+                Map.of(),
+                node.audit::lost);
 
-            homes = node.extensions.find(Homes.class).orElse(Homes.SHARED);
-placementHandler = new NodeAnswers(node.settings.node().name(), agent, homes, time);
-grants = new GrantStore(node.store.map(GrantStore.TYPE), node.users.registry);
-}
+        homes = node.extensions.find(Homes.class).orElse(Homes.SHARED);
+        placementHandler = new PlacementCallHandler(node.settings.node().name(), agent, homes, time);
+        grants = new GrantStore(node.store.map(GrantStore.TYPE), node.users.registry);
+    }
 }

@@ -11,20 +11,20 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import org.carrel.session.agent.AgentSettings;
-import org.carrel.session.agent.EndedLogs;
 import org.carrel.base.ProgramVersion;
 import org.carrel.config.Settings;
 import org.carrel.domain.route.Addresses;
+import org.carrel.gateway.GatewayLimits;
 import org.carrel.gateway.GatewaySettings;
-import org.carrel.gateway.Limits;
 import org.carrel.gateway.tls.ListenerCertificate;
 import org.carrel.launch.Launcher;
+import org.carrel.session.agent.AgentSettings;
+import org.carrel.session.agent.SessionLogArchive;
 
-/// What the parts of a server are told, as the settings have it.
+/// Derives the configuration of the server's components from the settings.
 public record SettingsMapping(Settings settings) {
     AgentSettings agent(Launcher launcher) {
-        AgentSettings usual = AgentSettings.of(
+        AgentSettings defaults = AgentSettings.of(
                 settings.node().name(),
                 ProgramVersion.current().toString(),
                 Launchers.agentDirectory(settings),
@@ -32,65 +32,65 @@ public record SettingsMapping(Settings settings) {
                 settings.node().capacity(),
                 launcher.isolation());
         return new AgentSettings(
-                usual.node(),
-                usual.version(),
-                usual.stateDirectory(),
-                usual.runDirectory(),
-                usual.capacity(),
-                usual.reservationLife(),
-                usual.endedKept(),
-                usual.sampleInterval(),
+                defaults.node(),
+                defaults.version(),
+                defaults.stateDirectory(),
+                defaults.runDirectory(),
+                defaults.capacity(),
+                defaults.reservationTimeout(),
+                defaults.endedRetention(),
+                defaults.sampleInterval(),
                 settings.limits().diskReserveBytes(),
                 settings.limits().logBytes(),
-                usual.logCopies(),
-                usual.isolation(),
+                defaults.logCopies(),
+                defaults.isolation(),
                 settings.node().labels());
     }
 
-    EndedLogs.Plan endedLogs() {
-        return new EndedLogs.Plan(
+    SessionLogArchive.Options endedLogs() {
+        return new SessionLogArchive.Options(
                 Launchers.sessionLogDirectory(settings),
                 settings.sessionLogs().keep(),
-                settings.sessionLogs().syslog() ? EndedLogs.Plan.LOGGER : List.of());
+                settings.sessionLogs().syslog() ? SessionLogArchive.Options.LOGGER : List.of());
     }
 
     GatewaySettings gateway(Optional<ListenerCertificate> certificate) {
         Settings.Limits limits = settings.limits();
-        GatewaySettings usual =
+        GatewaySettings defaults =
                 GatewaySettings.on(socketAddress(settings.listen().getFirst()));
-        Limits.Counts counts = Limits.Counts.DEFAULT;
-        Limits.Silences silences = Limits.Silences.DEFAULT;
+        GatewayLimits.Counts counts = GatewayLimits.Counts.DEFAULT;
+        GatewayLimits.Timeouts timeouts = GatewayLimits.Timeouts.DEFAULT;
         return new GatewaySettings(
                 settings.listen().stream().map(SettingsMapping::socketAddress).toList(),
-                new Limits(
-                        new Limits.Sizes(
+                new GatewayLimits(
+                        new GatewayLimits.Sizes(
                                 limits.headBytes(),
                                 limits.headers(),
                                 limits.pageBodyBytes(),
                                 limits.websocketFrameBytes()),
-                        new Limits.Counts(
+                        new GatewayLimits.Counts(
                                 limits.connections(),
                                 limits.connectionsPerAddress(),
                                 counts.requestsPerConnection(),
-                                counts.pagesAtOnce(),
+                                counts.concurrentPages(),
                                 counts.eventStreams(),
                                 counts.upstreamPerSession(),
                                 counts.idleUpstreamPerSession()),
-                        new Limits.Silences(
+                        new GatewayLimits.Timeouts(
                                 limits.headTimeout(),
-                                limits.bodySilence(),
+                                limits.bodyIdleTimeout(),
                                 limits.keepAlive(),
                                 limits.connectTimeout(),
-                                limits.answerSilence(),
-                                silences.upstreamIdle(),
-                                silences.stall(),
-                                silences.ping(),
-                                silences.recheck())),
+                                limits.responseIdleTimeout(),
+                                timeouts.upstreamIdle(),
+                                timeouts.stall(),
+                                timeouts.ping(),
+                                timeouts.recheck())),
                 settings.drain(),
                 settings.trustedProxies(),
                 certificate.map(it -> it::context),
-                usual.eventLoops(),
-                usual.nativeEpoll(),
+                defaults.eventLoops(),
+                defaults.nativeEpoll(),
                 Optional.of(Launchers.localSocket(settings)));
     }
 
@@ -98,7 +98,8 @@ public record SettingsMapping(Settings settings) {
         return new InetSocketAddress(listen.address(), listen.port());
     }
 
-    /// The names this program answers for: the configured ones, localhost and the machine's own addresses.
+    /// Returns the host names that Carrel serves: the configured names, localhost and the machine's own IP
+    /// addresses.
     public Addresses addresses() throws IOException {
         Set<String> hosts = new HashSet<>(settings.hosts());
         hosts.add("localhost");

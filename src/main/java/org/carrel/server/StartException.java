@@ -6,33 +6,33 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/// Carrel didn't start; the message is the sentence its user reads, with the next step.
+/// Signals that Carrel could not start. The message is shown to the user and says what to do.
 public final class StartException extends Exception {
-    public StartException(String sentence) {
-        super("carrel: not started: " + sentence);
+    public StartException(String reason) {
+        super("carrel: not started: " + reason);
     }
 
-    private StartException(String sentence, Exception cause) {
-        super("carrel: not started: " + sentence, cause);
+    private StartException(String reason, Exception cause) {
+        super("carrel: not started: " + reason, cause);
     }
 
     private StartException(Exception cause, String message) {
         super(message, cause);
     }
 
-    /// The messages of the JDK's exceptions about files are bare paths; here they become sentences.
+    /// Wraps a failure in a readable message, because the JDK's file exceptions often contain only a path.
     public static StartException of(Exception cause) {
-        return new StartException(sentence(cause), cause);
+        return new StartException(describe(cause), cause);
     }
 
-    /// The same, for a program whose log is not on the terminal.
+    /// Wraps a failure and names the log file, for a process that does not log to the terminal.
     public static StartException of(Exception cause, Path log) {
         String message =
                 cause instanceof StartException ? cause.getMessage() : of(cause).getMessage();
         return new StartException(cause, message + "\ncarrel: the log is in " + log);
     }
 
-    private static String sentence(Exception cause) {
+    private static String describe(Exception cause) {
         return switch (cause) {
             case AccessDeniedException denied ->
                 denied.getFile() + ": permission denied for user " + System.getProperty("user.name");

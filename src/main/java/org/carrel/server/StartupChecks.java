@@ -13,56 +13,62 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.auth.pam.PamService;
+import org.carrel.base.file.LockFile;
+import org.carrel.base.file.WriteFault;
 import org.carrel.config.PamSettings;
 import org.carrel.config.ProviderSettings;
 import org.carrel.config.Settings;
-import org.carrel.base.file.LockFile;
-import org.carrel.base.file.WriteFault;
-import org.carrel.gateway.restart.Listening;
+import org.carrel.gateway.restart.ListeningSocket;
 import org.carrel.launch.process.ProcessLauncher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Looks at what most often keeps Carrel from starting, before anything is written or started, so that the answer is
-/// one sentence. What changes between this look and the start is still found then, only less kindly said.
+/// Checks for the most common causes of a failed start before anything is started, so that each can be reported in one
+/// clear message. A problem that arises after these checks still stops the start, but with a less helpful message.
 public final class StartupChecks {
     private static final Logger log = LoggerFactory.getLogger(StartupChecks.class);
-    /// of the agent, made at the first start
+    /// The agent's lock file, which is created at the first start.
     private static final String LOCK = "lock";
 
-    private static final Path FIRST_FREE_PORT = Path.of("/proc/sys/net/ipv4/ip_unprivileged_port_start");
+    private static final Path UNPRIVILEGED_PORT_START = Path.of("/proc/sys/net/ipv4/ip_unprivileged_port_start");
 
     private StartupChecks() {}
 
-    /// How the user of this command names another state directory and another address, as in `--state DIR`.
-    public record Words(String anotherState, String anotherAddress) {}
+    /// The options that error messages suggest for choosing another state directory or address, such as `--state
+    /// DIR`.
+    public record OptionHints(String anotherState, String anotherAddress) {}
 
-    /// @param here sockets that are there already: their addresses are ours, and so is the state directory
-    public static void look(Settings settings, Words words, List<Listening> here) throws IOException, StartException {
+    /// Runs all checks.
+    /// @param inherited the sockets inherited from a previous process; their addresses and the state directory are
+    ///     expected to be in use
+    public static void run(Settings settings, OptionHints hints, List<ListeningSocket> inherited)
+            throws IOException, StartException {
         Path state = Launchers.agentDirectory(settings);
-        mayWrite(state, words);
-        if (here.isEmpty()) nobodyElse(state, settings.stateDirectory(), words);
+        checkWritable(state, hints);
+        if (inherited.isEmpty()) checkNotRunning(state, settings.stateDirectory(), hints);
         for (Settings.Listen listen : settings.listen())
-            if (here.stream().noneMatch(it -> it.isAt(socketAddress(listen)))) free(listen, words);
-        settings.providers().forEach(StartupChecks::service);
+            if (inherited.stream().noneMatch(it -> it.isBoundTo(socketAddress(listen)))) checkPortFree(listen, hints);
+        settings.providers().forEach(StartupChecks::checkPamService);
         settings.pamService()
-                .flatMap(ProcessLauncher::withoutPam)
-                .ifPresent(why -> log.warn("cannot start sessions under users' Linux accounts cause=\"{}\"", why));
+                .flatMap(ProcessLauncher::pamProblem)
+                .ifPresent(
+                        reason -> log.warn("cannot start sessions under users' Linux accounts cause=\"{}\"", reason));
     }
 
-    /// No reason not to start: others can sign in, and sessions may run.
-    private static void service(ProviderSettings provider) {
-        if (provider.way() instanceof PamSettings pam)
+    /// Warns about a missing PAM service. This does not prevent startup, because other sign-in methods and sessions
+    /// still work.
+    private static void checkPamService(ProviderSettings provider) {
+        if (provider.mechanism() instanceof PamSettings pam)
             PamService.of(pam)
-                    .absence()
-                    .ifPresent(why -> log.warn(
+                    .missingFileProblem()
+                    .ifPresent(reason -> log.warn(
                             "sign-in through an identity provider is not working provider={} because=\"{}\"",
                             provider.id(),
-                            why));
+                            reason));
     }
 
-    /// Of Carrel with users of its administrator's own.
-    public static void users(Path file) throws StartException {
+    /// Checks that the users file exists and is readable.
+    public static void checkUsersFile(Path file) throws StartException {
         if (!Files.exists(file))
             throw new StartException(
                     "the users file " + file + " does not exist. Create an empty file with `install -m 640 /dev/null "
@@ -73,67 +79,69 @@ public final class StartupChecks {
                     + "; change the file's owner or permissions");
     }
 
-    /// A disk that takes nothing just now is no reason to leave its running sessions without a way to them.
-    private static void mayWrite(Path directory, Words words) throws StartException {
+    /// Checks that the directory is writable. A full or read-only disk only causes a warning, so that running
+    /// sessions stay reachable.
+    private static void checkWritable(Path directory, OptionHints hints) throws StartException {
         try {
             Files.createDirectories(directory);
             Files.delete(Files.createTempFile(directory, "may-write", null));
         } catch (IOException refused) {
-            String why = WriteFault.reason(refused);
-            if (WriteFault.isOfDisk(refused) && Files.exists(directory.resolve(LOCK)))
+            String reason = WriteFault.reason(refused);
+            if (WriteFault.isDiskFault(refused) && Files.exists(directory.resolve(LOCK)))
                 log.warn(
                         "the state directory is not writable directory={} because=\"{}\" next=\"free some disk"
                                 + " space; until then, running sessions keep working but new sessions cannot start\"",
                         directory,
-                        why);
+                        reason);
             else
                 throw new StartException(
                         "could not write to " + directory + " as user " + System.getProperty("user.name") + " ("
-                                + refused.getClass().getSimpleName() + ": " + why
+                                + refused.getClass().getSimpleName() + ": " + reason
                                 + "). Free some disk space, change the directory's owner, or choose another directory with "
-                                + words.anotherState());
+                                + hints.anotherState());
         }
     }
 
-    private static void nobodyElse(Path agent, Path state, Words words) throws IOException, StartException {
+    private static void checkNotRunning(Path agent, Path state, OptionHints hints) throws IOException, StartException {
         if (isInUse(agent))
             throw new StartException("Carrel is already running with the state directory " + state
                     + ". To restart it without disconnecting users, run `systemctl reload"
                     + " carrel`. If Carrel is not a systemd service, run `carrel upgrade`"
-                    + " instead. To run a second Carrel, choose another directory with " + words.anotherState());
+                    + " instead. To run a second Carrel, choose another directory with " + hints.anotherState());
     }
 
-    /// @param agent directory of the agent's own files
+    /// @param agent the agent's state directory
     public static boolean isInUse(Path agent) throws IOException {
         if (!Files.exists(agent.resolve(LOCK))) return false;
-        Optional<FileChannel> lock = LockFile.take(agent.resolve(LOCK));
+        Optional<FileChannel> lock = LockFile.tryLock(agent.resolve(LOCK));
         if (lock.isPresent()) lock.get().close();
         return lock.isEmpty();
     }
 
-    private static void free(Settings.Listen listen, Words words) throws IOException, StartException {
+    private static void checkPortFree(Settings.Listen listen, OptionHints hints) throws IOException, StartException {
         if (listen.port() == 0) return;
-        // bound but never listening: a client that came just now would be taken and then reset
+        // Bind without listening, because a client that connected now would be accepted and then reset.
         try (Socket probe = new Socket()) {
             probe.setReuseAddress(true);
             probe.bind(socketAddress(listen));
         } catch (SocketException refused) {
             throw new StartException("could not listen on " + listen.host() + ":" + listen.port() + " ("
                     + refused.getMessage() + "). Find the process that uses the port with `ss -ltnp 'sport = :"
-                    + listen.port() + "'`, or choose another port with " + words.anotherAddress());
+                    + listen.port() + "'`, or choose another port with " + hints.anotherAddress());
         }
     }
 
-    /// What must listen while this program is still root: ports that are for root alone, as far as they aren't here.
-    /// @return `here` and these
-    static List<Listening> forRoot(Settings settings, List<Listening> here) throws IOException {
-        List<Listening> all = new ArrayList<>(here);
+    /// Binds the privileged ports that were not inherited, while this process is still root.
+    /// @return the sockets in `inherited`, followed by the newly bound sockets
+    static List<ListeningSocket> bindPrivilegedPorts(Settings settings, List<ListeningSocket> inherited)
+            throws IOException {
+        List<ListeningSocket> all = new ArrayList<>(inherited);
         if (!Privileges.isRoot()) return all;
-        int free = firstFreePort();
+        int free = firstUnprivilegedPort();
         for (Settings.Listen listen : settings.listen()) {
             InetSocketAddress address = socketAddress(listen);
-            if (listen.port() > 0 && listen.port() < free && here.stream().noneMatch(it -> it.isAt(address)))
-                all.add(Listening.bind(address));
+            if (listen.port() > 0 && listen.port() < free && inherited.stream().noneMatch(it -> it.isBoundTo(address)))
+                all.add(ListeningSocket.bind(address));
         }
         return all;
     }
@@ -142,10 +150,9 @@ public final class StartupChecks {
         return new InetSocketAddress(listen.address(), listen.port());
     }
 
-    private static int firstFreePort() {
-        // one read of many bytes: files of sysctl give nothing from the second read on, and readString begins with one
-        // byte
-        try (InputStream in = Files.newInputStream(FIRST_FREE_PORT)) {
+    private static int firstUnprivilegedPort() {
+        // Use a single read. Sysctl files return nothing on a second read, and readString starts by reading one byte.
+        try (InputStream in = Files.newInputStream(UNPRIVILEGED_PORT_START)) {
             byte[] bytes = new byte[16];
             int count = Math.max(0, in.read(bytes));
             return Integer.parseInt(new String(bytes, 0, count, StandardCharsets.US_ASCII).trim());

@@ -3,9 +3,9 @@ package org.carrel.server;
 import java.nio.file.Path;
 import org.carrel.config.Settings;
 
-/// The directories in which Carrel's own user stores state. The state directory itself belongs to root, so each of
-/// these is created and handed over before root is given up (`Launchers`). A new constant needs nothing else to be
-/// handed over and to be included in backups (`BackupScope`).
+/// The subdirectories in which Carrel's unprivileged user stores state. The state directory itself belongs to root, so
+/// `Launchers` creates each subdirectory and changes its owner before root is dropped. A new constant is automatically
+/// set up in this way and included in backups (see `BackupScope`).
 public enum StateDirectory {
     /// The agent's journal and sockets. Sessions' files are elsewhere and belong to their users.
     AGENT("agent"),

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import org.carrel.base.ProgramVersion;
 import org.carrel.config.Settings;
 import org.carrel.gateway.restart.HandedConnection;
-import org.carrel.gateway.restart.Listening;
-import org.carrel.gateway.restart.Message.Me;
+import org.carrel.gateway.restart.HandoverMessage.Me;
+import org.carrel.gateway.restart.ListeningSocket;
 import org.carrel.gateway.restart.Predecessor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,10 +22,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// A start in the place of a running Carrel, or one in nobody's place.
+/// The new process's part of a hot restart. In a normal start, there is no previous process and the methods do nothing.
 public final class TakeOver {
     private static final Logger log = LoggerFactory.getLogger(TakeOver.class);
-    private static final TakeOver OF_NOBODY = new TakeOver(Optional.empty());
+    private static final TakeOver NONE = new TakeOver(Optional.empty());
 
     private final Optional<Predecessor> predecessor;
     private final List<HandedConnection> handedConnections = new ArrayList<>();
@@ -35,8 +35,9 @@ public final class TakeOver {
         this.predecessor = predecessor;
     }
 
-    /// The option of commands that start a Carrel, and their words for the one that comes after.
-    public static final class Wish {
+    /// The `--take-over` option of the commands that start Carrel. It also records their arguments for the next
+    /// process.
+    public static final class Options {
         private static final Pattern SETTING = Pattern.compile("CARREL_(?!TOKEN|URL|SESSION).*|XDG_.*|NOTIFY_SOCKET");
 
         @Spec(Spec.Target.MIXEE)
@@ -47,35 +48,36 @@ public final class TakeOver {
                 description = "Replace the Carrel process that uses this state directory, as `carrel upgrade` does.")
         private boolean takeOver;
 
-        /// To be called before root is given up.
-        public TakeOver ask(Settings settings) throws IOException, StartException {
-            if (!takeOver) return OF_NOBODY;
-            Optional<Predecessor> there = Predecessor.ask(
+        /// Contacts the running process if a takeover was requested. Call this before root privileges are
+        /// dropped.
+        public TakeOver request(Settings settings) throws IOException, StartException {
+            if (!takeOver) return NONE;
+            Optional<Predecessor> running = Predecessor.requestHandover(
                     controlSocket(settings), ProgramVersion.current().toString());
-            if (there.isEmpty()) {
-                say("no Carrel process is using " + settings.stateDirectory() + "; starting normally");
-                return OF_NOBODY;
+            if (running.isEmpty()) {
+                print("no Carrel process is using " + settings.stateDirectory() + "; starting normally");
+                return NONE;
             }
             boolean root = Privileges.isRoot();
-            if (root != (there.get().uid() == 0))
+            if (root != (running.get().uid() == 0))
                 throw new StartException(
                         root
                                 ? "the running Carrel was not started as root; run this command as the user who started it"
                                 : "the running Carrel was started as root; run this command as root too");
-            say("preparing to replace process " + there.get().pid() + " (version "
-                    + there.get().version() + ")");
-            return new TakeOver(there);
+            print("preparing to replace process " + running.get().pid() + " (version "
+                    + running.get().version() + ")");
+            return new TakeOver(running);
         }
 
-        /// This program, as one that comes after it must know it.
-        public Me me() throws IOException {
+        /// Describes this process for a later process that takes over from it.
+        public Me describeProcess() throws IOException {
             Map<String, String> settings = new TreeMap<>(System.getenv());
             settings.keySet().removeIf(name -> !SETTING.matcher(name).matches());
             return new Me(
                     ProcessHandle.current().pid(),
                     Privileges.isRoot() ? 0 : Privileges.uid(),
                     ProgramVersion.current().toString(),
-                    words(
+                    successorArguments(
                             spec == null
                                     ? List.of()
                                     : spec.root().commandLine().getParseResult().originalArgs()),
@@ -83,15 +85,17 @@ public final class TakeOver {
                     settings);
         }
 
-        /// Without passwords, which a process that takes over needs no more, and without the wanted itself.
-        static List<String> words(List<String> given) {
-            List<String> words = new ArrayList<>();
+        /// Returns the arguments without `--take-over` and without passwords, which the next process does not
+        /// need.
+        static List<String> successorArguments(List<String> given) {
+            List<String> arguments = new ArrayList<>();
             for (int i = 0; i < given.size(); i++) {
-                String word = given.get(i);
-                if (word.equals("--password")) i++;
-                else if (!word.startsWith("--password=") && !word.equals("--take-over")) words.add(word);
+                String argument = given.get(i);
+                if (argument.equals("--password")) i++;
+                else if (!argument.startsWith("--password=") && !argument.equals("--take-over"))
+                    arguments.add(argument);
             }
-            return words;
+            return arguments;
         }
     }
 
@@ -99,18 +103,19 @@ public final class TakeOver {
         return Launchers.agentDirectory(settings).resolve("control.sock");
     }
 
-    public boolean isReal() {
+    public boolean hasPredecessor() {
         return predecessor.isPresent();
     }
 
-    public List<Listening> listeners() {
+    public List<ListeningSocket> listeners() {
         return predecessor.map(Predecessor::listeners).orElse(List.of());
     }
 
-    /// Everything is prepared: gets what the predecessor has. A predecessor that dies over it leaves its place free.
+    /// Receives the previous process's connections once this process is ready. If that process dies meanwhile, this
+    /// one starts normally.
     void receive() throws IOException, StartException {
         if (predecessor.isEmpty()) return;
-        say("ready; taking over the connections");
+        print("ready; taking over the connections");
         try {
             busy = predecessor.get().receive(handedConnections);
         } catch (Predecessor.RefusedException refused) {
@@ -118,7 +123,7 @@ public final class TakeOver {
             throw new StartException("process " + predecessor.get().pid()
                     + " refused to hand over its connections and keeps running: " + refused.getMessage());
         } catch (EOFException died) {
-            say("process " + predecessor.get().pid() + " exited during the handover; starting normally");
+            print("process " + predecessor.get().pid() + " exited during the handover; starting normally");
         } catch (IOException broken) {
             drop();
             throw broken;
@@ -130,11 +135,11 @@ public final class TakeOver {
         handedConnections.clear();
     }
 
-    /// The place is ours: everything that came is taken up, and what comes later.
-    void begin(Server server) throws IOException, InterruptedException {
+    /// Completes the takeover by serving the received connections and any that are handed over later.
+    void complete(Server server) throws IOException, InterruptedException {
         if (predecessor.isEmpty()) return;
         Predecessor before = predecessor.get();
-        before.took();
+        before.confirmTakeover();
         server.accept();
         handedConnections.forEach(server.gateway()::adopt);
         log.info(
@@ -142,18 +147,18 @@ public final class TakeOver {
                 before.pid(),
                 handedConnections.size(),
                 busy);
-        say(ProcessHandle.current().pid() + " took over from " + before.pid()
+        print(ProcessHandle.current().pid() + " took over from " + before.pid()
                 + (busy == 0 ? "" : "; process " + before.pid() + " is finishing " + busy + " requests"));
         handedConnections.clear();
         before.inheritOutputs();
-        RetiredSessions staying = new RetiredSessions(server.agent());
+        PredecessorSessionLeases staying = new PredecessorSessionLeases(server.agent());
         Thread.ofPlatform()
                 .daemon()
                 .name("predecessor")
-                .start(() -> before.follow(server.gateway()::adopt, staying::uses));
+                .start(() -> before.receiveRemaining(server.gateway()::adopt, staying::update));
     }
 
-    public static void say(String line) {
+    public static void print(String line) {
         System.out.println("carrel: " + line);
     }
 }

@@ -12,9 +12,9 @@ import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.SessionExtras;
 
-/// The providers whose access tokens come into their users' sessions, as the settings say.
-/// @param users whom no file names
-record TokenProviders(Set<ProviderId> those, Function<UserId, Optional<RegisteredUser>> users) {
+/// The identity providers that are configured to pass access tokens into their users' sessions.
+/// @param users looks a user up in the user registry
+record TokenProviders(Set<ProviderId> providerIds, Function<UserId, Optional<RegisteredUser>> users) {
     static TokenProviders of(List<ProviderSettings> providers, Function<UserId, Optional<RegisteredUser>> users) {
         return new TokenProviders(
                 providers.stream()
@@ -24,27 +24,28 @@ record TokenProviders(Set<ProviderId> those, Function<UserId, Optional<Registere
                 users);
     }
 
-    /// @return empty for all whose sessions get none, among them who is shut out
-    Optional<RegisteredUser> holder(Owner owner) {
+    /// Returns the registered user whose sessions receive a token. The result is empty for all other owners,
+    /// including disabled users.
+    Optional<RegisteredUser> eligibleUser(Owner owner) {
         return owner instanceof UserId user
                 ? users.apply(user)
                         .filter(RegisteredUser::isActive)
                         .filter(it -> it.subject()
-                                .filter(subject -> those.contains(subject.provider()))
+                                .filter(subject -> providerIds.contains(subject.provider()))
                                 .isPresent())
                 : Optional.empty();
     }
 
-    /// What sessions are given, with a place for the token.
-    SessionExtras beside(SessionExtras others) {
-        return those.isEmpty()
+    /// Extends the given session extras so that eligible sessions can receive an access token.
+    SessionExtras addTo(SessionExtras others) {
+        return providerIds.isEmpty()
                 ? others
                 : (session, app, path) -> {
                     SessionExtras.Pieces pieces = others.of(session, app, path);
                     return new SessionExtras.Pieces(
                             pieces.environment(),
                             pieces.labels(),
-                            holder(session.owner()).isPresent());
+                            eligibleUser(session.owner()).isPresent());
                 };
     }
 }

@@ -19,13 +19,13 @@ import org.carrel.auth.file.FileAuthenticator;
 import org.carrel.auth.file.UsersFile;
 import org.carrel.auth.header.HeaderProviders;
 import org.carrel.auth.identity.UserStatuses;
-import org.carrel.auth.registry.NamesElsewhere;
 import org.carrel.auth.registry.ProviderEnrolments;
-import org.carrel.auth.registry.ProviderWatch;
-import org.carrel.auth.registry.UserDesk;
-import org.carrel.auth.registry.UserRegister;
+import org.carrel.auth.registry.ProviderUserMonitor;
+import org.carrel.auth.registry.RemoteUserNames;
+import org.carrel.auth.registry.UserRegistry;
+import org.carrel.auth.registry.UserService;
+import org.carrel.base.AlertSource;
 import org.carrel.base.Closer;
-import org.carrel.base.Troubles;
 import org.carrel.base.audit.Audit;
 import org.carrel.cluster.legacy.LegacyBridge;
 import org.carrel.cluster.legacy.LegacyCredentials;
@@ -39,97 +39,118 @@ import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.UserId;
-import org.carrel.server.health.DifferingUsers;
+import org.carrel.server.health.UsersFileMismatchAlerts;
 
 /// Opens the users file, the user registry, the identity providers and authentication.
 public final class UserServices {
-public final UsersFile file;
-public final UserRegister registry;
-/// Looks up users in the users file first, and then in the registry.
-public final UserDirectory directory;
-public final UserStatuses statuses;
-public final UserDesk administration;
-public final Auth auth;
-final ProviderSignIn providers;
-final TokenProviders tokenProviders;
-private final ProviderEnrolments enrolments;
-private final List<PasswordProvider> passwordProviders;
-/// Until the node is connected to its cluster, no name is known to be free.
-private volatile NamesElsewhere otherNodes;
+    public final UsersFile file;
+    public final UserRegistry registry;
+    /// Looks up users in the users file first, and then in the registry.
+    public final UserDirectory directory;
+    public final UserStatuses statuses;
+    public final UserService administration;
+    public final Auth auth;
+    final ProviderSignIn providers;
+    final TokenProviders tokenProviders;
+    private final ProviderEnrolments enrolments;
+    private final List<PasswordProvider> passwordProviders;
+    /// Until the node is connected to its cluster, no name is known to be free.
+    private volatile RemoteUserNames otherNodes;
 
-UserServices(Settings settings, ReplicatedStore store, LegacyBridge legacy, PasswordProviders unopened, Optional<ClusterKey> clusterKey, Audit audit, InstantSource time, Closer closer) throws IOException {
-otherNodes = _ -> new NamesElsewhere.Standing.Untold(settings.node().name());
-NamesElsewhere namesOnOtherNodes = name -> otherNodes.of(name);
-file = closer.add(UsersFile.open(settings.usersFile()));
-            registry = new UserRegister(store, time);
-            
-            legacy.add(new LegacyUsers(store, registry));
-            registry.follow(file);
-            legacy.add(new LegacyUids(registry));
-            directory = file.or(registry);
-            statuses = new UserStatuses(registry, this::statusOf, directory::version);
-            enrolments = new ProviderEnrolments(
-                    registry,
-                    file,
-                    namesOnOtherNodes,
-                    settings.providers().stream()
-                            .collect(Collectors.toMap(ProviderSettings::id, ProviderSettings::groups)),
-                    time);
-            passwordProviders = unopened.open(time);
-            HeaderProviders proxies = new HeaderProviders(settings.providers());
-            administration = new UserDesk(
-                    registry,
-                    file,
-                    namesOnOtherNodes,
-                    proxies.ids(),
-                    OidcProviders.ids(settings.providers()));
-            auth = Auth.open(
-                    Launchers.authDirectory(settings),
-                    store,
-                    registry,
-                    clusterKey.flatMap(key -> key.derived(ClusterServices.COOKIES)),
-                    directory,
-                    Stream.concat(
-                                    Stream.of(new FileAuthenticator(
-                                            file, registry::byPassword, administration::mustSignInAtProvider)),
-                                    passwordProviders.stream())
-                            .toList(),
-                    enrolments,
-                    proxies,
-                    time,
-                    audit);
-            legacy.add(new LegacyCredentials(store, auth, registry, time));
-            // not the steady one: a clock that was put right since the start would still be called wrong
-            InstantSource wallTime = InstantSource.system();
-            providers = auth.signInAt(OidcProviders.open(settings.providers(), settings.portal(), wallTime), wallTime);
+    UserServices(
+            Settings settings,
+            ReplicatedStore store,
+            LegacyBridge legacy,
+            PasswordProviders unopened,
+            Optional<ClusterKey> clusterKey,
+            Audit audit,
+            InstantSource time,
+            Closer closer)
+            throws IOException {
+        otherNodes =
+                _ -> new RemoteUserNames.Availability.Unknown(settings.node().name());
+        RemoteUserNames namesOnOtherNodes = name -> otherNodes.check(name);
+        file = closer.add(UsersFile.open(settings.usersFile()));
+        registry = new UserRegistry(store, time);
 
-            tokenProviders = TokenProviders.of(settings.providers(), registry::user);
-}
+        legacy.add(new LegacyUsers(store, registry));
+        registry.follow(file);
+        legacy.add(new LegacyUids(registry));
+        directory = file.or(registry);
+        statuses = new UserStatuses(registry, this::statusOf, directory::version);
+        enrolments = new ProviderEnrolments(
+                registry,
+                file,
+                namesOnOtherNodes,
+                settings.providers().stream().collect(Collectors.toMap(ProviderSettings::id, ProviderSettings::groups)),
+                time);
+        passwordProviders = unopened.open(time);
+        HeaderProviders proxies = new HeaderProviders(settings.providers());
+        administration = new UserService(
+                registry, file, namesOnOtherNodes, proxies.ids(), OidcProviders.ids(settings.providers()));
+        auth = Auth.open(
+                Launchers.authDirectory(settings),
+                store,
+                registry,
+                clusterKey.flatMap(key -> key.tryDerive(ClusterServices.COOKIES)),
+                directory,
+                Stream.concat(
+                                Stream.of(new FileAuthenticator(
+                                        file, registry::passwordEntry, administration::mustSignInAtProvider)),
+                                passwordProviders.stream())
+                        .toList(),
+                enrolments,
+                proxies,
+                time,
+                audit);
+        legacy.add(new LegacyCredentials(store, auth, registry, time));
+        // Use the wall clock, because the monotonic clock would not reflect a correction made after startup.
+        InstantSource wallTime = InstantSource.system();
+        providers =
+                auth.providerSignIn(OidcProviders.open(settings.providers(), settings.portal(), wallTime), wallTime);
 
-/// Starts comparing users with the other nodes and with the identity providers.
-void connect(NodeContext node, ClusterServices cluster) {
-otherNodes = new OtherUsersFiles(cluster.views, cluster.nodes, node.time);
-Map<ProviderId, SubjectLookup> lookups = providers.lookups();
-            passwordProviders.forEach(it -> lookups.put(it.id(), it));
-            LookupDuty duty = new LookupDuty(
-                    node.settings.node().name(), cluster::isGateway, cluster.views, auth.tokens()::holders, node.time);
-            ProviderWatch providerWatch =  node.closer.add(new ProviderWatch(lookups, registry, enrolments, duty, node.time));
-            if (!tokenProviders.those().isEmpty())
-                node.closer.add(new SessionTokens(tokenProviders, duty, providerWatch::ask, cluster.views, cluster.nodes, node.time))
-                        .open();
-            for (Troubles alerts : List.of(registry, providerWatch, enrolments, new DifferingUsers(cluster.views, cluster.nodes, () -> file.told("")))) node.extensions.provide(Troubles.class, alerts);
-}
+        tokenProviders = TokenProviders.of(settings.providers(), registry::user);
+    }
 
-/// Returns all users who can sign in on this node, sorted by name.
-public List<Principal> all() {
-Stream<Account> registered = administration.list().stream().filter(it -> file.find(it.user()).isEmpty()).flatMap(it -> administration.account(it.user()).stream());
-return Stream.concat(file.accounts().stream(), registered).map(Account::principal).sorted(Comparator.comparing(Principal::user)).toList();
-}
+    /// Starts comparing users with the other nodes and with the identity providers.
+    void connect(NodeContext node, ClusterServices cluster) {
+        otherNodes = new RemoteUsersFiles(cluster.views, cluster.nodes, node.time);
+        Map<ProviderId, SubjectLookup> lookups = providers.lookups();
+        passwordProviders.forEach(it -> lookups.put(it.id(), it));
+        ProviderLookupAssignment duty = new ProviderLookupAssignment(
+                node.settings.node().name(), cluster::isGateway, cluster.views, auth.tokens()::holders, node.time);
+        ProviderUserMonitor providerWatch =
+                node.closer.add(new ProviderUserMonitor(lookups, registry, enrolments, duty, node.time));
+        if (!tokenProviders.providerIds().isEmpty())
+            node.closer
+                    .add(new SessionTokenRefresher(
+                            tokenProviders, duty, providerWatch::checkNow, cluster.views, cluster.nodes, node.time))
+                    .open();
+        for (AlertSource alerts : List.of(
+                registry,
+                providerWatch,
+                enrolments,
+                new UsersFileMismatchAlerts(cluster.views, cluster.nodes, () -> file.summarize(""))))
+            node.extensions.provide(AlertSource.class, alerts);
+    }
 
-public boolean canSignIn(UserId name) { return directory.find(name).isPresent(); }
+    /// Returns all users who can sign in on this node, sorted by name.
+    public List<Principal> all() {
+        Stream<Account> registered = administration.list().stream()
+                .filter(it -> file.find(it.user()).isEmpty())
+                .flatMap(it -> administration.account(it.user()).stream());
+        return Stream.concat(file.accounts().stream(), registered)
+                .map(Account::principal)
+                .sorted(Comparator.comparing(Principal::user))
+                .toList();
+    }
 
-/// The directory leaves out disabled users, but the registry still has them.
-private UserStatus statusOf(UserId name) {
+    public boolean canSignIn(UserId name) {
+        return directory.find(name).isPresent();
+    }
+
+    /// The directory leaves out disabled users, but the registry still has them.
+    private UserStatus statusOf(UserId name) {
         Optional<Account> account = directory.find(name);
         if (account.isPresent()) return new UserStatus.Active(account.get().groups());
         // The user may be in the users file of other nodes only.
@@ -137,5 +158,4 @@ private UserStatus statusOf(UserId name) {
                 registry.user(name).isPresent() && !registry.historyOf(name).belongsToUsersFile();
         return isRegistered ? new UserStatus.Disabled() : new UserStatus.Unknown();
     }
-
-    }
+}

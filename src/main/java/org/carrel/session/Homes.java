@@ -4,9 +4,9 @@ import java.util.Optional;
 import org.carrel.domain.placement.HomeLocation;
 import org.carrel.domain.session.SessionKey;
 
-/// Where users' files are, and what follows from it for sessions that have to do with them.
+/// Tracks where home directories are stored, and restricts the sessions that use them accordingly.
 public interface Homes {
-    /// For a placement: where a session of this key has to be.
+    /// Returns where a session with this key must be placed to reach its home.
     HomeLocation of(SessionKey key);
 
     /// Waits briefly until this node has compared the user's home with its replicas.
@@ -15,20 +15,22 @@ public interface Homes {
         return true;
     }
 
-    /// Why this node can't begin it: its user's files are elsewhere, or on their way. A sentence.
-    Optional<String> obstacle(SessionKey key);
+    /// Returns the reason why this node cannot start the session, such as a home that is on another node or is
+    /// being moved.
+    Optional<String> homeProblem(SessionKey key);
 
-    /// Begins something, or doesn't, while no files are taken away from under it.
-    <T> T beginning(SessionKey key, Beginning<T> what) throws InterruptedException;
+    /// Runs an attempt to start a session, and prevents homes from being moved away in the meantime.
+    <T> T withStartLock(SessionKey key, StartAttempt<T> attempt) throws InterruptedException;
 
-    /// This node has begun it: from now on its user's files are here, if they weren't anywhere yet.
-    void began(SessionKey key);
+    /// Records that this node has started the session. If the user had no home yet, this node becomes the home
+    /// node.
+    void recordStart(SessionKey key);
 
-    interface Beginning<T> {
-        T begin() throws InterruptedException;
+    interface StartAttempt<T> {
+        T start() throws InterruptedException;
     }
 
-    /// Everywhere alike.
+    /// The implementation for a shared file system, on which every node can reach every home.
     Homes SHARED = new Homes() {
         @Override
         public HomeLocation of(SessionKey key) {
@@ -36,18 +38,18 @@ public interface Homes {
         }
 
         @Override
-        public Optional<String> obstacle(SessionKey key) {
+        public Optional<String> homeProblem(SessionKey key) {
             return Optional.empty();
         }
 
         @Override
-        public <T> T beginning(SessionKey key, Beginning<T> what) throws InterruptedException {
-            return what.begin();
+        public <T> T withStartLock(SessionKey key, StartAttempt<T> attempt) throws InterruptedException {
+            return attempt.start();
         }
 
         @Override
-        public void began(SessionKey key) {
-            // nothing depends on it
+        public void recordStart(SessionKey key) {
+            // Shared homes have no location to record.
         }
     };
 }

@@ -3,18 +3,18 @@ package org.carrel.session;
 import java.util.Optional;
 import org.carrel.domain.session.End;
 
-/// How far a start has come.
-/// @param ahead starts in line before this one; 0 unless the stage is QUEUED
-/// @param percent of its image; 0 unless the stage is FETCHING
-/// @param end   when the stage is FAILED
+/// The progress of a session's start.
+/// @param ahead the number of starts queued before this one, or 0 unless the stage is QUEUED
+/// @param percent how much of the image has been pulled, or 0 unless the stage is FETCHING
+/// @param end the cause of the failure, if the stage is FAILED
 public record Progress(Stage stage, int ahead, int percent, Optional<End> end) {
     public enum Stage {
         RESERVED,
         QUEUED,
-        /// the image it comes in is on its way to the node
+        /// The node is pulling the app's container image.
         FETCHING,
         STARTING,
-        /// launched; not answering yet
+        /// The app has been launched but does not respond yet.
         ANSWERING,
         READY,
         FAILED

@@ -14,7 +14,8 @@ import org.carrel.domain.session.SessionState.Reserved;
 import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.session.Progress.Stage;
 
-/// The stages of one start, read from the views. One reader; ends after READY or FAILED.
+/// Reports the progress of one session's start by following the views. The feed has a single reader, and ends after
+/// READY or FAILED.
 public final class ProgressFeed implements Feed<Progress> {
     private final Feed<View> views;
     private final SessionId id;
@@ -27,8 +28,8 @@ public final class ProgressFeed implements Feed<Progress> {
     }
 
     @Override
-    public Optional<Progress> next(Duration patience) throws InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
+    public Optional<Progress> next(Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (!finished) {
             Optional<View> view = views.next(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
             if (view.isEmpty()) return Optional.empty();
@@ -53,7 +54,7 @@ public final class ProgressFeed implements Feed<Progress> {
                         ? new Progress(Stage.FETCHING, 0, fetched.getAsInt(), Optional.empty())
                         : Progress.at(workload.isPresent() ? Stage.ANSWERING : Stage.STARTING);
             case Ready ready -> Progress.at(Stage.READY);
-            case Draining(var workload, var deadline, var because) -> failed(because);
+            case Draining(var workload, var deadline, var reason) -> failed(reason);
             case Ended(var end, var at) -> failed(end);
         };
     }

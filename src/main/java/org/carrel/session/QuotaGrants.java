@@ -6,12 +6,13 @@ import org.carrel.domain.quota.Grant;
 
 /// The temporary quota increases of the whole cluster.
 public interface QuotaGrants {
-    /// Under the users' current names. Leaves out revoked grants and removed users, but may include expired grants.
+    /// Returns the grants under their users' current names. Revoked grants and removed users are omitted, but
+    /// expired grants may be included.
     List<Grant> all();
 
     /// @throws IllegalStateException if this node may not add one; the message says why
     void add(Grant grant) throws IOException, InterruptedException;
 
-    /// Takes effect even on a full disk.
+    /// Revokes a grant. The change takes effect even if the disk is full.
     void revoke(Grant grant) throws IOException, InterruptedException;
 }

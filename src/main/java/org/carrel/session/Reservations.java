@@ -4,12 +4,12 @@ import java.util.Optional;
 import org.carrel.domain.node.NodeAnswer;
 import org.carrel.domain.placement.PlacementCall;
 
-/// A node's agent, as placements speak with it.
+/// The interface through which placements query a node's agent and reserve capacity.
 public interface Reservations {
-    /// @param call not one for a lock
-    /// @return empty when it could not decide in time: to be asked again
+    /// @param call any placement call except a lock operation
+    /// @return the response, or empty if the agent could not decide in time and the caller must retry
     Optional<NodeAnswer> answer(PlacementCall call) throws InterruptedException;
 
-    /// rises with every start of the node
+    /// Returns a number that increases each time the node starts.
     long epoch();
 }

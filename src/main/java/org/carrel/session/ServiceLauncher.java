@@ -2,34 +2,34 @@ package org.carrel.session;
 
 import java.util.Locale;
 import java.util.Optional;
+import org.carrel.base.http.Feed;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.base.http.Feed;
 
-/// Services of the whole cluster.
+/// Sets the number of replicas of a service across the cluster.
 public interface ServiceLauncher {
-    /// Starts copies on the least busy nodes that have the app, or ends those on the busiest, until there are so
-    /// many. It goes on when nobody reads.
-    /// @param copies 0 to 1000
-    /// @return what happens, to its end; empty while another launch of this app goes on here
-    Optional<Feed<Step>> launch(AppId app, int copies);
+    /// Starts replicas on the least busy nodes that have the app, or stops replicas on the busiest nodes, until the
+    /// requested number is running. The launch continues even if the feed is not read.
+    /// @param replicas the number of replicas, from 0 to 1000
+    /// @return the launch's progress, or empty if this node is already launching the app
+    Optional<Feed<Step>> launch(AppId app, int replicas);
 
-    /// @param text a sentence without the node's name; of OUTPUT one line, at most 2,000 characters
-    record Step(What what, Optional<NodeName> node, String text) {}
+    /// @param text a sentence without the node's name, or for OUTPUT one line of at most 2,000 characters
+    record Step(StepType what, Optional<NodeName> node, String text) {}
 
-    enum What {
-        /// a node was chosen
+    enum StepType {
+        /// A node was selected.
         CHOSEN,
-        /// a line of what its installation says
+        /// The service's installation printed a line.
         OUTPUT,
         READY,
         FAILED,
         STOPPED,
-        /// it doesn't answer, and may run a copy
+        /// A node is not responding, and may be running a replica.
         SILENT,
-        /// the last one: there are as many as were wanted
+        /// The launch has ended with the requested number of replicas.
         DONE,
-        /// the last one: there are not
+        /// The launch has ended without reaching the requested number of replicas.
         SHORT;
 
         public String word() {

@@ -5,23 +5,23 @@ import java.util.Locale;
 import java.util.Optional;
 import org.carrel.domain.session.SessionId;
 
-/// How a service stands on one machine.
-/// @param why    a sentence, where it failed
-/// @param copy   its live session
-/// @param output of its installation, at most 2,000 lines
-/// @param next   to be asked for next
+/// The status of a service on one node.
+/// @param why the reason for a failure
+/// @param copy the session of the running replica
+/// @param output at most 2,000 lines of installation output
+/// @param next the number of the output line to request next
 public record ServiceStatus(State state, String why, Optional<SessionId> copy, List<String> output, long next) {
     public ServiceStatus {
         output = List.copyOf(output);
     }
 
     public enum State {
-        /// it isn't to run there, and doesn't
+        /// The service is not supposed to run on the node, and is not running.
         OFF,
         INSTALLING,
         STARTING,
         READY,
-        /// it ended, or could not be started, and is tried again after a while
+        /// The service exited or could not be started, and will be retried after a delay.
         FAILED,
         STOPPING;
 

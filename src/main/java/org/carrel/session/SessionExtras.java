@@ -4,17 +4,17 @@ import java.util.Map;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.Session;
 
-/// What a new session is given beside what its app says.
+/// Provides the variables and labels that a new session gets in addition to its app's settings.
 @FunctionalInterface
 public interface SessionExtras {
     SessionExtras NONE = (session, app, path) -> new Pieces(Map.of(), Map.of());
 
-    /// @param path under which browsers reach it, without a last `/`; empty: `/`
+    /// @param path the session's URL path without a trailing slash, or an empty string for `/`
     Pieces of(Session session, App app, String path);
 
-    /// @param environment variables; where the app names the same, the app's hold
-    /// @param labels      for engines that put some on what they run; at most 16
-    /// @param accessToken whether it has a place for one of its user's provider, see `Node.accessToken`
+    /// @param environment additional variables; the app's own variables take precedence
+    /// @param labels at most 16 labels, for engines that support them
+    /// @param accessToken whether the session can receive its user's access token; see `Node.accessToken`
     record Pieces(Map<String, String> environment, Map<String, String> labels, boolean accessToken) {
         public Pieces(Map<String, String> environment, Map<String, String> labels) {
             this(environment, labels, false);

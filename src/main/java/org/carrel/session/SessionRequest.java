@@ -1,17 +1,18 @@
 package org.carrel.session;
 
 import java.util.Optional;
+import org.carrel.base.http.RequestId;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.SessionKey;
-import org.carrel.base.http.RequestId;
 
-/// What a user asks for.
-/// @param ticket    names the request: asking again with the same one goes on with it
-/// @param on        the machine the user has chosen; no other will do
-/// @param elsewhere the user's word not to wait for machines that are silent and may hold the session
-/// @param selection what the user has chosen of the app, and may
-/// @param waits     in line while there is no room, asking again within 60 s; else it is refused
+/// A user's request for a session.
+/// @param ticket identifies the request, so that repeating it continues the same attempt
+/// @param on the node that the user selected, which rules out all other nodes
+/// @param elsewhere whether the user chose not to wait for unreachable nodes that may already run the session
+/// @param selection the options that the user selected and is allowed to use
+/// @param waits whether to queue the request instead of refusing it if there is no capacity; a queued request must be
+///     repeated within 60 seconds
 public record SessionRequest(
         SessionKey key,
         RequestId ticket,
@@ -19,12 +20,12 @@ public record SessionRequest(
         Selection selection,
         boolean elsewhere,
         boolean waits) {
-    /// As it begins where nobody chooses.
+    /// Creates a request with the app's default options.
     public SessionRequest(SessionKey key, RequestId ticket, Optional<NodeName> on, boolean elsewhere, boolean waits) {
         this(key, ticket, on, Selection.NONE, elsewhere, waits);
     }
 
-    /// Anywhere, now or not at all.
+    /// Returns a request that accepts any node and is refused instead of being queued.
     public static SessionRequest now(SessionKey key, RequestId ticket) {
         return new SessionRequest(key, ticket, Optional.empty(), false, false);
     }

@@ -3,9 +3,9 @@ package org.carrel.session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionObservation;
 
-/// What this node's agent knows of the use of its sessions, for the ledger.
+/// Provides the usage ledger with the agent's observations of this node's sessions.
 @FunctionalInterface
 public interface SessionUse {
-    /// Never blocks.
+    /// Returns the latest observation of the session without blocking.
     SessionObservation observed(SessionId id);
 }

@@ -13,25 +13,28 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.sharing.SharingAnswer;
 
-/// The authority over sessions, here or on another node.
+/// The operations on existing sessions, whether they run on this node or on another.
 public interface Sessions {
-    /// Stages of a start, the present one first, until the session is ready or ended.
+    /// Reports the progress of a start, beginning with the current stage, until the session is ready or has ended.
     Feed<Progress> watch(SessionId id);
 
-    /// Stops a session in the manner of its kind. Returns at once; twice is harmless.
-    /// @return the session as it now is; empty when there is none
-    Optional<Session> stop(SessionId id, End because) throws InterruptedException;
+    /// Stops a session in the way that its kind defines. The call is idempotent and does not wait for the session
+    /// to exit.
+    /// @return the updated session, or empty if it does not exist
+    Optional<Session> stop(SessionId id, End reason) throws InterruptedException;
 
-    /// "Keep it running": counts as use, now.
+    /// Resets the session's idle time, because the user chose to keep it running.
     Optional<Session> extend(SessionId id, Owner by) throws InterruptedException;
 
-    /// Changes who may use a session beside its owner.
-    /// @param by who wants it
+    /// Changes who may use a session in addition to its owner.
+    /// @param by the user who requests the change
     SharingAnswer share(SessionId id, UserId by, SharingChange change) throws InterruptedException;
 
-    /// @param lines at most 10,000
+    /// Returns the last lines of the session's log.
+    /// @param lines the number of lines, at most 10,000
     List<String> log(SessionId id, int lines) throws InterruptedException;
 
-    /// @return the usual time from begin to ready of this session's app, when it has been started before
-    Optional<Duration> usualStart(SessionKey key);
+    /// Returns how long the session's app typically takes to become ready, or empty if the app has not been started
+    /// before.
+    Optional<Duration> typicalStartTime(SessionKey key);
 }

@@ -1,26 +1,28 @@
 package org.carrel.session;
 
 import org.carrel.base.http.RequestId;
-import org.carrel.cluster.view.Outlook;
+import org.carrel.cluster.view.StartOutlook;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.SessionKey;
 
-/// Where users' sessions begin: on whichever machine has room.
+/// Starts users' sessions on any node that has capacity.
 public interface Starts {
-    /// Finds the live session of the key, wherever it is, or begins one. Answers within some seconds; the start then
-    /// goes on by itself. Who may start the app is checked before, by the caller.
-    Begun start(SessionRequest start) throws InterruptedException;
+    /// Returns the key's live session on any node, or starts a new one. The call returns within a few seconds, and
+    /// the start continues in the background. The caller must first check that the user may start the app.
+    StartResult start(SessionRequest start) throws InterruptedException;
 
-    /// How it would go for this key now.
-    /// @param app with what is chosen
-    Outlook outlook(SessionKey key, App app);
+    /// Predicts the result of requesting this session now.
+    /// @param app the app with the selected options applied
+    StartOutlook outlook(SessionKey key, App app);
 
-    /// Whether no machine could hold a session of it even when empty. Not while one is silent, which may be larger.
+    /// Returns whether the app's sessions would not fit on any node, even an empty one. Returns false while a node
+    /// is unreachable, because that node may be larger.
     boolean isTooLarge(App app);
 
-    /// Nobody waits for it any more. What it has begun meanwhile is stopped.
-    void callOff(SessionKey key, RequestId ticket);
+    /// Cancels a request, and stops any session that it has already started.
+    void cancelStart(SessionKey key, RequestId ticket);
 
-    /// Whoever waited for it is gone: the place in line is free. What it has begun meanwhile stays.
+    /// Removes a request from the queue because its client has gone. A session that it has already started keeps
+    /// running.
     void leave(SessionKey key, RequestId ticket);
 }

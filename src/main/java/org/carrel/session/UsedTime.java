@@ -9,24 +9,24 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.quota.CalendarWeek;
 import org.carrel.domain.user.Owner;
 
-/// How long users have had apps, in the whole cluster: for quotas, and to show what remains.
+/// Reports users' session time across the cluster, for enforcing quotas and showing the remaining time.
 @FunctionalInterface
 public interface UsedTime {
-    /// @return the time in which sessions were ready for this user since Monday, until now; of two at once both
-    /// count. Waiting and starting don't. Blocks for 2 s at most, and for milliseconds as a rule.
+    /// Returns how long the user's sessions have been ready since Monday. Concurrent sessions count separately, and
+    /// time spent waiting or starting does not count. The call usually takes milliseconds, and blocks for at most 2
+    /// seconds.
     Used thisWeek(Owner who) throws InterruptedException;
 
-    /// @param byApp  at least so much, by the names of apps
-    /// @param week   by the time zone of this machine; what remains is for use until its end
-    /// @param silent machines that didn't tell in time: what was used there is missing. Nobody is refused for what
-    ///               isn't known
-    record Used(Map<String, Duration> byApp, CalendarWeek week, Set<NodeName> silent) {
+    /// @param byApp a lower bound of the time used, by app name
+    /// @param week the current week in this node's time zone; any remaining time must be used before it ends
+    /// @param unreachable the nodes that did not respond in time; their usage is missing and never causes a refusal
+    record Used(Map<String, Duration> byApp, CalendarWeek week, Set<NodeName> unreachable) {
         public Used {
             byApp = Map.copyOf(byApp);
-            silent = Set.copyOf(silent);
+            unreachable = Set.copyOf(unreachable);
         }
 
-        /// @param app this one alone; empty: all together
+        /// @param app the app to count, or empty for all apps
         public Duration time(Optional<AppId> app) {
             return app.isPresent()
                     ? byApp.getOrDefault(app.get().value(), Duration.ZERO)

@@ -4,19 +4,20 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.web.api.WrittenFilesInfo;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.SessionId;
+import org.carrel.web.api.WrittenFilesInfo;
 
 /// The files that one node's ended sessions wrote to their working copies (docs/adr/0062).
 public interface WrittenFiles {
-    /// The most files that are kept of one session.
+    /// The maximum number of files kept for one session.
     int MAX_FILES = 5000;
-    /// The most bytes that are kept of one session.
+    /// The maximum number of bytes kept for one session.
     int MAX_BYTES = 64 << 20;
 
     int MAX_REPORTS = 50;
-    /// A response is held in memory, and the smallest nodes have a heap of 160 MB.
+    /// The maximum size of a piece. It is small because a response is held in memory, and the smallest nodes have a
+    /// heap of 160 MB.
     int PIECE_BYTES = 2 << 20;
 
     /// @param app as returned by [#keyOf]

@@ -10,12 +10,12 @@ import org.carrel.auth.Authenticator.Verdict;
 import org.carrel.domain.user.UserId;
 import org.junit.jupiter.api.Test;
 
-/// What every way to sign in promises.
+/// The tests that every authenticator must pass.
 public abstract class AuthenticatorContract {
     protected static final UserId ADA = new UserId("ada");
     protected static final String PASSWORD = "correct horse: battery staple é";
 
-    /// knows `name()` with `PASSWORD`, in the group `group()`
+    /// Returns an authenticator that has the user `name()`, with the password `PASSWORD` and the group `group()`.
     protected abstract Authenticator authenticator() throws IOException;
 
     protected String name() {
@@ -27,13 +27,13 @@ public abstract class AuthenticatorContract {
     }
 
     @Test
-    void the_right_password_makes_a_user_known_with_their_groups() throws Exception {
+    void the_correct_password_returns_the_user_and_their_groups() throws Exception {
         switch (authenticator().authenticate(new Credentials(name(), PASSWORD))) {
-            case Verdict.Known(var account) -> {
+            case Verdict.Authenticated(var account) -> {
                 assertThat(account.user()).isEqualTo(ADA);
                 assertThat(account.groups()).containsExactly(group());
             }
-            case Verdict.Vouched(var claims) -> {
+            case Verdict.ExternallyAuthenticated(var claims) -> {
                 assertThat(claims.username()).isEqualTo(name());
                 assertThat(claims.groups().orElseThrow()).contains(group());
             }
@@ -45,17 +45,17 @@ public abstract class AuthenticatorContract {
     void a_wrong_password_is_a_challenge() throws Exception {
         for (String wrong : new String[] {"", "x", PASSWORD + " ", PASSWORD.toUpperCase(Locale.ROOT)})
             assertThat(authenticator().authenticate(new Credentials(name(), wrong)))
-                    .isInstanceOf(Verdict.Challenge.class);
+                    .isInstanceOf(Verdict.Rejected.class);
     }
 
     @Test
-    void an_unknown_user_may_be_somebody_elses() throws Exception {
+    void an_unknown_user_is_left_to_other_authenticators() throws Exception {
         assertThat(authenticator().authenticate(new Credentials("nobody-here", PASSWORD)))
-                .isInstanceOf(Verdict.NotMine.class);
+                .isInstanceOf(Verdict.UnknownUser.class);
     }
 
     @Test
-    void what_was_typed_is_never_shown() throws Exception {
+    void to_string_never_contains_the_password() throws Exception {
         assertThat(new Credentials("ada", PASSWORD).toString()).doesNotContain("horse");
         assertThat(authenticator()
                         .authenticate(new Credentials(name(), "wrong horse"))

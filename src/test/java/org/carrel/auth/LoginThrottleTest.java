@@ -40,7 +40,7 @@ class LoginThrottleTest {
     }
 
     @Test
-    void all_of_a_network_of_version_six_counts_as_one_address() throws UnknownHostException {
+    void an_ipv6_network_counts_as_one_address() throws UnknownHostException {
         for (int i = 0; i < LoginThrottle.FREE_PER_ADDRESS; i++)
             loginThrottle.attempt("u" + i, InetAddress.getByName("2001:db8::" + Integer.toHexString(i)));
         assertThat(loginThrottle.attempt(ADA, InetAddress.getByName("2001:db8::ffff")))
@@ -50,19 +50,19 @@ class LoginThrottleTest {
     }
 
     @Test
-    void who_was_right_begins_anew() {
+    void a_successful_sign_in_resets_the_count() {
         for (int i = 0; i < LoginThrottle.FREE_PER_USER; i++) loginThrottle.attempt(ADA, here);
         loginThrottle.succeeded(ADA, here);
         assertThat(loginThrottle.attempt(ADA, here)).isEmpty();
     }
 
     @Test
-    void after_a_quiet_quarter_of_an_hour_all_is_forgotten() {
+    void failures_expire_after_fifteen_minutes_without_attempts() {
         for (int i = 0; i < 30; i++) {
             loginThrottle.attempt(ADA, here);
-            clock.advance(LoginThrottle.LONGEST_WAIT);
+            clock.advance(LoginThrottle.MAX_WAIT);
         }
-        clock.advance(LoginThrottle.MEMORY.plusSeconds(1));
+        clock.advance(LoginThrottle.RESET_AFTER.plusSeconds(1));
         for (int i = 0; i < LoginThrottle.FREE_PER_USER; i++)
             assertThat(loginThrottle.attempt(ADA, here)).isEmpty();
     }

@@ -31,28 +31,28 @@ class RevocationsTest {
     }
 
     @Test
-    void a_sign_out_holds_at_once_and_after_a_crash() throws IOException {
+    void a_sign_out_applies_immediately_and_survives_a_crash() throws IOException {
         Instant issued = clock.instant();
         revocations.revoke("a");
         assertThat(revocations.isRevoked("a", issued)).isTrue();
         assertThat(revocations.isRevoked("b", issued)).isFalse();
-        open(); // nothing was closed
+        open(); // Reopen the store without closing it, to simulate a crash.
         assertThat(revocations.isRevoked("a", issued)).isTrue();
         assertThat(revocations.isRevoked("b", issued)).isFalse();
     }
 
     @Test
-    void what_has_expired_by_itself_is_forgotten() throws IOException {
+    void expired_revocations_are_removed() throws IOException {
         revocations.revoke("a");
-        clock.advance(Revocations.KEPT.plusSeconds(1));
+        clock.advance(Revocations.RETENTION.plusSeconds(1));
         open();
         assertThat(revocations.records().signOuts().all().size()).isZero();
     }
 
     @Test
-    void when_there_are_too_many_the_oldest_sign_ins_end_for_all() throws IOException {
+    void too_many_revocations_end_the_oldest_sign_ins_of_all_users() throws IOException {
         Map<String, Instant> many = new HashMap<>();
-        for (int i = 0; i < Revocations.MAX; i++)
+        for (int i = 0; i < Revocations.MAX_SIGN_OUTS; i++)
             many.put("login" + i, clock.instant().plusSeconds(i / 1000));
         revocations.records().signOuts().merge(many);
         open();
@@ -60,7 +60,7 @@ class RevocationsTest {
         Instant old = clock.instant().minusSeconds(60);
         assertThat(revocations.isRevoked("innocent", old)).isFalse();
         revocations.revoke("one-more");
-        assertThat(revocations.records().signOuts().all().size()).isLessThanOrEqualTo(Revocations.MAX);
+        assertThat(revocations.records().signOuts().all().size()).isLessThanOrEqualTo(Revocations.MAX_SIGN_OUTS);
         assertThat(revocations.isRevoked("login0", old)).isTrue();
         assertThat(revocations.isRevoked("innocent", old))
                 .as("too strict rather than too lax")
@@ -73,7 +73,7 @@ class RevocationsTest {
     }
 
     @Test
-    void a_line_that_a_crash_cut_off_was_never_answered_and_damage_before_it_stops_the_start() throws IOException {
+    void a_truncated_last_line_is_ignored_but_other_damage_prevents_startup() throws IOException {
         revocations.revoke("a");
         Path file = directory.resolve("sign-outs.jsonl");
         Files.writeString(file, Files.readString(file) + "{\"key");

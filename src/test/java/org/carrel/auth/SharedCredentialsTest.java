@@ -10,20 +10,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.auth.identity.Identities.Identity;
+import org.carrel.auth.identity.SignedTokens.Claim;
+import org.carrel.base.audit.Audit;
+import org.carrel.cluster.store.Batch;
+import org.carrel.cluster.store.Change;
+import org.carrel.cluster.store.Cursor;
+import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
-import org.carrel.auth.identity.Accounts;
-import org.carrel.base.audit.Audit;
-import org.carrel.auth.identity.Identities.Identity;
-import org.carrel.auth.identity.SignedTokens.Claim;
-import org.carrel.cluster.store.Batch;
-import org.carrel.cluster.store.Change;
-import org.carrel.cluster.store.Cursor;
-import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.support.SigningClient;
 import org.carrel.support.TestClock;
 import org.carrel.support.TestRequest;
@@ -31,12 +31,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What two nodes of one cluster tell each other of sign-ins and tokens.
+/// Tests how the nodes of a cluster replicate sign-outs and tokens.
 class SharedCredentialsTest {
     private static final UserId ADA = new UserId("ada");
     private static final Account ACCOUNT = new Account(ADA, Set.of(), "1");
     private static final NodeId PEER = new NodeId("00000000000000aa");
-    private static final byte[] SHARED = new byte[32];
+    private static final byte[] SHARED_KEY = new byte[32];
 
     @TempDir
     Path directory;
@@ -58,7 +58,7 @@ class SharedCredentialsTest {
                 directory.resolve(name),
                 store,
                 Accounts.BY_NAME,
-                Optional.of(SHARED),
+                Optional.of(SHARED_KEY),
                 user -> user.equals(ADA) ? Optional.of(ACCOUNT) : Optional.empty(),
                 List.of(),
                 Enrolments.NONE,
@@ -72,32 +72,32 @@ class SharedCredentialsTest {
     @Test
     void a_sign_out_at_one_gateway_ends_the_sign_in_at_the_other_also_after_a_restart() throws Exception {
         TestRequest request = signedIn();
-        assertThat(holdsAt(two, request)).as("one cookie for both").isTrue();
+        assertThat(isValidAt(two, request)).as("one cookie for both").isTrue();
         one.signOut(request);
-        assertThat(holdsAt(two, request)).as("not told yet").isTrue();
+        assertThat(isValidAt(two, request)).as("not told yet").isTrue();
         long before = two.identities().version();
-        tell(one, two);
-        assertThat(holdsAt(two, request)).isFalse();
+        replicate(one, two);
+        assertThat(isValidAt(two, request)).isFalse();
         assertThat(two.identities().version()).isGreaterThan(before);
         two = openAt("two");
-        assertThat(holdsAt(two, request)).isFalse();
+        assertThat(isValidAt(two, request)).isFalse();
     }
 
-    /// The provider tells one gateway, which may know nothing of that sign-in.
+    /// The provider notifies only one gateway, which may never have seen the sign-in.
     @Test
-    void a_sign_out_at_the_provider_ends_what_came_from_there_at_every_gateway() throws Exception {
+    void a_sign_out_at_the_provider_ends_the_matching_sign_ins_at_every_gateway() throws Exception {
         String mark = ProviderSession.mark(new ProviderId("uni"), "there-1");
         TestRequest request = TestRequest.get("/")
                 .with(
                         "Cookie",
-                        pair(new PortalCookie(two.signer(), clock)
-                                .begin(ACCOUNT, SignInId.create(0, Optional.of(mark)), "http")
+                        cookiePair(new PortalCookie(two.signer(), clock)
+                                .issue(ACCOUNT, SignInId.create(0, Optional.of(mark)), "http")
                                 .value()));
-        assertThat(holdsAt(two, request)).isTrue();
+        assertThat(isValidAt(two, request)).isTrue();
         one.revocations().revoke(mark);
-        tell(one, two);
-        assertThat(holdsAt(two, request)).isFalse();
-        assertThat(holdsAt(two, signedIn())).isTrue();
+        replicate(one, two);
+        assertThat(isValidAt(two, request)).isFalse();
+        assertThat(isValidAt(two, signedIn())).isTrue();
     }
 
     @Test
@@ -106,53 +106,55 @@ class SharedCredentialsTest {
         TestRequest here = signedIn();
         clock.advance(Duration.ofSeconds(1));
         one.signOutEverywhere(ADA, here);
-        tell(one, two);
+        replicate(one, two);
         two = openAt("two");
         for (Auth at : List.of(one, two)) {
-            assertThat(holdsAt(at, forgotten)).isFalse();
-            assertThat(holdsAt(at, here)).isTrue();
-            assertThat(holdsAt(at, signedIn())).as("signed in anew").isTrue();
+            assertThat(isValidAt(at, forgotten)).isFalse();
+            assertThat(isValidAt(at, here)).isTrue();
+            assertThat(isValidAt(at, signedIn())).as("signed in anew").isTrue();
         }
         clock.advance(Duration.ofSeconds(1));
         one.signOutEverywhere(ADA, TestRequest.get("/"));
-        assertThat(holdsAt(one, here)).as("by an administrator").isFalse();
+        assertThat(isValidAt(one, here)).as("by an administrator").isFalse();
     }
 
     @Test
-    void what_one_learned_it_tells_to_a_third() throws Exception {
+    void a_node_forwards_received_changes_to_a_third_node() throws Exception {
         TestRequest request = signedIn();
         one.signOut(request);
-        tell(one, two);
+        replicate(one, two);
         Auth three = openAt("three");
-        tell(two, three);
-        assertThat(holdsAt(three, request)).isFalse();
+        replicate(two, three);
+        assertThat(isValidAt(three, request)).isFalse();
     }
 
     @Test
-    void a_cookie_that_a_gateway_renewed_while_it_was_cut_off_does_not_outlive_the_sign_out() throws Exception {
+    void a_cookie_renewed_during_a_partition_does_not_outlive_the_sign_out() throws Exception {
         TestRequest request = signedIn();
         one.signOut(request);
         clock.advance(Duration.ofHours(7));
         TestRequest renewed = TestRequest.get("/")
-                .with("Cookie", pair(two.renewed(request).orElseThrow().value()));
+                .with(
+                        "Cookie",
+                        cookiePair(two.renewCookie(request).orElseThrow().value()));
         clock.advance(Duration.ofHours(8));
-        assertThat(holdsAt(two, renewed)).isTrue();
-        one = openAt("one"); // forgets what is over
-        tell(one, two);
-        assertThat(holdsAt(two, renewed)).isFalse();
+        assertThat(isValidAt(two, renewed)).isTrue();
+        one = openAt("one"); // Reopening the store removes expired entries.
+        replicate(one, two);
+        assertThat(isValidAt(two, renewed)).isFalse();
     }
 
     @Test
-    void sign_outs_are_forgotten_when_no_cookie_of_theirs_can_hold() throws Exception {
+    void sign_outs_are_removed_once_their_cookies_have_expired() throws Exception {
         one.signOut(signedIn());
-        clock.advance(Revocations.KEPT.plusSeconds(1));
-        assertThat(told(one).changes()).isEmpty();
+        clock.advance(Revocations.RETENTION.plusSeconds(1));
+        assertThat(changesOf(one).changes()).isEmpty();
     }
 
     @Test
-    void whoever_asks_again_hears_only_what_is_new_and_all_of_it_from_another_program() throws Exception {
+    void a_cursor_returns_only_new_changes_but_all_changes_after_a_restart() throws Exception {
         one.signOut(signedIn());
-        Batch<Change> first = told(one);
+        Batch<Change> first = changesOf(one);
         assertThat(first.changes()).hasSize(1);
         one.signOut(signedIn());
         Batch<Change> second = stores.get(one).changesFor(PEER, true, first.next(), Duration.ZERO);
@@ -170,8 +172,8 @@ class SharedCredentialsTest {
     }
 
     @Test
-    void news_are_told_at_once_to_who_waits() throws Exception {
-        Batch<Change> known = told(one);
+    void a_waiting_peer_receives_changes_immediately() throws Exception {
+        Batch<Change> known = changesOf(one);
         Thread signsOut = Thread.ofVirtual().start(() -> {
             try {
                 one.signOut(signedIn());
@@ -187,106 +189,109 @@ class SharedCredentialsTest {
     }
 
     @Test
-    void a_token_holds_at_each_gateway_and_is_revoked_at_each() throws Exception {
+    void a_token_is_valid_and_revocable_at_every_gateway() throws Exception {
         TestRequest bearer = bearer(one);
-        assertThat(holdsAt(two, bearer)).isFalse();
-        tell(one, two);
-        assertThat(holdsAt(two, bearer)).isTrue();
-        // taken back where it wasn't made
+        assertThat(isValidAt(two, bearer)).isFalse();
+        replicate(one, two);
+        assertThat(isValidAt(two, bearer)).isTrue();
+        // Revoke the token on the node that did not create it.
         two.tokens().revoke(ADA, two.tokens().list(ADA).getFirst().id());
-        tell(two, one);
-        assertThat(holdsAt(one, bearer)).isFalse();
+        replicate(two, one);
+        assertThat(isValidAt(one, bearer)).isFalse();
     }
 
     @Test
     void a_revoked_token_is_not_brought_back_by_a_node_that_missed_it() throws Exception {
         TestRequest bearer = bearer(one);
-        Batch<Change> stale = told(one);
-        tell(one, two);
+        Batch<Change> stale = changesOf(one);
+        replicate(one, two);
         one.tokens().revoke(ADA, one.tokens().list(ADA).getFirst().id());
         stores.get(one).receive(stale.changes(), true);
-        assertThat(holdsAt(one, bearer)).isFalse();
+        assertThat(isValidAt(one, bearer)).isFalse();
         one = openAt("one");
         stores.get(one).receive(stale.changes(), true);
-        assertThat(holdsAt(one, bearer)).isFalse();
-        // and the other way round
-        tell(one, two);
-        assertThat(holdsAt(two, bearer)).isFalse();
+        assertThat(isValidAt(one, bearer)).isFalse();
+        // The revocation also reaches the node that missed it.
+        replicate(one, two);
+        assertThat(isValidAt(two, bearer)).isFalse();
     }
 
     @Test
-    void a_limit_that_was_overrun_holds_at_the_others_too() throws Exception {
+    void the_revocation_cutoff_time_applies_on_other_nodes() throws Exception {
         TestRequest request = signedIn();
         clock.advance(Duration.ofSeconds(10));
         one.revocations().refuseBefore(clock.instant());
-        tell(one, two);
-        assertThat(holdsAt(two, request)).isFalse();
-        tell(two, one);
-        assertThat(told(one).changes()).isEqualTo(told(two).changes()).hasSize(1);
+        replicate(one, two);
+        assertThat(isValidAt(two, request)).isFalse();
+        replicate(two, one);
+        assertThat(changesOf(one).changes()).isEqualTo(changesOf(two).changes()).hasSize(1);
     }
 
     @Test
-    void a_signed_token_is_known_at_the_other_gateway_and_after_a_restart_until_it_is_revoked() throws Exception {
+    void a_signed_token_is_replicated_and_survives_a_restart_until_it_is_revoked() throws Exception {
         SigningClient client = SigningClient.ONE;
         String digest = Secrets.digest(client.token());
         assertThat(two.identities().claimOf(client.token())).isEqualTo(new Claim.Unknown());
-        one.tokens().takeSigned(ADA, digest, client.key());
-        tell(one, two);
+        one.tokens().registerSigned(ADA, digest, client.key());
+        replicate(one, two);
         two = openAt("two");
         assertThat(two.identities().claimOf(client.token()))
                 .isEqualTo(new Claim.Confirmed(ACCOUNT.principal(Set.of(Scope.PUBLISH)), client.key()));
         two.tokens().revoke(ADA, two.tokens().list(ADA).getFirst().id());
-        tell(two, one);
+        replicate(two, one);
         assertThat(one.identities().claimOf(client.token())).isEqualTo(new Claim.Ended());
-        assertThat(one.tokens().takeSigned(ADA, digest, client.key())).isEmpty();
+        assertThat(one.tokens().registerSigned(ADA, digest, client.key())).isEmpty();
     }
 
     @Test
-    void a_signed_token_is_of_no_use_to_who_bears_it() throws Exception {
+    void a_signed_token_cannot_be_used_as_a_bearer_token() throws Exception {
         String token = Tokens.PREFIX + Secrets.random();
-        one.tokens().takeSigned(ADA, Secrets.digest(token), SigningClient.ONE.key());
-        assertThat(holdsAt(one, TestRequest.get("/").with("Authorization", "Key " + token)))
+        one.tokens().registerSigned(ADA, Secrets.digest(token), SigningClient.ONE.key());
+        assertThat(isValidAt(one, TestRequest.get("/").with("Authorization", "Key " + token)))
                 .isFalse();
     }
 
     @Test
-    void a_key_for_publishing_holds_at_the_portal_alone_and_no_older_node_finds_it() throws Exception {
+    void a_publishing_key_is_valid_only_at_the_portal_and_invisible_to_older_nodes() throws Exception {
         String key = one.tokens()
-                .make(ADA, Set.of(Scope.PUBLISH), Duration.ofDays(1))
+                .create(ADA, Set.of(Scope.PUBLISH), Duration.ofDays(1))
                 .token();
         TestRequest request = TestRequest.get("/").with("Authorization", "Key " + key);
         Identity.Known known = (Identity.Known) one.identities().identify(request, Origin.PORTAL);
         assertThat(known.principal().scopes()).containsExactly(Scope.PUBLISH);
-        assertThat(known.standing().holds()).isTrue();
+        assertThat(known.credentialStatus().isValid()).isTrue();
         assertThat(one.identities().identify(request, new Origin.OfService(new AppId("site"))))
                 .isInstanceOf(Identity.Refused.class);
-        assertThat(told(one).changes().getFirst().key()).isNotEqualTo(Secrets.digest(key));
+        assertThat(changesOf(one).changes().getFirst().key()).isNotEqualTo(Secrets.digest(key));
     }
 
     private TestRequest signedIn() {
         return TestRequest.get("/")
-                .with("Cookie", pair(one.welcome(ACCOUNT, TestRequest.get("/")).value()));
+                .with(
+                        "Cookie",
+                        cookiePair(one.newSignInCookie(ACCOUNT, TestRequest.get("/"))
+                                .value()));
     }
 
-    private static String pair(String setCookie) {
+    private static String cookiePair(String setCookie) {
         return setCookie.substring(0, setCookie.indexOf(';'));
     }
 
     private static TestRequest bearer(Auth at) throws IOException {
         String token =
-                at.tokens().make(ADA, Set.of(Scope.USE), Duration.ofDays(1)).token();
+                at.tokens().create(ADA, Set.of(Scope.USE), Duration.ofDays(1)).token();
         return TestRequest.get("/").with("Authorization", "Bearer " + token);
     }
 
-    private static boolean holdsAt(Auth at, TestRequest request) {
+    private static boolean isValidAt(Auth at, TestRequest request) {
         return at.identities().identify(request, Origin.PORTAL) instanceof Identity.Known;
     }
 
-    private Batch<Change> told(Auth by) throws InterruptedException {
+    private Batch<Change> changesOf(Auth by) throws InterruptedException {
         return stores.get(by).changesFor(PEER, true, Cursor.START, Duration.ZERO);
     }
 
-    private void tell(Auth from, Auth to) throws Exception {
-        stores.get(to).receive(told(from).changes(), true);
+    private void replicate(Auth from, Auth to) throws Exception {
+        stores.get(to).receive(changesOf(from).changes(), true);
     }
 }

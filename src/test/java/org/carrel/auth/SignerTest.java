@@ -26,14 +26,14 @@ class SignerTest {
     }
 
     @Test
-    void what_was_signed_is_believed_also_after_a_restart() throws IOException {
+    void a_signature_is_valid_after_a_restart() throws IOException {
         String signed = signer.sign("p", "ada|é");
         assertThat(signer.verify("p", signed)).contains("ada|é");
         assertThat(Signer.open(file).verify("p", signed)).contains("ada|é");
     }
 
     @Test
-    void the_key_is_for_its_owner_alone() throws IOException {
+    void the_key_file_must_be_readable_only_by_its_owner() throws IOException {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
@@ -48,14 +48,14 @@ class SignerTest {
         for (int i = 0; i < signed.length(); i++) {
             char other = signed.charAt(i) == 'A' ? 'B' : 'A';
             String changed = signed.substring(0, i) + other + signed.substring(i + 1);
-            // the last character of a Base64 text holds bits that count for nothing
+            // Skip the last character of each Base64 part, because some of its bits are unused.
             if (i != signed.length() - 1 && signed.charAt(i + 1 == signed.length() ? i : i + 1) != '.')
                 assertThat(signer.verify("p", changed)).as("changed at %s", i).isEmpty();
         }
     }
 
     @Test
-    void no_algorithm_can_be_named_and_no_part_left_out() {
+    void rejects_algorithm_headers_and_missing_parts() {
         String[] parts = signer.sign("p", "ada").split("\\.");
         String none = Base64.getUrlEncoder().withoutPadding().encodeToString("{\"alg\":\"none\"}".getBytes());
         for (String forged : new String[] {
@@ -75,7 +75,7 @@ class SignerTest {
     }
 
     @Test
-    void an_old_key_is_believed_and_the_new_one_signs() throws IOException {
+    void an_old_key_still_verifies_and_the_new_key_signs() throws IOException {
         String old = signer.sign("p", "ada");
         String line = "0badcafe " + Base64.getEncoder().encodeToString(new byte[32]) + "\n";
         Files.writeString(file, line + Files.readString(file));

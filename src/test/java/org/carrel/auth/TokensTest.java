@@ -9,13 +9,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Set;
-import org.carrel.web.api.TokenAnswer;
-import org.carrel.web.api.TokenInfo;
-import org.carrel.domain.user.Scope;
-import org.carrel.domain.user.UserId;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.domain.user.Scope;
+import org.carrel.domain.user.UserId;
 import org.carrel.support.TestClock;
+import org.carrel.web.api.TokenAnswer;
+import org.carrel.web.api.TokenInfo;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,8 +37,8 @@ class TokensTest {
     }
 
     @Test
-    void a_token_holds_for_whom_and_what_it_was_made_also_after_a_restart() throws IOException {
-        TokenAnswer made = tokens.make(ADA, Set.of(Scope.USE, Scope.METRICS), DAY);
+    void a_token_keeps_its_user_and_scopes_after_a_restart() throws IOException {
+        TokenAnswer made = tokens.create(ADA, Set.of(Scope.USE, Scope.METRICS), DAY);
         open();
         assertThat(tokens.find(made.token()))
                 .contains(new Tokens.Holder(ADA, Set.of(Scope.USE, Scope.METRICS), Secrets.digest(made.token())));
@@ -47,19 +47,19 @@ class TokensTest {
     }
 
     @Test
-    void one_that_a_program_made_holds_too_and_never_again_once_revoked() throws IOException {
+    void a_client_generated_token_is_valid_and_cannot_be_registered_again_once_revoked() throws IOException {
         String token = Tokens.PREFIX + Secrets.random();
         String digest = Secrets.digest(token);
-        assertThat(tokens.take(ADA, Set.of(Scope.USE), DAY, digest)).isPresent();
+        assertThat(tokens.registerDigest(ADA, Set.of(Scope.USE), DAY, digest)).isPresent();
         assertThat(tokens.find(token)).contains(new Tokens.Holder(ADA, Set.of(Scope.USE), digest));
-        assertThat(tokens.take(BEN, Set.of(Scope.USE), DAY, digest)).isEmpty();
+        assertThat(tokens.registerDigest(BEN, Set.of(Scope.USE), DAY, digest)).isEmpty();
         tokens.revoke(ADA, digest.substring(0, 12));
-        assertThat(tokens.take(ADA, Set.of(Scope.USE), DAY, digest)).isEmpty();
+        assertThat(tokens.registerDigest(ADA, Set.of(Scope.USE), DAY, digest)).isEmpty();
     }
 
     @Test
-    void the_file_is_of_no_use_to_who_reads_it() throws IOException {
-        TokenAnswer made = tokens.make(ADA, Set.of(Scope.USE), DAY);
+    void the_token_file_is_private_and_contains_no_plaintext_tokens() throws IOException {
+        TokenAnswer made = tokens.create(ADA, Set.of(Scope.USE), DAY);
         Path file = directory.resolve("tokens.jsonl");
         assertThat(Files.readString(file)).doesNotContain(made.token().substring(7));
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
@@ -67,8 +67,8 @@ class TokensTest {
     }
 
     @Test
-    void a_token_ends_at_its_time() throws IOException {
-        TokenAnswer made = tokens.make(ADA, Set.of(Scope.USE), DAY);
+    void a_token_expires_on_time() throws IOException {
+        TokenAnswer made = tokens.create(ADA, Set.of(Scope.USE), DAY);
         clock.advance(DAY.minusSeconds(1));
         assertThat(tokens.find(made.token())).isPresent();
         clock.advance(Duration.ofSeconds(1));
@@ -77,8 +77,8 @@ class TokensTest {
     }
 
     @Test
-    void only_its_owner_takes_a_token_back_and_at_once() throws IOException {
-        TokenAnswer made = tokens.make(ADA, Set.of(Scope.USE), DAY);
+    void only_the_owner_can_revoke_a_token_and_revocation_is_immediate() throws IOException {
+        TokenAnswer made = tokens.create(ADA, Set.of(Scope.USE), DAY);
         TokenInfo shown = tokens.list(ADA).getFirst();
         assertThat(made.token()).doesNotContain(shown.id());
         assertThat(tokens.list(BEN)).isEmpty();
@@ -91,23 +91,23 @@ class TokensTest {
     }
 
     @Test
-    void of_a_hundred_tokens_the_first_to_end_gives_way() throws IOException {
-        TokenAnswer first = tokens.make(ADA, Set.of(Scope.USE), Duration.ofHours(1));
-        for (int i = 0; i < Tokens.MAX_PER_USER; i++) tokens.make(ADA, Set.of(Scope.USE), DAY);
+    void the_token_that_expires_first_is_evicted_at_the_per_user_limit() throws IOException {
+        TokenAnswer first = tokens.create(ADA, Set.of(Scope.USE), Duration.ofHours(1));
+        for (int i = 0; i < Tokens.MAX_PER_USER; i++) tokens.create(ADA, Set.of(Scope.USE), DAY);
         assertThat(tokens.list(ADA)).hasSize(Tokens.MAX_PER_USER);
         assertThat(tokens.find(first.token())).isEmpty();
     }
 
     @Test
-    void what_is_no_token_is_not_looked_for() {
+    void malformed_and_unknown_tokens_are_not_found() {
         for (String text :
                 new String[] {"", "carrel_", "carrel_" + "a".repeat(43), "x".repeat(50), "carrel_" + "a".repeat(10_000)
                 }) assertThat(tokens.find(text)).isEmpty();
     }
 
     @Test
-    void a_damaged_file_stops_the_start_and_says_what_to_do() throws IOException {
-        tokens.make(ADA, Set.of(Scope.USE), DAY);
+    void a_damaged_file_prevents_startup_with_recovery_instructions() throws IOException {
+        tokens.create(ADA, Set.of(Scope.USE), DAY);
         Files.writeString(directory.resolve("tokens.jsonl"), "{\"key\":\"dig\n");
         assertThatThrownBy(this::open).hasMessageContaining("any tokens in the damaged file are lost");
     }

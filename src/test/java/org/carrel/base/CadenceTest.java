@@ -13,19 +13,19 @@ class CadenceTest {
     private final Cadence cadence = new Cadence(nanos::get);
 
     @Test
-    void the_first_pause_is_whole() {
+    void the_first_pause_lasts_the_full_interval() {
         assertThat(pauseAt(300, SECOND)).isEqualTo(SECOND);
     }
 
     @Test
-    void later_pauses_end_together_whenever_they_begin() {
+    void later_pauses_end_at_a_multiple_of_the_interval() {
         cadence.pause(SECOND);
         assertThat(pauseAt(4_300, SECOND)).hasMillis(700);
         assertThat(pauseAt(1_200, Duration.ofSeconds(5))).hasMillis(3_800);
     }
 
     @Test
-    void no_pause_is_empty_or_longer_than_asked_for_also_where_the_clock_is_below_zero() {
+    void a_pause_is_positive_and_within_the_interval_even_with_a_negative_clock() {
         cadence.pause(SECOND);
         assertThat(pauseAt(2_000, SECOND)).isEqualTo(SECOND);
         assertThat(pauseAt(-300, SECOND)).hasMillis(300);

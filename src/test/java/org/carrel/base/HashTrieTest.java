@@ -25,14 +25,14 @@ class HashTrieTest {
     }
 
     @Test
-    void it_holds_what_a_hash_map_would_and_earlier_ones_stay_as_they_were_also_where_hashes_collide() {
+    void behaves_like_a_hash_map_and_preserves_earlier_versions_even_with_collisions() {
         Random random = new Random(1);
         HashTrie<Key, Integer> trie = HashTrie.empty();
         Map<Key, Integer> plain = new HashMap<>();
         for (int round = 0; round < 60; round++) {
             HashTrie<Key, Integer> trieBefore = trie;
             Map<Key, Integer> plainBefore = new HashMap<>(plain);
-            // it grows for ten rounds, then shrinks for ten
+            // The map alternately grows for ten rounds and shrinks for ten rounds.
             int removing = round / 10 % 2 == 0 ? 1 : 9;
             for (int step = 0; step < 200; step++) {
                 int number = random.nextInt(400);
@@ -47,24 +47,24 @@ class HashTrieTest {
             }
             assertThat(trie.equals(plain) && plain.equals(trie)).isTrue();
             assertThat(new HashMap<>(trieBefore)).isEqualTo(plainBefore);
-            assertThat(HashTrie.differing(trieBefore, trie)).isEqualTo(HashTrie.differing(plainBefore, plain));
+            assertThat(HashTrie.differingKeys(trieBefore, trie)).isEqualTo(HashTrie.differingKeys(plainBefore, plain));
         }
     }
 
     @Test
-    void keys_differ_that_came_or_went_or_have_another_value() {
-        assertThat(HashTrie.differing(
+    void the_difference_contains_added_removed_and_changed_keys() {
+        assertThat(HashTrie.differingKeys(
                         Map.of("went", 1, "other", 1, "same", 1), Map.of("came", 1, "other", 2, "same", 1)))
                 .containsExactlyInAnyOrder("came", "went", "other");
     }
 
     @Test
-    void one_change_among_thousands_is_made_and_found_by_reading_few() {
+    void making_and_finding_one_change_among_thousands_hashes_few_keys() {
         HashTrie<Key, Integer> many = HashTrie.empty();
         for (int i = 0; i < 5_000; i++) many = many.with(new Key(i, i, hashed), i);
         Key one = new Key(7, 7, hashed);
         hashed.set(0);
-        var found = HashTrie.differing(many, many.with(one, -1));
+        var found = HashTrie.differingKeys(many, many.with(one, -1));
         assertThat(hashed).hasValueLessThan(50);
         assertThat(found).containsExactly(one);
     }

@@ -18,22 +18,22 @@ import org.yaml.snakeyaml.Yaml;
 
 class AnsibleInventoryTest {
     @Test
-    void the_yaml_says_what_the_json_says() throws IOException {
+    void the_yaml_and_json_inventories_are_equivalent() throws IOException {
         AnsibleInventory ansibleInventory = new AnsibleInventory(
                 List.of(node("n2", "up", "10.0.0.2:7444", "0.10"), node("007", "suspect", "10.0.0.7:7444", "1")),
                 false);
         Map<String, Object> all = new Yaml().load(ansibleInventory.yaml());
-        Map<String, Object> children = of(of(all.get("all")).get("children"));
+        Map<String, Object> children = asMap(asMap(all.get("all")).get("children"));
         assertThat(children).containsOnlyKeys("carrel", "carrel_up", "carrel_suspect");
-        Map<String, Object> hosts = of(of(children.get("carrel")).get("hosts"));
+        Map<String, Object> hosts = asMap(asMap(children.get("carrel")).get("hosts"));
         assertThat(Json.readTree(Json.bytes(hosts)))
                 .isEqualTo(Json.readTree(Json.bytes(ansibleInventory.list())).at("/_meta/hostvars"));
-        assertThat(of(hosts.get("n2"))).containsEntry("carrel_version", "0.10");
-        assertThat(of(of(children.get("carrel_suspect")).get("hosts"))).containsOnlyKeys("007");
+        assertThat(asMap(hosts.get("n2"))).containsEntry("carrel_version", "0.10");
+        assertThat(asMap(asMap(children.get("carrel_suspect")).get("hosts"))).containsOnlyKeys("007");
     }
 
     @Test
-    void a_cluster_of_none_is_an_empty_group() {
+    void an_empty_cluster_is_an_empty_group() {
         Map<String, Object> all = new Yaml().load(new AnsibleInventory(List.of(), false).yaml());
         assertThat(all).isEqualTo(Map.of("all", Map.of("children", Map.of("carrel", Map.of("hosts", Map.of())))));
     }
@@ -41,26 +41,26 @@ class AnsibleInventoryTest {
     @ParameterizedTest
     @CsvSource({"10.0.0.7:7444,10.0.0.7", "[fd00::7]:7444,fd00::7", "n7.lab.example:7444,n7.lab.example"})
     void the_address_is_without_port_and_brackets(String address, String host) {
-        assertThat(only(node("n7", "up", address, "1"))).containsEntry("ansible_host", host);
+        assertThat(hostVariables(node("n7", "up", address, "1"))).containsEntry("ansible_host", host);
     }
 
     @Test
-    void a_node_that_has_said_nothing_has_no_figures() {
-        assertThat(only(node("n7", "joining", "10.0.0.7:7444", "")))
+    void a_node_that_has_not_reported_has_only_address_and_state() {
+        assertThat(hostVariables(node("n7", "joining", "10.0.0.7:7444", "")))
                 .containsOnlyKeys("ansible_host", "carrel_state", "carrel_member_address");
     }
 
     @Test
-    void nothing_a_node_says_of_itself_becomes_a_template() {
+    void values_reported_by_a_node_cannot_inject_templates() {
         Map<String, Object> variables =
-                only(node("n7", "up", "10.0.0.7:7444", "{{ lookup('pipe', 'id') }}\n  ansible_host: evil"));
+                hostVariables(node("n7", "up", "10.0.0.7:7444", "{{ lookup('pipe', 'id') }}\n  ansible_host: evil"));
         assertThat(String.valueOf(variables.get("carrel_version"))).doesNotContain("{", "}", "'", "\n");
-        assertThat(only(node("n7", "u{p", "10.0.0.7:7444", "1"))).containsEntry("carrel_state", "u_p");
+        assertThat(hostVariables(node("n7", "u{p", "10.0.0.7:7444", "1"))).containsEntry("carrel_state", "u_p");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "n 7", "n7\nevil", "n7:", "N7", "{{x}}", "-n7", "[carrel]"})
-    void a_name_that_is_none_makes_no_inventory(String name) {
+    void rejects_an_invalid_node_name(String name) {
         List<NodeInfo> nodes = List.of(node(name, "up", "10.0.0.7:7444", "1"));
         assertThatThrownBy(() -> new AnsibleInventory(nodes, false))
                 .hasMessageContaining("is not a valid node name")
@@ -68,17 +68,17 @@ class AnsibleInventoryTest {
     }
 
     @Test
-    void two_nodes_of_one_name_make_no_inventory() {
+    void rejects_duplicate_node_names() {
         List<NodeInfo> nodes = List.of(node("n7", "up", "10.0.0.7:7444", "1"), node("n7", "up", "10.0.0.8:7444", "1"));
         assertThatThrownBy(() -> new AnsibleInventory(nodes, false)).hasMessageContaining("two nodes have the name n7");
     }
 
-    private static Map<String, Object> only(NodeInfo node) {
+    private static Map<String, Object> hostVariables(NodeInfo node) {
         return new AnsibleInventory(List.of(node), false).host(node.name()).orElseThrow();
     }
 
     @SuppressWarnings("unchecked")
-    private static Map<String, Object> of(@Nullable Object map) {
+    private static Map<String, Object> asMap(@Nullable Object map) {
         return (Map<String, Object>) map;
     }
 

@@ -13,19 +13,19 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.carrel.feature.backup.age.AgeKey;
-import org.carrel.feature.backup.age.AgeOutput;
-import org.carrel.feature.backup.age.Lock;
-import org.carrel.feature.backup.service.ClusterBackup;
+import org.carrel.cluster.view.ViewPublisher;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.UserId;
-import org.carrel.cluster.view.ViewBoard;
+import org.carrel.feature.backup.age.AgeKey;
+import org.carrel.feature.backup.age.AgeOutputStream;
+import org.carrel.feature.backup.age.AgeRecipient;
+import org.carrel.feature.backup.service.ClusterBackup;
 import org.carrel.support.FakeNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `carrel backup --verify`, which needs no running Carrel.
+/// Tests `carrel backup --verify`, which does not need a running server.
 class BackupVerifyTest {
     private static final String RELEASED = "src/test/resources/compatibility/c597d6f5/backup.age";
 
@@ -33,7 +33,7 @@ class BackupVerifyTest {
     Path home;
 
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
-    private final AgeKey key = AgeKey.make();
+    private final AgeKey key = AgeKey.generate();
 
     @Test
     void a_complete_backup_of_an_earlier_release_passes() {
@@ -70,9 +70,13 @@ class BackupVerifyTest {
 
     private Path backup(HomeLocations homes) throws Exception {
         Path file = home.resolve("lab.age");
-        try (OutputStream to = new AgeOutput(Files.newOutputStream(file), Lock.of(key.publicText()))) {
+        try (OutputStream to = new AgeOutputStream(Files.newOutputStream(file), AgeRecipient.of(key.publicText()))) {
             new ClusterBackup(
-                            new ViewBoard(), _ -> new FakeNode(), () -> homes, Optional.empty(), InstantSource.system())
+                            new ViewPublisher(),
+                            _ -> new FakeNode(),
+                            () -> homes,
+                            Optional.empty(),
+                            InstantSource.system())
                     .write(to);
         }
         return file;
@@ -83,7 +87,7 @@ class BackupVerifyTest {
         return run("backup", "--verify", file.toString(), "--key", keyFile.toString());
     }
 
-    private int run(String... words) {
+    private int run(String... arguments) {
         PrintStream both = new PrintStream(output, true);
         return CarrelCommand.execute(
                 new CommandEnvironment(
@@ -97,6 +101,6 @@ class BackupVerifyTest {
                         _ -> Optional.empty(),
                         _ -> Optional.of("a throwaway test passphrase")),
                 Map.of(),
-                words);
+                arguments);
     }
 }

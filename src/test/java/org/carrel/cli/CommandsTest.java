@@ -21,7 +21,10 @@ import java.util.TimeZone;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.carrel.base.http.RequestId;
 import org.carrel.base.json.Json;
+import org.carrel.cluster.view.NodeFacts;
+import org.carrel.cluster.view.OtherNode;
 import org.carrel.domain.app.AppChanges;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
@@ -36,7 +39,6 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.node.Metadata;
-import org.carrel.feature.notices.Notice;
 import org.carrel.domain.quota.GroupRule;
 import org.carrel.domain.quota.GroupRules;
 import org.carrel.domain.session.End;
@@ -44,22 +46,20 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.http.RequestId;
-import org.carrel.session.Begun;
-import org.carrel.cluster.view.NodeFacts;
-import org.carrel.cluster.view.OtherNode;
+import org.carrel.feature.notices.Notice;
 import org.carrel.session.Progress.Stage;
 import org.carrel.session.SessionRequest;
-import org.carrel.web.rest.ApiServer;
+import org.carrel.session.StartResult;
 import org.carrel.support.Await;
 import org.carrel.support.FakeAgent;
-import org.carrel.support.Members;
+import org.carrel.support.TestMembers;
+import org.carrel.web.rest.ApiServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The commands as a user types them, against the real API over real HTTP.
+/// Runs CLI commands as a user would, against the real API over HTTP.
 class CommandsTest {
     @TempDir
     Path home = Path.of("/");
@@ -69,7 +69,7 @@ class CommandsTest {
     private final Map<String, String> environment = new HashMap<>();
     private ApiServer server;
     private boolean terminal;
-    private List<Path> locals = List.of();
+    private List<Path> localSockets = List.of();
     private Optional<String> typed = Optional.empty();
 
     CommandsTest() throws Exception {
@@ -87,17 +87,17 @@ class CommandsTest {
         server.close();
     }
 
-    // exit codes
+    // Exit codes
 
     @Test
-    void without_a_token_the_exit_code_is_3_and_the_next_step_is_said() {
+    void a_missing_token_exits_with_3_and_suggests_the_next_step() {
         environment.remove("CARREL_TOKEN");
         assertThat(run("sessions")).isEqualTo(3);
         assertThat(errors()).contains("carrel token --save");
     }
 
     @Test
-    void who_has_files_on_a_dead_machine_goes_on_with_the_copy() {
+    void a_home_on_a_failed_node_can_be_restored_from_its_replica() {
         assertThat(run("home", "ada")).isZero();
         assertThat(output()).contains("The home directory of ada is on n7, with a replica on n8 (");
         assertThat(run("home", "ada", "--json")).isZero();
@@ -111,30 +111,30 @@ class CommandsTest {
     }
 
     @Test
-    void what_is_absent_is_4() {
+    void a_missing_resource_exits_with_4() {
         assertThat(run("start", "nothing")).isEqualTo(4);
         assertThat(run("stop", "faithful")).isEqualTo(4);
         assertThat(run("logs", "a".repeat(16))).isEqualTo(4);
     }
 
     @Test
-    void mistyped_machines_and_users_are_4_with_the_machines_there_are() {
-        server.house.agent.sees(silent());
-        server.house.agent.impossible = "n1 is not the machine that was chosen";
+    void an_unknown_node_or_user_exits_with_4_and_known_nodes_are_listed() {
+        server.fixture.agent.putMember(unreachableNode());
+        server.fixture.agent.impossible = "n1 is not the machine that was chosen";
         assertThat(run("start", "faithful", "--on", "n9")).isEqualTo(4);
         assertThat(errors()).contains("node not found; known nodes: n1, n7");
         assertThat(run("start", "faithful", "--on", "n7"))
                 .as("it is known, if silent")
                 .isEqualTo(5);
         environment.put("CARREL_TOKEN", tokenOf("root", Scope.ADMIN));
-        for (String[] words : new String[][] {
+        for (String[] arguments : new String[][] {
             {"quota", "zzz"}, {"quota", "grant", "zzz", "+2"}, {"home", "zzz"}, {"home", "move", "zzz", "n1"}
-        }) assertThat(run(words)).as(String.join(" ", words)).isEqualTo(4);
+        }) assertThat(run(arguments)).as(String.join(" ", arguments)).isEqualTo(4);
         assertThat(errors()).contains("user not found: zzz");
     }
 
     @Test
-    void commands_are_named_where_the_interface_names_resources() {
+    void errors_refer_to_commands_instead_of_api_paths() {
         environment.put("CARREL_TOKEN", tokenOf("root", Scope.ADMIN));
         run("start", "nothing");
         run("pools", "nothing");
@@ -146,13 +146,13 @@ class CommandsTest {
     }
 
     @Test
-    void an_administrator_with_a_lesser_token_is_told_so_instead_of_shown_an_empty_list() {
+    void an_administrator_without_the_admin_scope_gets_an_error_instead_of_an_empty_list() {
         environment.put("CARREL_TOKEN", tokenOf("admin", Scope.USE));
-        for (String[] words : new String[][] {
+        for (String[] arguments : new String[][] {
             {"ledger"}, {"ledger", "--json"}, {"sessions", "--all"}, {"sessions", "--all", "--json"}, {"pools"}
         }) {
             err.reset();
-            assertThat(run(words)).as(String.join(" ", words)).isEqualTo(3);
+            assertThat(run(arguments)).as(String.join(" ", arguments)).isEqualTo(3);
             assertThat(errors()).contains("carrel token --save --scope use,admin");
         }
         assertThat(output()).isEmpty();
@@ -160,13 +160,13 @@ class CommandsTest {
     }
 
     @Test
-    void others_see_their_own_ledger_and_can_not_list_everybodys_sessions() {
+    void ordinary_users_see_their_own_ledger_but_cannot_list_all_sessions() {
         assertThat(run("ledger")).isZero();
         assertThat(run("sessions", "--all")).isEqualTo(3);
     }
 
     @Test
-    void a_saved_token_that_no_longer_holds_is_named() throws Exception {
+    void an_invalid_saved_token_is_reported_with_its_file() throws Exception {
         environment.remove("CARREL_TOKEN");
         Path file = Files.createDirectories(home.resolve(".config/carrel")).resolve("token");
         Files.writeString(file, "carrel_old");
@@ -175,30 +175,31 @@ class CommandsTest {
     }
 
     @Test
-    void what_an_app_lets_choose_is_listed_and_chosen() {
+    void an_apps_options_can_be_listed_and_selected() {
         Choice size = new Choice(
                 "size",
                 "Size",
                 Stream.of("small", "large")
                         .map(name -> new Choice.Option(name, name, Audience.EVERYBODY, AppChanges.NONE))
                         .toList());
-        server.house.agent.offer(
-                FakeAgent.app("desk", "Desk", Audience.EVERYBODY).offering(new Choices(List.of(size), Selection.NONE)),
+        server.fixture.agent.offer(
+                FakeAgent.app("desk", "Desk", Audience.EVERYBODY)
+                        .withChoices(new Choices(List.of(size), Selection.NONE)),
                 Optional.empty());
         assertThat(run("apps", "desk")).as(errors()).isZero();
         assertThat(output()).contains("size=small", "size=large", "room");
         assertThat(run("start", "desk", "--choose", "size=large", "--no-wait"))
                 .as(errors())
                 .isZero();
-        assertThat(server.house.agent.asked.getLast().selection()).hasToString("size=large");
+        assertThat(server.fixture.agent.requests.getLast().selection()).hasToString("size=large");
         assertThat(run("start", "desk", "--choose", "size=huge")).isEqualTo(2);
         assertThat(errors()).contains("valid options: small, large");
         assertThat(run("apps", "../nodes")).isEqualTo(2);
     }
 
     @Test
-    void full_and_impossible_and_unreachable_are_5() throws Exception {
-        for (String user : List.of("ben", "cyd", "dan")) begin(user, "default");
+    void a_full_cluster_an_unstartable_app_or_an_unreachable_server_exits_with_5() throws Exception {
+        for (String user : List.of("ben", "cyd", "dan")) startSession(user, "default");
         assertThat(run("start", "faithful")).isEqualTo(5);
         assertThat(errors()).contains("all 3 places are taken");
         assertThat(run("start", "counter")).isEqualTo(5);
@@ -209,13 +210,13 @@ class CommandsTest {
     }
 
     @Test
-    void a_socket_that_is_not_there_is_5_too() {
+    void a_missing_socket_exits_with_5() {
         assertThat(run("apps", "--url", "unix:" + home.resolve("none"))).isEqualTo(5);
         assertThat(errors()).contains("Could not connect to Carrel at unix:" + home.resolve("none"));
     }
 
     @Test
-    void a_token_file_counts_as_windows_saves_it_and_one_that_is_missing_is_named() throws Exception {
+    void reads_a_token_file_saved_on_windows_and_reports_a_missing_one() throws Exception {
         Path file = Files.writeString(home.resolve("token"), "\uFEFF" + environment.remove("CARREL_TOKEN") + "\r\n");
         environment.put("CARREL_TOKEN_FILE", file.toString());
         assertThat(run("apps")).as(errors()).isZero();
@@ -225,7 +226,7 @@ class CommandsTest {
     }
 
     @Test
-    void misuse_is_2() {
+    void a_usage_error_exits_with_2() {
         assertThat(run("start")).isEqualTo(2);
         assertThat(run("sessionz")).isEqualTo(2);
         assertThat(run("start", "faithful", "--name", "a b")).isEqualTo(2);
@@ -236,7 +237,7 @@ class CommandsTest {
     }
 
     @Test
-    void every_command_explains_itself_with_an_example_and_the_exit_codes() {
+    void the_help_of_every_command_has_an_example_and_the_exit_codes() {
         for (String command : List.of(
                 "apps",
                 "start",
@@ -263,21 +264,21 @@ class CommandsTest {
         }
     }
 
-    // what all users are told
+    // Notices
 
     @Test
-    void all_users_are_told_something_until_it_is_over_or_taken_back() {
+    void a_notice_is_shown_to_all_users_until_it_expires_or_is_ended() {
         environment.put("CARREL_TOKEN", tokenOf("root", Scope.ADMIN));
         assertThat(run("notice", "Maintenance at 18:00", "--until", "2099-10-09T20:00", "--warning"))
                 .isZero();
         assertThat(output()).contains("The notice is now shown to all users (until 2099-10-09T20:00).");
-        assertThat(server.house.notices.shown())
+        assertThat(server.fixture.notices.shown())
                 .singleElement()
                 .satisfies(notice -> assertThat(notice.kind()).isEqualTo(Notice.Kind.WARNING));
         assertThat(run("notice")).isZero();
         assertThat(output()).contains("Maintenance at 18:00 (until 2099-10-09T20:00)");
         assertThat(run("notice", "--end")).isZero();
-        assertThat(server.house.notices.shown()).isEmpty();
+        assertThat(server.fixture.notices.shown()).isEmpty();
         for (String[] wrong : new String[][] {
             {"notice", "--warning"},
             {"notice", "x", "--end"},
@@ -287,17 +288,17 @@ class CommandsTest {
         }) assertThat(run(wrong)).as(String.join(" ", wrong)).isEqualTo(2);
     }
 
-    // machines that are shut out
+    // Revoked nodes
 
     @Test
-    void a_machine_is_shut_out_listed_and_let_in_again() {
+    void a_node_can_be_revoked_listed_and_readmitted() {
         environment.put("CARREL_TOKEN", tokenOf("root", Scope.ADMIN));
         terminal = true;
         typed = Optional.of("n");
         String id = "0000000000000007";
         assertThat(run("forget", id, "--revoke")).isNotZero();
         assertThat(errors()).contains("The node was not removed");
-        assertThat(server.house.shutOuts.present()).isEmpty();
+        assertThat(server.fixture.revokedNodes.present()).isEmpty();
         assertThat(run("forget", id, "--revoke", "--yes")).isZero();
         assertThat(output()).contains("Revoked node n7.");
         assertThat(errors()).contains("create a new key");
@@ -311,13 +312,13 @@ class CommandsTest {
             assertThat(run(wrong)).isEqualTo(2);
     }
 
-    // pools
+    // Pools
 
     @Test
-    void pools_are_listed_and_one_is_shown_with_its_machines_and_why_they_are_there() throws Exception {
+    void lists_pools_and_shows_a_pools_machines_with_reasons() throws Exception {
         assertThat(run("pools")).as("not an administrator").isNotZero();
         environment.put("CARREL_TOKEN", tokenOf("root", Scope.ADMIN));
-        server.house.pools.want("rstudio", new UserId("ada"));
+        server.fixture.pools.requestMachine("rstudio", new UserId("ada"));
         assertThat(run("pools")).isZero();
         assertThat(output().lines().map(line -> line.split("  +")))
                 .contains(new String[] {"rstudio", "up", "2", "1", "2", "4", "12.34 of 50.00"});
@@ -331,7 +332,7 @@ class CommandsTest {
         out.reset();
         assertThat(run("pools", "--json")).isZero();
         assertThat(json().at("/items/0/slots")).hasSize(4);
-        server.house.pools.others = List.of(new NodeName("n2"));
+        server.fixture.pools.unreachableManagers = List.of(new NodeName("n2"));
         assertThat(run("pools")).isZero();
         assertThat(errors())
                 .contains("n2 is not responding. The pools managed by that node are missing from the list.");
@@ -352,7 +353,7 @@ class CommandsTest {
         assertThat(run("pool", "drain", "rstudio")).isZero();
         assertThat(output()).contains("Pool rstudio is draining and no longer assigns machines");
         assertThat(run("pool", "undrain", "rstudio")).isZero();
-        server.house.pools.silent = true;
+        server.fixture.pools.unreachable = true;
         assertThat(run("pool", "drain", "rstudio")).isEqualTo(5);
         for (String action : List.of("resize", "drain", "undrain", "retire")) {
             out.reset();
@@ -362,9 +363,9 @@ class CommandsTest {
     }
 
     @Test
-    void nobody_loses_a_machine_without_a_question() throws Exception {
+    void terminating_an_assigned_machine_requires_confirmation() throws Exception {
         environment.put("CARREL_TOKEN", tokenOf("root", Scope.ADMIN));
-        server.house.pools.want("rstudio", new UserId("ada"));
+        server.fixture.pools.requestMachine("rstudio", new UserId("ada"));
         assertThat(run("pool", "retire", "rstudio", "1", "--now"))
                 .as("a script")
                 .isEqualTo(1);
@@ -374,7 +375,7 @@ class CommandsTest {
         assertThat(errors()).contains("The machine was not terminated");
         assertThat(run("pool", "retire", "rstudio", "1")).isZero();
         assertThat(output()).contains("will be terminated when it is no longer in use");
-        assertThat(server.house
+        assertThat(server.fixture
                         .pools
                         .all()
                         .pools()
@@ -388,10 +389,10 @@ class CommandsTest {
         assertThat(run("pool", "retire", "rstudio", "i-0001", "--now")).isEqualTo(4);
     }
 
-    // usage
+    // Usage ledger
 
     @Test
-    void the_ledger_is_a_table_or_a_file_for_spreadsheets() throws Exception {
+    void prints_the_ledger_as_a_table_or_csv() throws Exception {
         environment.put("CARREL_TOKEN", tokenOf("root", Scope.ADMIN));
         assertThat(run("ledger", "--by", "group")).isZero();
         assertThat(errors()).contains("these nodes did not respond: n3");
@@ -411,7 +412,7 @@ class CommandsTest {
     }
 
     @Test
-    void days_of_the_ledger_are_the_servers_also_far_away() throws Exception {
+    void ledger_days_use_the_servers_time_zone() throws Exception {
         environment.put("CARREL_TOKEN", tokenOf("root", Scope.ADMIN));
         TimeZone here = TimeZone.getDefault();
         TimeZone.setDefault(TimeZone.getTimeZone("Pacific/Pago_Pago"));
@@ -423,10 +424,10 @@ class CommandsTest {
         assertThat(output()).startsWith("2026-11-01 to 2026-11-22\n").contains("2026-11-21T00:00");
     }
 
-    // connections
+    // Rserve connections
 
     @Test
-    void connections_to_rserve_are_listed_and_one_is_ended_by_who_names_it() throws Exception {
+    void lists_rserve_connections_and_ends_one_after_its_id_is_confirmed() throws Exception {
         assertThat(run("rserve")).as("not an administrator").isNotZero();
         environment.put("CARREL_TOKEN", tokenOf("root", Scope.ADMIN));
         assertThat(run("rserve")).isZero();
@@ -464,10 +465,10 @@ class CommandsTest {
         assertThat(json().get("items")).hasSize(2);
     }
 
-    // apps
+    // Apps
 
     @Test
-    void apps_are_a_table() {
+    void prints_apps_as_a_table() {
         assertThat(run("apps")).isZero();
         assertThat(output()).isEqualTo("""
                         APP       KIND   TITLE         USUAL START  STATE
@@ -477,16 +478,16 @@ class CommandsTest {
     }
 
     @Test
-    void apps_are_json_for_programs() throws Exception {
+    void prints_apps_as_json() throws Exception {
         assertThat(run("apps", "--json")).isZero();
         assertThat(json().at("/items/0/id").asText()).isEqualTo("faithful");
     }
 
-    // nodes
+    // Nodes
 
     @Test
-    void nodes_are_hosts_of_ansible_with_a_group_for_each_state() throws Exception {
-        server.house.agent.sees(silent());
+    void prints_nodes_as_ansible_hosts_grouped_by_state() throws Exception {
+        server.fixture.agent.putMember(unreachableNode());
         assertThat(run("nodes", "--list")).isZero();
         assertThat(json().at("/carrel/hosts").toString()).isEqualTo("[\"n1\",\"n7\"]");
         assertThat(json().at("/carrel_up/hosts").toString()).isEqualTo("[\"n1\"]");
@@ -506,9 +507,9 @@ class CommandsTest {
 
     @Test
     void nodes_are_listed_with_their_commit_if_they_report_one() throws Exception {
-        server.house.agent.sees(reporting("n2", "0.2.0 (1a2b3c4d)"));
-        server.house.agent.sees(reporting("n3", "0.1.0-SNAPSHOT"));
-        server.house.agent.sees(silent());
+        server.fixture.agent.putMember(nodeWithVersion("n2", "0.2.0 (1a2b3c4d)"));
+        server.fixture.agent.putMember(nodeWithVersion("n3", "0.1.0-SNAPSHOT"));
+        server.fixture.agent.putMember(unreachableNode());
         assertThat(run("nodes")).isZero();
         assertThat(output())
                 .containsPattern("(?m)^NODE .* VERSION$")
@@ -526,7 +527,7 @@ class CommandsTest {
     void a_partial_node_list_says_so_in_every_format() throws Exception {
         assertThat(run("nodes")).isZero();
         assertThat(err.toString()).isEmpty();
-        server.house.agent.misses(new NodeName("n2"));
+        server.fixture.agent.addAbsentMember(new NodeName("n2"));
         for (String format : List.of("--list", "--ansible", "--json")) {
             out.reset();
             err.reset();
@@ -538,8 +539,8 @@ class CommandsTest {
     }
 
     @Test
-    void an_inventory_is_printed_for_a_file() {
-        server.house.agent.sees(silent());
+    void prints_a_yaml_inventory() {
+        server.fixture.agent.putMember(unreachableNode());
         assertThat(run("nodes", "--ansible")).isZero();
         assertThat(output()).startsWith("""
                         all:
@@ -558,13 +559,13 @@ class CommandsTest {
                         """);
     }
 
-    // sessions
+    // Sessions
 
     @Test
-    void sessions_are_a_table_with_times_in_words() throws Exception {
-        SessionId id = begin("ada", "default");
-        server.house.agent.ready(id);
-        server.house.agent.observe(id, 7.5, new IdleVerdict.Keep("in use", FakeAgent.NOW.plusSeconds(60)));
+    void prints_sessions_as_a_table_with_relative_times() throws Exception {
+        SessionId id = startSession("ada", "default");
+        server.fixture.agent.ready(id);
+        server.fixture.agent.observe(id, 7.5, new IdleVerdict.Keep("in use", FakeAgent.NOW.plusSeconds(60)));
         assertThat(run("sessions")).isZero();
         String address = server.url().replace("localhost", id + ".localhost") + "/";
         assertThat(output())
@@ -577,7 +578,7 @@ class CommandsTest {
 
     @Test
     void ended_sessions_are_shown_when_asked_for_with_the_reason() throws Exception {
-        server.house.agent.end(begin("ada", "default"), new End.Stopped("ben\u001b[31m"));
+        server.fixture.agent.end(startSession("ada", "default"), new End.Stopped("ben\u001b[31m"));
         assertThat(run("sessions")).isZero();
         assertThat(output()).startsWith("No sessions.");
         assertThat(run("sessions", "--ended")).isZero();
@@ -585,16 +586,16 @@ class CommandsTest {
     }
 
     @Test
-    void administrators_see_everybodys_with_owners() throws Exception {
-        begin("ben", "default");
+    void administrators_see_all_sessions_with_their_owners() throws Exception {
+        startSession("ben", "default");
         environment.put("CARREL_TOKEN", tokenOf("admin", Scope.ADMIN));
         assertThat(run("sessions", "--all")).isZero();
         assertThat(output()).contains("OWNER").contains("ben");
     }
 
     @Test
-    void colours_are_for_terminals_and_not_for_those_who_want_none() throws Exception {
-        begin("ada", "default");
+    void uses_color_on_a_terminal_unless_no_color_is_set() throws Exception {
+        startSession("ada", "default");
         terminal = true;
         environment.put("TERM", "xterm");
         run("sessions");
@@ -607,57 +608,57 @@ class CommandsTest {
 
     @Test
     void watching_shows_changes_as_they_come() throws Exception {
-        SessionId id = begin("ada", "default");
+        SessionId id = startSession("ada", "default");
         CompletableFuture<Integer> watching = CompletableFuture.supplyAsync(() -> run("sessions", "--watch", "--json"));
         Await.until("the first look", () -> output().contains("\"state\":\"reserved\""));
-        server.house.agent.ready(id);
+        server.fixture.agent.ready(id);
         Await.until("the change", () -> output().contains("\"state\":\"ready\""));
         server.close();
         assertThat(watching.get()).isNotZero();
     }
 
-    // start
+    // Starting sessions
 
     @Test
     void a_start_shows_its_stages_and_prints_the_address_alone() throws Exception {
         CompletableFuture<Integer> starting = CompletableFuture.supplyAsync(() -> run("start", "faithful"));
         Await.until("the session is there", () -> errors().contains("Reserved resources for the session."));
-        SessionId id = only();
-        server.house.agent.reach(id, Stage.QUEUED, 2);
+        SessionId id = onlySession();
+        server.fixture.agent.advanceTo(id, Stage.QUEUED, 2);
         Await.until("queued", () -> errors().contains("2 sessions are ahead"));
-        server.house.agent.reach(id, Stage.ANSWERING, 0);
+        server.fixture.agent.advanceTo(id, Stage.ANSWERING, 0);
         Await.until("answering", () -> errors().contains("Waiting for the app to respond"));
-        server.house.agent.ready(id);
+        server.fixture.agent.ready(id);
         assertThat(starting.get()).isZero();
         assertThat(output()).isEqualTo(server.url().replace("localhost", id + ".localhost") + "/\n");
     }
 
     @Test
-    void who_queues_is_told_the_place_and_starts_when_there_is_room() throws Exception {
-        server.house.agent.waiting = new org.carrel.domain.placement.PlacementStage.InLine(2);
+    void a_queued_start_shows_its_position_and_proceeds_when_there_is_capacity() throws Exception {
+        server.fixture.agent.waiting = new org.carrel.domain.placement.PlacementStage.Queued(2);
         CompletableFuture<Integer> starting =
                 CompletableFuture.supplyAsync(() -> run("start", "faithful", "--queue", "--on", "n2", "--no-wait"));
         Await.until("in line", () -> errors().contains("you are number 2 in line"));
-        assertThat(server.house.agent.asked.getFirst().on()).contains(new NodeName("n2"));
-        server.house.agent.waiting = null;
+        assertThat(server.fixture.agent.requests.getFirst().on()).contains(new NodeName("n2"));
+        server.fixture.agent.waiting = null;
         assertThat(starting.get()).isZero();
-        assertThat(server.house.agent.current().sessions()).hasSize(1);
-        assertThat(server.house.agent.asked)
+        assertThat(server.fixture.agent.current().sessions()).hasSize(1);
+        assertThat(server.fixture.agent.requests)
                 .extracting(SessionRequest::ticket)
-                .containsOnly(server.house.agent.asked.getFirst().ticket());
+                .containsOnly(server.fixture.agent.requests.getFirst().ticket());
     }
 
     @Test
-    void who_waits_for_files_on_a_dead_machine_is_led_to_their_copy() throws Exception {
-        server.house.agent.waiting =
-                new org.carrel.domain.placement.PlacementStage.HomeAway(new NodeName("n7"), "does not answer");
+    void a_start_that_waits_for_an_unreachable_home_suggests_the_replica() throws Exception {
+        server.fixture.agent.waiting =
+                new org.carrel.domain.placement.PlacementStage.HomeUnavailable(new NodeName("n7"), "does not answer");
         CompletableFuture<Integer> starting =
                 CompletableFuture.supplyAsync(() -> run("start", "faithful", "--queue", "--no-wait"));
         Await.until("it is said", () -> errors().contains("your files are on n7"));
         assertThat(errors())
                 .contains("A replica of your home directory is on server n8")
                 .contains("carrel home restore ada");
-        server.house.agent.waiting = null;
+        server.fixture.agent.waiting = null;
         assertThat(starting.get()).isZero();
     }
 
@@ -666,15 +667,15 @@ class CommandsTest {
         environment.put("CARREL_TOKEN", tokenOf("admin", Scope.ADMIN));
         assertThat(run("drain", "n1")).isZero();
         assertThat(output()).startsWith("n1 no longer accepts new sessions.").contains("No sessions are left.");
-        assertThat(server.house.agent.current().nodes().getFirst().draining()).isTrue();
+        assertThat(server.fixture.agent.current().nodes().getFirst().draining()).isTrue();
         assertThat(run("undrain", "n1", "--json")).isZero();
-        assertThat(server.house.agent.current().nodes().getFirst().draining()).isFalse();
+        assertThat(server.fixture.agent.current().nodes().getFirst().draining()).isFalse();
         assertThat(run("drain", "n9")).isEqualTo(4);
         assertThat(run("drain", "../x")).isEqualTo(2);
     }
 
     @Test
-    void a_launch_shows_what_happens_and_ends_with_how_it_went() throws Exception {
+    void launch_shows_its_progress_and_result() throws Exception {
         environment.put("CARREL_TOKEN", tokenOf("admin", Scope.ADMIN));
         assertThat(run("launch", "2", "site")).isZero();
         assertThat(output()).isEqualTo("n1 | installing?[2J\ncopies: 2\n");
@@ -689,7 +690,7 @@ class CommandsTest {
     }
 
     @Test
-    void what_a_machine_remembers_is_set_listed_and_removed() throws Exception {
+    void node_metadata_can_be_set_listed_and_removed() throws Exception {
         environment.put("CARREL_TOKEN", tokenOf("admin", Scope.ADMIN));
         assertThat(run("meta", "n1")).isZero();
         assertThat(output()).isEqualTo("n1 has no metadata.\n");
@@ -708,27 +709,27 @@ class CommandsTest {
     }
 
     @Test
-    void a_start_that_fails_is_1_with_cause_and_last_lines() throws Exception {
+    void a_failed_start_exits_with_1_and_shows_the_cause_and_last_lines() throws Exception {
         CompletableFuture<Integer> starting = CompletableFuture.supplyAsync(() -> run("start", "faithful"));
         Await.until("the session is there", () -> errors().contains("Reserved resources for the session."));
-        server.house.agent.end(only(), new End.Failed("it crashed", List.of("Error in library(x)")));
+        server.fixture.agent.end(onlySession(), new End.Failed("it crashed", List.of("Error in library(x)")));
         assertThat(starting.get()).isEqualTo(1);
         assertThat(errors()).contains("The session failed to start: it crashed").contains("    Error in library(x)");
         assertThat(output()).isEmpty();
     }
 
     @Test
-    void starting_twice_returns_to_the_session() throws Exception {
-        server.house.agent.ready(begin("ada", "default"));
+    void starting_twice_returns_the_existing_session() throws Exception {
+        server.fixture.agent.ready(startSession("ada", "default"));
         assertThat(run("start", "faithful", "--json")).isZero();
-        assertThat(json().get("id").asText()).isEqualTo(only().value());
+        assertThat(json().get("id").asText()).isEqualTo(onlySession().value());
     }
 
-    // stop
+    // Stopping sessions
 
     @Test
-    void stopping_asks_a_person_and_not_a_script() throws Exception {
-        SessionId id = begin("ada", "default");
+    void stop_asks_for_confirmation_only_on_a_terminal() throws Exception {
+        SessionId id = startSession("ada", "default");
         terminal = true;
         typed = Optional.of("n");
         assertThat(run("stop", "faithful")).isEqualTo(1);
@@ -740,8 +741,8 @@ class CommandsTest {
     }
 
     @Test
-    void a_script_that_does_not_say_yes_is_told_what_was_lost() {
-        begin("ada", "default");
+    void a_script_without_the_yes_option_gets_a_data_loss_warning() {
+        startSession("ada", "default");
         assertThat(run("stop", "faithful")).isZero();
         assertThat(errors()).contains("Stopping ada's session faithful, started 3 min ago. Unsaved work is lost.");
         environment.put("CARREL_TOKEN", tokenOf("root", Scope.ADMIN));
@@ -749,7 +750,7 @@ class CommandsTest {
         assertThat(errors()).contains("Users have lost their sessions on node n7.");
         assertThat(run("rserve", "--end", "n1-4712")).isZero();
         assertThat(errors()).containsPattern("Unsaved results in the R process of .* have been lost\\.");
-        begin("ada", "default");
+        startSession("ada", "default");
         err.reset();
         environment.put("CARREL_TOKEN", tokenOf("ada", Scope.USE));
         assertThat(run("stop", "faithful", "--yes")).isZero();
@@ -758,16 +759,16 @@ class CommandsTest {
 
     @Test
     void a_stop_carries_its_reason() throws Exception {
-        begin("ada", "default");
+        startSession("ada", "default");
         environment.put("CARREL_TOKEN", tokenOf("ada", Scope.USE));
         assertThat(run("stop", "faithful", "--json", "--reason", "Q&A is over")).isZero();
         assertThat(output()).contains("who says: Q&A is over");
     }
 
     @Test
-    void of_several_sessions_one_must_be_chosen() throws Exception {
-        begin("ada", "default");
-        SessionId paper = begin("ada", "paper");
+    void stop_requires_a_name_if_several_sessions_match() throws Exception {
+        startSession("ada", "default");
+        SessionId paper = startSession("ada", "paper");
         assertThat(run("stop", "faithful")).isEqualTo(2);
         assertThat(errors()).contains("paper").contains("--name");
         assertThat(run("stop", "faithful", "--name", "paper")).isZero();
@@ -775,11 +776,11 @@ class CommandsTest {
     }
 
     @Test
-    void a_session_on_a_silent_machine_is_begun_anew_elsewhere_and_told_apart_when_it_is_back() {
-        SessionId old = begin("ada", "default");
-        server.house.agent.ready(old);
-        server.house.agent.runsAt(old, new NodeName("n2"));
-        server.house.agent.sees(Members.silent(2, FakeAgent.NOW));
+    void a_session_on_an_unreachable_node_can_be_replaced_and_is_distinct_when_it_returns() {
+        SessionId old = startSession("ada", "default");
+        server.fixture.agent.ready(old);
+        server.fixture.agent.moveTo(old, new NodeName("n2"));
+        server.fixture.agent.putMember(TestMembers.unreachable(2, FakeAgent.NOW));
         assertThat(run("sessions")).isZero();
         assertThat(output()).contains("silent").contains("n2").doesNotContain("ready");
         assertThat(errors()).contains("carrel start faithful --elsewhere");
@@ -790,7 +791,7 @@ class CommandsTest {
         assertThat(errors()).contains("carrel start faithful --elsewhere");
         assertThat(run("start", "faithful", "--no-wait", "--elsewhere")).isZero();
 
-        server.house.agent.sees(Members.node(2, OtherNode.State.UP, 1, Metadata.NONE));
+        server.fixture.agent.putMember(TestMembers.node(2, OtherNode.State.UP, 1, Metadata.NONE));
         err.reset();
         assertThat(run("sessions")).isZero();
         assertThat(errors()).contains(old + ": this session is reachable again on server n2");
@@ -800,36 +801,38 @@ class CommandsTest {
         assertThat(run("stop", "faithful")).isZero();
     }
 
-    // logs
+    // Logs
 
     @Test
     void logs_are_followed_until_the_end() throws Exception {
-        SessionId id = begin("ada", "default");
-        server.house.agent.ready(id);
-        server.house.agent.print(id, "one", "two", "three");
+        SessionId id = startSession("ada", "default");
+        server.fixture.agent.ready(id);
+        server.fixture.agent.print(id, "one", "two", "three");
         CompletableFuture<Integer> following =
                 CompletableFuture.supplyAsync(() -> run("logs", "faithful", "-f", "-n", "2"));
         Await.until("the last lines", () -> output().equals("two\nthree\n"));
-        server.house.agent.print(id, "four");
-        server.house.agent.end(id, new End.Stopped("ada"));
+        server.fixture.agent.print(id, "four");
+        server.fixture.agent.end(id, new End.Stopped("ada"));
         assertThat(following.get()).isZero();
         assertThat(output()).isEqualTo("two\nthree\nfour\n");
     }
 
     @Test
-    void what_is_new_in_a_log_is_found_after_rotation_too() {
-        assertThat(LogsCommand.newIn(List.of("a", "b", "c"), List.of("a", "b"))).containsExactly("c");
-        assertThat(LogsCommand.newIn(List.of("b", "c", "d"), List.of("a", "b", "c")))
+    void finds_new_log_lines_even_after_rotation() {
+        assertThat(LogsCommand.addedLines(List.of("a", "b", "c"), List.of("a", "b")))
+                .containsExactly("c");
+        assertThat(LogsCommand.addedLines(List.of("b", "c", "d"), List.of("a", "b", "c")))
                 .containsExactly("d");
-        assertThat(LogsCommand.newIn(List.of("a", "a", "a"), List.of("a", "a"))).containsExactly("a");
-        assertThat(LogsCommand.newIn(List.of("x"), List.of("a", "b"))).containsExactly("x");
-        assertThat(LogsCommand.newIn(List.of("a"), List.of("a"))).isEmpty();
+        assertThat(LogsCommand.addedLines(List.of("a", "a", "a"), List.of("a", "a")))
+                .containsExactly("a");
+        assertThat(LogsCommand.addedLines(List.of("x"), List.of("a", "b"))).containsExactly("x");
+        assertThat(LogsCommand.addedLines(List.of("a"), List.of("a"))).isEmpty();
     }
 
-    // token
+    // Tokens
 
     @Test
-    void a_token_is_saved_for_its_owner_alone_and_used_from_then_on() throws Exception {
+    void a_saved_token_is_private_and_is_used_by_later_commands() throws Exception {
         environment.remove("CARREL_TOKEN");
         typed = Optional.of("pw-ada");
         assertThat(run("token", "--user", "ada", "--expires", "30d", "--save")).isZero();
@@ -844,7 +847,7 @@ class CommandsTest {
     }
 
     @Test
-    void a_wrong_password_is_3_and_a_scope_beyond_the_user_2() {
+    void a_wrong_password_exits_with_3_and_a_forbidden_scope_with_2() {
         typed = Optional.of("wrong");
         assertThat(run("token", "--user", "ada")).isEqualTo(3);
         typed = Optional.of("pw-ada");
@@ -854,14 +857,14 @@ class CommandsTest {
     }
 
     @Test
-    void who_has_no_password_here_says_yes_on_a_page() throws Exception {
+    void a_user_without_a_password_approves_a_token_in_the_browser() throws Exception {
         environment.remove("CARREL_TOKEN");
         CompletableFuture<Integer> exit =
                 CompletableFuture.supplyAsync(() -> run("token", "--browser", "--expires", "1h"));
         Await.until("the page's address", () -> errors().contains("&expires=3600"));
         String digest = errors().replaceFirst("(?s).*/account\\?token=([^&]+)&scopes=use&.*", "$1");
         assertThat(errors()).contains("if the page shows the code " + digest.substring(0, 8) + ":");
-        server.house.take(new UserId("ada"), Set.of(Scope.USE), Duration.ofHours(1), digest);
+        server.fixture.register(new UserId("ada"), Set.of(Scope.USE), Duration.ofHours(1), digest);
         assertThat(exit.get()).isZero();
         environment.put("CARREL_TOKEN", output().strip());
         assertThat(run("apps")).isZero();
@@ -876,7 +879,7 @@ class CommandsTest {
     }
 
     @Test
-    void a_tunnel_that_can_t_be_says_why_before_it_listens() {
+    void tunnel_reports_errors_before_it_listens() {
         assertThat(run("tunnel", "Rserve!")).isEqualTo(2);
         assertThat(run("tunnel", "rserve", "--listen", "somewhere")).isEqualTo(2);
         assertThat(run("tunnel", "rserve", "--proxy", "socks://proxy:1")).isEqualTo(2);
@@ -889,7 +892,7 @@ class CommandsTest {
         assertThat(errors()).contains("carrel token --save --url");
     }
 
-    private int run(String... words) {
+    private int run(String... arguments) {
         CommandEnvironment commandEnvironment = new CommandEnvironment(
                 new PrintStream(out, true, StandardCharsets.UTF_8),
                 new PrintStream(err, true, StandardCharsets.UTF_8),
@@ -897,10 +900,10 @@ class CommandsTest {
                 home,
                 terminal,
                 InstantSource.fixed(FakeAgent.NOW.plus(Duration.ofMinutes(3))),
-                () -> locals,
+                () -> localSockets,
                 question -> typed,
                 question -> typed);
-        return CarrelCommand.execute(commandEnvironment, Map.of(), words);
+        return CarrelCommand.execute(commandEnvironment, Map.of(), arguments);
     }
 
     private String output() {
@@ -916,16 +919,16 @@ class CommandsTest {
     }
 
     private String tokenOf(String user, Scope scope) {
-        return server.house
-                .make(new UserId(user), Set.of(scope), Duration.ofDays(1))
+        return server.fixture
+                .create(new UserId(user), Set.of(scope), Duration.ofDays(1))
                 .token();
     }
 
     @Test
-    void who_is_warned_can_keep_a_session_running_unless_its_life_ends() {
-        SessionId id = begin("ada", "default");
-        server.house.agent.ready(id);
-        server.house.agent.observe(
+    void a_session_can_be_extended_unless_it_reaches_its_maximum_lifetime() {
+        SessionId id = startSession("ada", "default");
+        server.fixture.agent.ready(id);
+        server.fixture.agent.observe(
                 id, 0, new IdleVerdict.Warn("nobody has used it for 2 h", FakeAgent.NOW.plusSeconds(240)));
         assertThat(run("sessions")).isZero();
         assertThat(errors())
@@ -933,17 +936,17 @@ class CommandsTest {
                         + " will be stopped in 60 s: nobody has used it for 2 h. To keep the session running, run: carrel extend "
                         + id);
         assertThat(run("extend", "faithful")).isZero();
-        assertThat(server.house.agent.extended()).containsExactly(new UserId("ada"));
-        server.house.agent.observe(
+        assertThat(server.fixture.agent.extended()).containsExactly(new UserId("ada"));
+        server.fixture.agent.observe(
                 id, 0, new IdleVerdict.Warn("it reaches its longest life", FakeAgent.NOW.plusSeconds(240), true));
         assertThat(run("extend", "faithful")).isEqualTo(1);
         assertThat(errors()).contains("The session cannot be extended: it reaches its longest life. Save your work.");
     }
 
     @Test
-    void a_link_into_ones_session_is_made_listed_and_ended() {
-        SessionId id = begin("ada", "default");
-        server.house.agent.ready(id);
+    void a_sharing_link_can_be_created_listed_and_ended() {
+        SessionId id = startSession("ada", "default");
+        server.fixture.agent.ready(id);
         assertThat(run("share", "faithful", "--look", "--for", "2h", "--people", "3"))
                 .isZero();
         assertThat(output()).contains("/join?code=" + id + "-");
@@ -956,17 +959,17 @@ class CommandsTest {
         assertThat(output()).contains("This session is not shared with anyone.");
     }
 
-    // quotas
+    // Quotas
 
-    private static GroupRules perUser(int most) {
-        Quota quota = new Quota(Optional.of(most), Optional.empty(), Optional.of(Duration.ofHours(10)));
+    private static GroupRules perUser(int maxSessions) {
+        Quota quota = new Quota(Optional.of(maxSessions), Optional.empty(), Optional.of(Duration.ofHours(10)));
         return new GroupRules(Map.of("people", new GroupRule(Optional.empty(), Optional.empty(), quota)));
     }
 
     @Test
-    void who_has_all_sessions_is_shown_them_and_can_end_one_instead() {
-        server.house.agent.rules = perUser(1);
-        SessionId old = begin("ada", "default");
+    void a_user_at_the_session_limit_sees_their_sessions_and_can_replace_one() {
+        server.fixture.agent.rules = perUser(1);
+        SessionId old = startSession("ada", "default");
         assertThat(run("start", "faithful", "--name", "second", "--no-wait")).isEqualTo(5);
         assertThat(errors())
                 .contains(
@@ -976,7 +979,7 @@ class CommandsTest {
         assertThat(run("start", "faithful", "--name", "second", "--no-wait", "--instead", old.value()))
                 .isZero();
         assertThat(errors()).contains("Stopping faithful (" + old + ").");
-        assertThat(server.house
+        assertThat(server.fixture
                         .agent
                         .current()
                         .session(old)
@@ -987,10 +990,10 @@ class CommandsTest {
     }
 
     @Test
-    void everybody_sees_what_is_left_and_administrators_give_more_for_a_time() {
-        server.house.agent.rules = perUser(2);
-        server.house.used.put("ada", Duration.ofHours(9).plusMinutes(30));
-        begin("ada", "default");
+    void users_see_their_remaining_quota_and_administrators_can_grant_more() {
+        server.fixture.agent.rules = perUser(2);
+        server.fixture.usedThisWeek.put("ada", Duration.ofHours(9).plusMinutes(30));
+        startSession("ada", "default");
         assertThat(run("quota")).isZero();
         assertThat(output())
                 .containsPattern("ada +sessions +1 +2")
@@ -1006,7 +1009,7 @@ class CommandsTest {
                 .containsPattern("time this week +9:30 h +20:00 h +10:30 h left")
                 .containsPattern("granted by root +\\+10:00 h \\+1 +[0-9a-f]{8}, expires in \\d+");
         String grant = output().replaceAll("(?s).*\\+1 +([0-9a-f]{8}), expires.*", "$1");
-        server.house.used.put("ben", Duration.ofHours(11));
+        server.fixture.usedThisWeek.put("ben", Duration.ofHours(11));
         out.reset();
         assertThat(run("quota", "--all")).isZero();
         assertThat(output().indexOf("ben")).as("who is limited first").isLessThan(output().indexOf("ada"));
@@ -1020,14 +1023,14 @@ class CommandsTest {
         assertThat(run("quota", "grant", "ada", "+0")).isEqualTo(2);
     }
 
-    private SessionId begin(String user, String name) {
+    private SessionId startSession(String user, String name) {
         SessionKey key = new SessionKey(new UserId(user), new AppId("faithful"), name);
-        return ((Begun.Granted) server.house.agent.begin(key, new RequestId("r")))
+        return ((StartResult.Granted) server.fixture.agent.startSession(key, new RequestId("r")))
                 .session()
                 .id();
     }
 
-    private static OtherNode reporting(String name, String version) {
+    private static OtherNode nodeWithVersion(String name, String version) {
         NodeName node = new NodeName(name);
         NodeFacts facts = new NodeFacts(
                 node,
@@ -1066,7 +1069,7 @@ class CommandsTest {
                 Optional.of(hint));
     }
 
-    private static OtherNode silent() {
+    private static OtherNode unreachableNode() {
         return new OtherNode(
                 new NodeId("aaaaaaaaaaaaaaaa"),
                 new NodeName("n7"),
@@ -1076,11 +1079,11 @@ class CommandsTest {
                 Optional.empty());
     }
 
-    private SessionId only() {
-        return server.house.agent.current().sessions().keySet().iterator().next();
+    private SessionId onlySession() {
+        return server.fixture.agent.current().sessions().keySet().iterator().next();
     }
 
     private boolean isLive(SessionId id) {
-        return server.house.agent.current().session(id).orElseThrow().state().isLive();
+        return server.fixture.agent.current().session(id).orElseThrow().state().isLive();
     }
 }

@@ -20,14 +20,14 @@ import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import org.carrel.support.PemFiles;
 import org.carrel.cluster.trust.ServerKey;
+import org.carrel.support.PemFiles;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Commands against a Carrel whose certificate nobody vouches for.
+/// Tests CLI commands against a server whose certificate is not signed by a trusted authority.
 class EncryptedServerTest {
     private static final byte[] NO_APPS = "{\"items\":[]}".getBytes(StandardCharsets.UTF_8);
 
@@ -89,10 +89,10 @@ class EncryptedServerTest {
                 List::of,
                 _ -> Optional.empty(),
                 _ -> Optional.empty());
-        String[] words = new String[more.length + 1];
-        words[0] = "apps";
-        System.arraycopy(more, 0, words, 1, more.length);
-        return CarrelCommand.execute(commandEnvironment, Map.of(), words);
+        String[] arguments = new String[more.length + 1];
+        arguments[0] = "apps";
+        System.arraycopy(more, 0, arguments, 1, more.length);
+        return CarrelCommand.execute(commandEnvironment, Map.of(), arguments);
     }
 
     private String errors() {
@@ -100,14 +100,14 @@ class EncryptedServerTest {
     }
 
     @Test
-    void its_certificate_is_believed_where_it_is_named() {
+    void trusts_a_certificate_given_by_option_or_environment_variable() {
         String file = files.certificate().toString();
         assertThat(apps(Map.of(), "--url", url(), "--ca", file)).isZero();
         assertThat(apps(Map.of("CARREL_URL", url(), "CARREL_CA", file))).isZero();
     }
 
     @Test
-    void its_certificate_is_found_beside_the_token() throws Exception {
+    void trusts_a_certificate_in_the_configuration_directory() throws Exception {
         Files.copy(
                 files.certificate(),
                 Files.createDirectories(home.resolve(".config/carrel")).resolve("ca.pem"));
@@ -115,7 +115,7 @@ class EncryptedServerTest {
     }
 
     @Test
-    void otherwise_it_is_said_how_to_name_it() {
+    void an_untrusted_certificate_error_suggests_the_ca_option() {
         assertThat(apps(Map.of("CARREL_URL", url()))).isEqualTo(1);
         assertThat(errors())
                 .contains("The certificate of " + url() + " is not signed by a trusted", "--ca FILE")
@@ -123,7 +123,7 @@ class EncryptedServerTest {
     }
 
     @Test
-    void who_writes_http_is_told_the_encrypted_address() {
+    void a_redirect_from_http_reports_the_https_address() {
         String here = "http://localhost:" + plain.getAddress().getPort();
         assertThat(apps(Map.of("CARREL_URL", here))).isEqualTo(2);
         assertThat(errors())

@@ -23,18 +23,18 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.carrel.web.api.ApiWords;
+import org.carrel.base.json.Json;
 import org.carrel.feature.backup.web.BackupInfo;
 import org.carrel.feature.backup.web.BackupPiece;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.InvitationAnswer;
-import org.carrel.base.json.Json;
 import org.carrel.web.rest.ApiServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `carrel backup` and `carrel invite`, which a node accepts only on its local socket.
+/// Tests `carrel backup` and `carrel invite`, which a node accepts only on its local socket.
 class LocalOnlyCommandsTest {
     @TempDir
     Path home = Path.of("/");
@@ -74,7 +74,7 @@ class LocalOnlyCommandsTest {
     }
 
     @Test
-    void a_socket_that_is_named_gets_no_token() {
+    void sends_no_token_to_an_explicitly_given_socket() {
         assertThat(run("invite", "--url", "unix:" + socket())).isZero();
         assertThat(requestLines).isNotEmpty().noneMatch(line -> line.contains("carrel_saved"));
     }
@@ -99,7 +99,7 @@ class LocalOnlyCommandsTest {
         return home.resolve("backup.age");
     }
 
-    private int run(String... words) {
+    private int run(String... arguments) {
         PrintStream both = new PrintStream(output, true, StandardCharsets.UTF_8);
         return CarrelCommand.execute(
                 new CommandEnvironment(
@@ -113,7 +113,7 @@ class LocalOnlyCommandsTest {
                         _ -> Optional.empty(),
                         _ -> Optional.of("a long passphrase")),
                 Map.of(),
-                words);
+                arguments);
     }
 
     private void serve() {
@@ -121,7 +121,7 @@ class LocalOnlyCommandsTest {
             try (SocketChannel connection = listener.accept()) {
                 respond(connection);
             } catch (IOException closed) {
-                // the test has ended, or the command only checked that the socket is open
+                // The test has ended, or the command only checked that the socket is open.
             }
     }
 
@@ -141,8 +141,9 @@ class LocalOnlyCommandsTest {
     }
 
     private static Object resource(String path) {
-        if (path.equals(ApiWords.INVITATIONS)) return new InvitationAnswer("join-token", Instant.EPOCH, ApiWords.ROLES);
-        if (path.equals(ApiWords.BACKUPS)) return new BackupInfo("one");
+        if (path.equals(ApiProtocol.INVITATIONS))
+            return new InvitationAnswer("join-token", Instant.EPOCH, ApiProtocol.ROLES);
+        if (path.equals(ApiProtocol.BACKUPS)) return new BackupInfo("one");
         return new BackupPiece(new byte[] {1, 2, 3}, true, List.of());
     }
 }

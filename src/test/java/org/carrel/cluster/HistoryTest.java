@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.ViewBoard;
+import org.carrel.cluster.view.ViewPublisher;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.NodeName;
@@ -26,7 +26,7 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.UserId;
 import org.carrel.support.FakeNode;
-import org.carrel.support.Members;
+import org.carrel.support.TestMembers;
 import org.junit.jupiter.api.Test;
 
 class HistoryTest {
@@ -34,25 +34,25 @@ class HistoryTest {
     private static final HistoryQuery ALL = new HistoryQuery(
             Optional.empty(), Optional.empty(), Optional.empty(), Instant.EPOCH, HistoryQuery.LATEST, 10);
 
-    /// n3 was made from a copy of n2's disk; n4 doesn't answer.
+    /// The history of each node. Node n3 was cloned from the disk of n2, and n4 does not respond.
     private final Map<String, List<Session>> remembered = Map.of(
             "n2", List.of(ended(2, "n2", NOON), ended(4, "n2", NOON.minusSeconds(60))),
             "n3", List.of(ended(3, "n3", NOON.plusSeconds(60)), ended(4, "n2", NOON.minusSeconds(60))));
 
     @Test
-    void what_two_machines_remember_is_told_once_the_newest_end_first() throws Exception {
-        ViewBoard views = new ViewBoard();
+    void merges_node_histories_without_duplicates_in_descending_order_of_end_time() throws Exception {
+        ViewPublisher views = new ViewPublisher();
         views.publish(new View(
                 1,
                 Map.of(),
                 Map.of(),
                 List.of(),
                 Stream.of(2, 3, 4)
-                        .map(number -> Members.node(number, OtherNode.State.UP, number, Metadata.NONE))
+                        .map(number -> TestMembers.node(number, OtherNode.State.UP, number, Metadata.NONE))
                         .collect(Collectors.toMap(OtherNode::name, Function.identity()))));
         History.Found found = new History(views, this::node).find(ALL);
         assertThat(found.sessions()).extracting(Session::id).containsExactly(id(3), id(2), id(4));
-        assertThat(found.silent()).containsExactly(new NodeName("n4"));
+        assertThat(found.unreachable()).containsExactly(new NodeName("n4"));
     }
 
     private Node node(NodeName name) {

@@ -10,30 +10,30 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/// Commands, options and parameters, from the model that the argument parser uses. Hidden commands and options count
-/// too, because one version passes them to another during an upgrade.
+/// Collects the commands, options and parameters from the argument parser's model. Hidden commands and options are
+/// included, because one version passes them to another during an upgrade.
 final class CommandFacts {
     private static final String PROBE = "compatibility-probe";
 
     private CommandFacts() {}
 
-    static Facts collect(Path home) throws ReflectiveOperationException {
+    static InterfaceFacts collect(Path home) throws ReflectiveOperationException {
         // A command that is added to the command line can reach all the others through its parent.
         CommandSpec probe = CommandSpec.create();
         EntryPoints.run(
                 Map.of(), home, new PrintStream(OutputStream.nullOutputStream()), Map.of(PROBE, () -> probe), "-V");
-        Facts facts = new Facts();
+        InterfaceFacts facts = new InterfaceFacts();
         addCommand(facts, "carrel", probe.root());
         return facts;
     }
 
-    private static void addCommand(Facts facts, String name, CommandSpec command) {
+    private static void addCommand(InterfaceFacts facts, String name, CommandSpec command) {
         facts.add(name, "command");
         for (OptionSpec option : command.options())
             for (String spelling : option.names()) addOption(facts, name + " " + spelling, option);
         for (PositionalParamSpec parameter : command.positionalParameters()) {
             String subject = name + " parameter-" + (parameter.index().min() + 1);
-            facts.add(new Fact(subject, "parameter", isRequired(parameter), false));
+            facts.add(new InterfaceFact(subject, "parameter", isRequired(parameter), false));
             addValues(facts, subject, parameter);
         }
         command.subcommands().forEach((subcommand, line) -> {
@@ -41,15 +41,15 @@ final class CommandFacts {
         });
     }
 
-    private static void addOption(Facts facts, String subject, OptionSpec option) {
-        facts.add(new Fact(subject, "option", isRequired(option), false));
+    private static void addOption(InterfaceFacts facts, String subject, OptionSpec option) {
+        facts.add(new InterfaceFact(subject, "option", isRequired(option), false));
         if (option.arity().min() == 0) facts.add(subject, "works without a value");
         if (option.arity().max() > 0) facts.add(subject, "takes a value");
         if (!option.splitRegex().isEmpty()) facts.add(subject, "splits its value at " + option.splitRegex());
         addValues(facts, subject, option);
     }
 
-    private static void addValues(Facts facts, String subject, ArgSpec argument) {
+    private static void addValues(InterfaceFacts facts, String subject, ArgSpec argument) {
         if (argument.isMultiValue()) facts.add(subject, "can be repeated");
         Iterable<String> values = argument.completionCandidates();
         if (values != null) values.forEach(value -> facts.add(subject, "accepts " + value));

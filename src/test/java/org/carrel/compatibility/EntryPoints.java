@@ -28,16 +28,16 @@ import org.carrel.server.KindRegistry;
 import org.carrel.support.FullProtocol;
 import org.carrel.web.rest.ApiServer;
 
-/// The only class of this package that refers to the program's classes. If one of them moves or is renamed, follow it
-/// here. The recordings stay as they are.
+/// Gives the compatibility tests access to Carrel's classes. No other class in this package refers to them. When a
+/// class is moved or renamed, update this class and leave the recordings unchanged.
 final class EntryPoints {
-    private static final String POOL_MESSAGES = "org.carrel.feature.pools.service.PoolWords";
+    private static final String POOL_MESSAGES = "org.carrel.feature.pools.service.PoolMessages";
     private static final String POOL_RESPONSE = POOL_MESSAGES + "$Told";
-    private static final String JOIN_REQUEST = "org.carrel.cluster.transport.JoinWords$Join";
-    private static final String JOIN_RESPONSE = "org.carrel.cluster.transport.JoinWords$Joined";
-    private static final String STREAM_HEADER = "org.carrel.cluster.transport.Preface$Words";
+    private static final String JOIN_REQUEST = "org.carrel.cluster.transport.JoinMessages$Join";
+    private static final String JOIN_RESPONSE = "org.carrel.cluster.transport.JoinMessages$Joined";
+    private static final String STREAM_HEADER = "org.carrel.cluster.transport.SessionStreamHeader$Words";
     private static final String GOSSIP = "org.carrel.cluster.membership.NodeGossip";
-    /// The constant with the key of each gossip entry, and the record that the entry holds.
+    /// Maps the name of each gossip key constant to the name of the record type in that entry.
     private static final Map<String, String> GOSSIP_ENTRIES =
             Map.of("ABOUT", "About", "LOAD", "Load", "SESSIONS", "Live", "GUESTS", "Beside");
 
@@ -85,14 +85,14 @@ final class EntryPoints {
         }
     }
 
-    /// The errors and warnings that reading a settings file produces.
+    /// Returns the errors and warnings from reading a settings file.
     static List<String> settingsProblems(Path file) {
-        return Configuration.here(Optional.of(file), Map.of(), new KindRegistry(false).traits())
+        return Configuration.forThisProcess(Optional.of(file), Map.of(), new KindRegistry(false).traits())
                 .load()
                 .report()
                 .findings()
                 .stream()
-                .map(finding -> finding.what())
+                .map(finding -> finding.message())
                 .toList();
     }
 
@@ -105,17 +105,12 @@ final class EntryPoints {
                     ? new Message(
                             Class.forName(POOL_RESPONSE), (ObjectMapper) constant(Class.forName(POOL_MESSAGES), "JSON"))
                     : message(call.answer());
-            calls.add(new Call(
-                    path,
-                    roles(call.asks()),
-                    roles(call.answers()),
-                    message(call.question()),
-                    response));
+            calls.add(new Call(path, roles(call.asks()), roles(call.answers()), message(call.requestType()), response));
         }
         return calls;
     }
 
-    /// The JSON that nodes exchange outside of calls, by the name under which it is recorded.
+    /// Returns the JSON messages that nodes exchange outside of calls, keyed by their names in the recordings.
     static Map<String, Message> otherNodeMessages() throws ReflectiveOperationException {
         Map<String, Message> messages = new HashMap<>();
         messages.put("join request", message(Class.forName(JOIN_REQUEST)));
@@ -142,5 +137,4 @@ final class EntryPoints {
         field.setAccessible(true);
         return field.get(null);
     }
-
 }

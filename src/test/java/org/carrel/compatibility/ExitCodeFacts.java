@@ -8,15 +8,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Exit codes, observed by running a command against a server that responds with each HTTP status.
+/// Collects exit codes by running a command against a server that responds with each HTTP status.
 final class ExitCodeFacts {
     private static final List<Integer> STATUSES =
             List.of(200, 301, 302, 303, 307, 308, 400, 401, 403, 404, 405, 409, 410, 413, 422, 429, 500, 502, 503, 504);
 
     private ExitCodeFacts() {}
 
-    static Facts collect(Path home) throws Exception {
-        Facts facts = new Facts();
+    static InterfaceFacts collect(Path home) throws Exception {
+        InterfaceFacts facts = new InterfaceFacts();
         AtomicInteger status = new AtomicInteger();
         ObjectNode body = JsonNodeFactory.instance.objectNode();
         body.putArray("items");
@@ -38,7 +38,7 @@ final class ExitCodeFacts {
         return facts;
     }
 
-    private static void add(Facts facts, String cause, StubServer.Result result) {
+    private static void add(InterfaceFacts facts, String cause, StubServer.Result result) {
         facts.add(cause, "exit code " + result.exitCode());
     }
 }

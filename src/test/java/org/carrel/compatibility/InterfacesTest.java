@@ -23,7 +23,7 @@ class InterfacesTest {
 
     @Test
     void released_commands_and_options_still_exist() throws Exception {
-        Release.assertKept(
+        RecordedRelease.assertCompatible(
                 COMMANDS,
                 CommandFacts.collect(directory),
                 "A command line that worked with a release must still work.");
@@ -31,12 +31,13 @@ class InterfacesTest {
 
     @Test
     void exit_codes_keep_their_meaning() throws Exception {
-        Release.assertKept(EXIT_CODES, ExitCodeFacts.collect(directory), "Scripts rely on the exit codes.");
+        RecordedRelease.assertCompatible(
+                EXIT_CODES, ExitCodeFacts.collect(directory), "Scripts rely on the exit codes.");
     }
 
     @Test
     void columns_keep_their_titles_and_positions() throws Exception {
-        Release.assertKept(
+        RecordedRelease.assertCompatible(
                 TABLES,
                 TableFacts.collect(EntryPoints.openApi(), directory),
                 "Scripts read columns by position, so a new column must be the last one.");
@@ -44,16 +45,16 @@ class InterfacesTest {
 
     @Test
     void released_rest_operations_and_fields_still_exist() throws Exception {
-        Release.assertKept(
+        RecordedRelease.assertCompatible(
                 REST, RestFacts.collect(EntryPoints.openApi()), "A REST client written for a release must still work.");
     }
 
     @Test
     void released_settings_keys_are_still_accepted() throws Exception {
         Set<String> keys = new HashSet<>();
-        for (Release release : Release.with(SETTINGS))
+        for (RecordedRelease release : RecordedRelease.with(SETTINGS))
             keys.addAll(release.read(SETTINGS).subjects());
-        Release.assertKept(
+        RecordedRelease.assertCompatible(
                 SETTINGS,
                 SettingsFacts.among(keys, directory),
                 "A settings file written for a release must still work.");
@@ -61,7 +62,7 @@ class InterfacesTest {
 
     @Test
     void messages_between_nodes_keep_their_json() throws Exception {
-        Release.assertKept(
+        RecordedRelease.assertCompatible(
                 NODE_MESSAGES,
                 NodeMessageFacts.collect(),
                 "Old and new nodes run in the same cluster during an upgrade and must understand each other.");
@@ -70,7 +71,7 @@ class InterfacesTest {
     @Test
     @LongScenario("record-release")
     void record_a_release() throws Exception {
-        Release release = Release.toRecord();
+        RecordedRelease release = RecordedRelease.toRecord();
         JsonNode openApi = EntryPoints.openApi();
         release.record(COMMANDS, CommandFacts.collect(directory));
         release.record(EXIT_CODES, ExitCodeFacts.collect(directory));

@@ -17,19 +17,19 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The JSON that nodes send each other, as the program's own mapper sees it. Old and new nodes both send and receive
-/// each message, so a new field must be optional, and a field that was always sent must still be sent.
+/// Describes the JSON that nodes exchange, using Carrel's own object mapper. Old and new nodes both send and receive
+/// each message. A new field must therefore be optional, and a field that was always sent must still be sent.
 final class NodeMessageFacts {
-    private final Facts facts;
+    private final InterfaceFacts facts;
     private final ObjectMapper mapper;
 
-    private NodeMessageFacts(Facts facts, ObjectMapper mapper) {
+    private NodeMessageFacts(InterfaceFacts facts, ObjectMapper mapper) {
         this.facts = facts;
         this.mapper = mapper;
     }
 
-    static Facts collect() throws Exception {
-        Facts facts = new Facts();
+    static InterfaceFacts collect() throws Exception {
+        InterfaceFacts facts = new InterfaceFacts();
         for (EntryPoints.Call call : EntryPoints.nodeCalls()) {
             call.callers().forEach(role -> facts.add(call.path(), "can be called by the role " + role));
             call.responders().forEach(role -> facts.add(call.path(), "can be answered by the role " + role));
@@ -41,7 +41,7 @@ final class NodeMessageFacts {
         return facts;
     }
 
-    private static void addMessage(Facts facts, String subject, EntryPoints.Message message)
+    private static void addMessage(InterfaceFacts facts, String subject, EntryPoints.Message message)
             throws JsonMappingException {
         ObjectMapper mapper = message.mapper();
         new NodeMessageFacts(facts, mapper).addValue(subject, mapper.constructType(message.type()), false);
@@ -54,7 +54,7 @@ final class NodeMessageFacts {
         }
         String name = nameOf(type);
         // A reader takes a missing number or boolean as 0 or false, so such a field can be added.
-        facts.add(new Fact(subject, name, mandatory && !type.isPrimitive(), mandatory));
+        facts.add(new InterfaceFact(subject, name, mandatory && !type.isPrimitive(), mandatory));
         switch (name) {
             case "array" -> addValue(subject + "[]", type.getContentType(), false);
             case "map" -> addValue(subject + ".*", type.getContentType(), false);

@@ -4,19 +4,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Locale;
 import java.util.Map;
 
-/// Operations, parameters and fields of the REST API, from its OpenAPI description. References are expanded, because
-/// the names of the schemas are names of Java classes.
+/// Collects the REST API's operations, parameters and fields from its OpenAPI description. References are expanded,
+/// because schemas are named after Java classes, which may be renamed.
 final class RestFacts {
     private static final String PROBLEM = "application/problem+json";
 
     private final JsonNode openApi;
-    private final Facts facts = new Facts();
+    private final InterfaceFacts facts = new InterfaceFacts();
 
     private RestFacts(JsonNode openApi) {
         this.openApi = openApi;
     }
 
-    static Facts collect(JsonNode openApi) {
+    static InterfaceFacts collect(JsonNode openApi) {
         RestFacts rest = new RestFacts(openApi);
         for (Map.Entry<String, JsonNode> path : openApi.path("paths").properties())
             for (Map.Entry<String, JsonNode> method : path.getValue().properties())
@@ -63,7 +63,7 @@ final class RestFacts {
         JsonNode schema = resolve(reference);
         String type =
                 (schema.path("type").asText("any") + " " + schema.path("format").asText()).strip();
-        facts.add(new Fact(subject, type, mandatory && inRequest, mandatory && !inRequest));
+        facts.add(new InterfaceFact(subject, type, mandatory && inRequest, mandatory && !inRequest));
         if (schema.has("items")) addSchema(subject + "[]", schema.get("items"), inRequest, false);
         if (schema.path("additionalProperties").isObject())
             addSchema(subject + ".*", schema.get("additionalProperties"), inRequest, false);

@@ -13,8 +13,10 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Settings keys, found by reading settings files and seeing which keys are reported as unknown. In a key, `NAME`
-/// stands for a name that the administrator chooses, and `NAME[a=b]` for one whose section also contains `a: b`.
+/// Finds the accepted settings keys by loading settings files and checking which keys are reported as unknown.
+///
+/// In a key, `NAME` stands for a name that the administrator chooses. `NAME[a=b]` stands for such a name whose section
+/// also contains `a: b`.
 final class SettingsFacts {
     private static final String NO_KEY = "no-such-key";
     /// Sections whose keys depend on other keys.
@@ -27,35 +29,38 @@ final class SettingsFacts {
 
     private final Path file;
     private final Set<String> strictSections = new TreeSet<>();
-    private final Facts facts = new Facts();
+    private final InterfaceFacts facts = new InterfaceFacts();
 
     private SettingsFacts(Path directory) {
         file = directory.resolve("carrel.yaml");
     }
 
-    /// Those of the given keys that the program accepts.
-    static Facts among(Collection<String> keys, Path directory) throws IOException {
+    /// Returns the subset of the given keys that Carrel accepts.
+    static InterfaceFacts among(Collection<String> keys, Path directory) throws IOException {
         SettingsFacts settings = new SettingsFacts(directory);
         for (String key : keys) settings.addIfAccepted(key);
         return settings.facts;
     }
 
-    /// All keys. Every word in the first column of a table in the guide is tried in every section, which takes a while.
-    static Facts discover(Path directory) throws IOException {
+    /// Finds all keys by trying every word from the first column of the guide's tables in every section. This is
+    /// slow.
+    static InterfaceFacts discover(Path directory) throws IOException {
         SettingsFacts settings = new SettingsFacts(directory);
-        settings.explore("", wordsInGuide());
+        settings.explore("", candidatesInGuide());
         return settings.facts;
     }
 
-    /// @param section empty, or ending with a dot
-    private void explore(String section, Set<String> words) throws IOException {
+    /// @param section the section's path with a trailing dot, or empty for the top level
+    private void explore(String section, Set<String> candidates) throws IOException {
         if (reportsUnknownKeys(section)) {
-            for (String word : words) if (addIfAccepted(section + word)) explore(section + word + ".", words);
+            for (String word : candidates) if (addIfAccepted(section + word)) explore(section + word + ".", candidates);
         } else if (!section.matches(".*NAME[^.]*\\."))
-            for (String name : VARIANTS.getOrDefault(section, List.of("NAME"))) explore(section + name + ".", words);
+            for (String name : VARIANTS.getOrDefault(section, List.of("NAME")))
+                explore(section + name + ".", candidates);
     }
 
-    /// Silence about a key proves something only if a made-up key beside it is reported.
+    /// Records the key if it is accepted. The absence of an error counts only if a made-up key in the same section
+    /// is reported as unknown.
     private boolean addIfAccepted(String key) throws IOException {
         int start = key.lastIndexOf('.') + 1;
         boolean accepted =
@@ -78,21 +83,21 @@ final class SettingsFacts {
             NEIGHBOR.matcher(part).results().forEach(pair -> inner.put(pair.group(1), pair.group(2)));
             section = inner;
         }
-        Files.writeString(file, settings.toPrettyString()); // JSON is YAML
+        Files.writeString(file, settings.toPrettyString()); // JSON is valid YAML.
         return EntryPoints.settingsProblems(file).stream()
                 .filter(problem -> problem.startsWith("unknown key"))
                 .map(problem -> problem.split("\"", -1)[1])
                 .toList();
     }
 
-    private static Set<String> wordsInGuide() throws IOException {
-        Set<String> words = new TreeSet<>();
+    private static Set<String> candidatesInGuide() throws IOException {
+        Set<String> candidates = new TreeSet<>();
         try (Stream<Path> pages = Files.list(Path.of("docs/guide"))) {
             for (Path page : pages.filter(Files::isRegularFile).toList())
                 for (String line : Files.readAllLines(page))
                     if (line.startsWith("| `"))
-                        WORD.matcher(line.split("\\|", -1)[1]).results().forEach(word -> words.add(word.group()));
+                        WORD.matcher(line.split("\\|", -1)[1]).results().forEach(word -> candidates.add(word.group()));
         }
-        return words;
+        return candidates;
     }
 }

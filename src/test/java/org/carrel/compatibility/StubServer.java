@@ -20,7 +20,7 @@ final class StubServer implements AutoCloseable {
 
     private final HttpServer server;
 
-    /// @param responses by method and path
+    /// @param responses returns the response for an HTTP method and path
     StubServer(BiFunction<String, String, Response> responses) throws IOException {
         server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         server.createContext("/", exchange -> {

@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// The columns of tables and CSV output, read from what the commands print. Each column is recorded with its position,
-/// so a new column passes only at the end.
+/// Collects the columns of the tables and CSV files that commands print. Each column is recorded with its position, so
+/// new columns can be added only at the end.
 final class TableFacts {
-    /// Add a command here when it prints a table. `FILE` stands for a class list.
+    /// The commands that print a table. Add new such commands to this list. `FILE` stands for a class list.
     private static final List<String> COMMANDS = List.of(
             "apps",
             "apps x",
@@ -42,9 +42,9 @@ final class TableFacts {
 
     private TableFacts() {}
 
-    static Facts collect(JsonNode openApi, Path home) throws Exception {
+    static InterfaceFacts collect(JsonNode openApi, Path home) throws Exception {
         Path classList = Files.writeString(home.resolve("class.csv"), "user\nada\n");
-        Facts facts = new Facts();
+        InterfaceFacts facts = new InterfaceFacts();
         try (StubServer server = new StubServer(new SampleResponses(openApi)::to)) {
             for (String command : COMMANDS) {
                 String[] arguments = Pattern.compile(" ")
@@ -63,7 +63,7 @@ final class TableFacts {
         return facts;
     }
 
-    private static void addColumns(Facts facts, String table, List<String> titles) {
+    private static void addColumns(InterfaceFacts facts, String table, List<String> titles) {
         for (int column = 0; column < titles.size(); column++)
             facts.add("%s, column %02d".formatted(table, column + 1), titles.get(column));
     }

@@ -17,8 +17,8 @@ class ChoicesReaderTest {
     Path directory;
 
     @Test
-    void options_are_read_with_what_they_change() {
-        App app = new Written(directory).file("""
+    void reads_options_and_their_overrides() {
+        App app = new SettingsFixture(directory).file("""
                 apps:
                   desk:
                     kind: web
@@ -35,22 +35,22 @@ class ChoicesReaderTest {
         Choice size = app.choices().offered().getFirst();
         assertThat(size.options()).extracting(Choice.Option::title).containsExactly("small", "Large one");
         assertThat(size.options().getLast().audience().groups()).isEqualTo(Set.of("analysts"));
-        App large = app.chosen(Selection.parse("size=large,dataset=cars"));
+        App large = app.withSelection(Selection.parse("size=large,dataset=cars"));
         assertThat(large.demand()).isEqualTo(new Resources(2000, 4L << 30, 1));
         assertThat(large.launching().container().orElseThrow().image()).isEqualTo("r:2");
         assertThat(large.environment()).containsEntry("CARREL_CHOICE_DATASET", "cars");
     }
 
     @Test
-    void what_makes_no_sense_is_said() {
-        assertThat(new Written(directory).file("""
+    void reports_invalid_choices() {
+        assertThat(new SettingsFixture(directory).file("""
                 apps:
                   a: {kind: web, choices: {on: {options: [x]}, empty: {title: Nothing}}}
                   b: {kind: web, choices: {size: {options: {large: {groups: [g]}, small: }}}}
                   c: {kind: web, choices: {size: {options: {x: {memory: 2G, memory-limit: 1G, image: i}}}}}
                   d: {kind: web, service: true, choices: {size: {options: [x]}}}
                   e: {kind: shiny, start: fork, gpus: 1}
-                """).said())
+                """).findings())
                 .filteredOn(line -> line.contains("error"))
                 .satisfiesExactly(
                         line -> assertThat(line).contains("apps.a.choices.on is not a valid choice name"),
@@ -65,7 +65,7 @@ class ChoicesReaderTest {
     }
 
     @Test
-    void gpus_are_known_by_the_names_of_their_driver() throws Exception {
+    void identifies_gpus_by_the_drivers_uuids() throws Exception {
         for (String slot : new String[] {"0000:0a:00.0", "0000:07:00.0"})
             Files.writeString(
                     Files.createDirectories(directory.resolve(slot)).resolve("information"),
@@ -77,9 +77,9 @@ class ChoicesReaderTest {
         assertThat(new NvidiaGpus(directory.resolve("none")).names(0)).isEmpty();
     }
 
-    /// As the driver says it of a GPU that nothing has used since the machine started.
+    /// The driver reports this placeholder for a GPU that has not been used since boot.
     @Test
-    void gpus_whose_names_the_driver_does_not_know_yet_are_called_by_numbers() throws Exception {
+    void identifies_gpus_by_index_if_their_uuids_are_unknown() throws Exception {
         for (String slot : new String[] {"0000:07:00.0", "0000:0a:00.0"})
             Files.writeString(
                     Files.createDirectories(directory.resolve(slot)).resolve("information"),

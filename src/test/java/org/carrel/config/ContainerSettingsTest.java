@@ -18,18 +18,18 @@ import org.carrel.server.KindRegistry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What is said of apps in containers, and whose images they may be.
+/// Tests the settings of container apps and the restrictions on their images.
 class ContainerSettingsTest {
     @TempDir
     Path directory;
 
-    private List<String> said(String file) {
-        return new Written(directory).file(file).said();
+    private List<String> findings(String file) {
+        return new SettingsFixture(directory).file(file).findings();
     }
 
     @Test
-    void an_image_is_enough_and_everything_else_can_be_said() {
-        Settings settings = new Written(directory).file("""
+    void only_the_image_is_required() {
+        Settings settings = new SettingsFixture(directory).file("""
                 node: {docker: {socket: e.sock, images: ["rocker/*"], login: login.json}}
                 apps:
                   brief: {image: "rocker/shiny:4"}
@@ -65,8 +65,8 @@ class ContainerSettingsTest {
     }
 
     @Test
-    void what_would_open_the_machine_or_has_no_meaning_is_refused() {
-        assertThat(said("""
+    void rejects_unsafe_or_invalid_container_settings() {
+        assertThat(findings("""
                 apps:
                   a: {image: "x y"}
                   b: {container: {port: 80}}
@@ -97,8 +97,8 @@ class ContainerSettingsTest {
     }
 
     @Test
-    void what_would_be_prepared_outside_the_image_is_refused_with_another_way() {
-        assertThat(said("""
+    void rejects_a_prepare_command_for_a_container_app() {
+        assertThat(findings("""
                 apps:
                   a: {image: x, source: /srv/a.git, revision: %s, prepare: [Rscript, install.R]}
                 """.formatted("0".repeat(40))))
@@ -108,7 +108,7 @@ class ContainerSettingsTest {
     }
 
     @Test
-    void apps_of_the_directory_use_only_images_that_are_allowed() throws Exception {
+    void apps_in_the_apps_directory_can_use_only_allowed_images() throws Exception {
         for (Map.Entry<String, String> app : Map.of(
                         "good", "rocker/shiny:4", "odd", "evil.example/rocker/shiny", "port", "python:99/evil")
                 .entrySet())
@@ -116,11 +116,11 @@ class ContainerSettingsTest {
                     Files.createDirectories(directory.resolve("apps").resolve(app.getKey()))
                             .resolve("carrel.yaml"),
                     "image: \"" + app.getValue() + "\"\n");
-        Settings settings = new Written(directory)
+        Settings settings = new SettingsFixture(directory)
                 .file("node: {docker: {images: [\"rocker/*\", python]}}\n")
                 .settings();
         SettingsReport.Collector findings = new SettingsReport.Collector();
-        List<AppsDirectory.Found> found =
+        List<AppsDirectory.FoundApp> found =
                 new AppsDirectory(settings, new KindRegistry(false).traits()).scan(Set.of(), findings);
         assertThat(found.stream().flatMap(one -> one.app().stream()))
                 .extracting(App::title)
@@ -129,12 +129,12 @@ class ContainerSettingsTest {
     }
 
     @Test
-    void notes_beside_an_image_do_not_say_what_it_runs() {
-        new Written(directory)
+    void r_markdown_files_do_not_determine_the_kind_of_a_container_app() {
+        new SettingsFixture(directory)
                 .file(directory.resolve("apps/site/carrel.yaml"), "image: \"rocker/shiny:4\"\n")
                 .file(directory.resolve("apps/site/notes.Rmd"), "---\nruntime: shiny\n---\n")
                 .file(directory.resolve("apps/reports/README.Rmd"), "---\ntitle: Notes\n---\n");
-        Settings settings = new Written(directory)
+        Settings settings = new SettingsFixture(directory)
                 .file("node: {docker: {images: [\"rocker/*\"]}}\n")
                 .settings();
         assertThat(new AppsDirectory(settings, new KindRegistry(false).traits())

@@ -15,17 +15,17 @@ import org.carrel.server.KindRegistry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a release offers to begin with.
+/// Tests the example settings that are shipped with a release.
 class ExampleSettingsTest {
     @Test
-    void the_example_is_without_fault() {
+    void the_example_has_no_errors_or_warnings() {
         Configuration example = new Configuration(
                 Optional.of(Path.of("examples/carrel.yaml")),
                 Map.of(),
                 Map.of(),
                 new KindRegistry(false).traits(),
-                DefaultPaths.here(),
-                MachineSize.here(),
+                DefaultPaths.forCurrentUser(),
+                MachineSize.detect(),
                 Optional.empty());
         assertThat(example.load())
                 .isInstanceOfSatisfying(
@@ -34,7 +34,7 @@ class ExampleSettingsTest {
     }
 
     @Test
-    void the_variables_of_the_compose_file_make_a_node_without_a_file(@TempDir Path keys) throws Exception {
+    void the_compose_file_variables_configure_a_node_without_a_settings_file(@TempDir Path keys) throws Exception {
         Map<String, String> variables = Pattern.compile("^ +(CARREL_\\w+): (.+)$", Pattern.MULTILINE)
                 .matcher(Files.readString(Path.of("examples/docker/compose.yaml")))
                 .results()
@@ -49,7 +49,7 @@ class ExampleSettingsTest {
                 Map.of(),
                 new KindRegistry(false).traits(),
                 new DefaultPaths(keys, keys, keys),
-                MachineSize.here(),
+                MachineSize.detect(),
                 Optional.empty());
         assertThat(compose.load()).isInstanceOfSatisfying(Loaded.Usable.class, usable -> {
             assertThat(usable.report().findings()).isEmpty();

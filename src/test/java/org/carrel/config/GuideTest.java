@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Settings that a page shows are settings.
+/// Checks that the YAML examples in the guide use only existing settings keys.
 class GuideTest {
     /// Matches a YAML block, which is indented if it is part of a list item.
     private static final Pattern BLOCK = Pattern.compile("(?ms)^( *)```yaml\n(.*?)^\\1```$");
@@ -29,10 +29,11 @@ class GuideTest {
                     Stream.concat(Stream.of(Path.of("README.md")), pages).toList())
                 for (var block : BLOCK.matcher(Files.readString(page)).results().toList()) {
                     String yaml = block.group(2).indent(-block.group(1).length());
-                    if (yaml.matches("(?s)(services:| ).*")) continue; // of Docker Compose, or a part
+                    // Skip Docker Compose files and indented fragments.
+                    if (yaml.matches("(?s)(services:| ).*")) continue;
                     blocks++;
-                    new Written(directory)
-                            .file(yaml).said().stream()
+                    new SettingsFixture(directory)
+                            .file(yaml).findings().stream()
                                     .filter(line -> line.contains("unknown key") || line.contains("duplicate key"))
                                     .forEach(line -> wrong.add(page.getFileName() + ": " + line));
                 }

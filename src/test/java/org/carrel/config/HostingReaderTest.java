@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.base.yaml.SettingsReport;
-import org.carrel.base.yaml.YamlTree;
+import org.carrel.base.yaml.YamlTreeParser;
 import org.carrel.domain.app.Hosting;
 import org.carrel.domain.app.Launching;
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,7 @@ class HostingReaderTest {
 
     @Test
     void an_app_that_watches_its_files_runs_in_place_unless_it_is_published() {
-        Written written = new Written(app)
+        SettingsFixture written = new SettingsFixture(app)
                 .file(app.resolve("live/app.R"), "data <- reactiveFileReader(1000, NULL, 'data.csv', read.csv)")
                 .file("apps: {a: {kind: shiny, path: live}, b: {kind: shiny, path: live, working-copy: true}}");
         assertThat(written.settings().apps())
@@ -52,7 +52,7 @@ class HostingReaderTest {
 
     @Test
     void server_bookmarks_do_not_take_access_tokens_away() {
-        Written written = new Written(app)
+        SettingsFixture written = new SettingsFixture(app)
                 .file(app.resolve("survey/app.R"), "enableBookmarking('server')")
                 .file("""
                 sign-in:
@@ -66,15 +66,15 @@ class HostingReaderTest {
                 .filteredOn(it -> it.storage().isPresent())
                 .extracting(it -> it.id().value())
                 .containsExactly("requested");
-        assertThat(written.said()).anyMatch(line -> line.contains("turns off `session-tokens`"));
+        assertThat(written.findings()).anyMatch(line -> line.contains("turns off `session-tokens`"));
     }
 
     @Test
     void storage_is_refused_for_sessions_that_several_users_share() throws IOException {
         SettingsReport.Collector findings = new SettingsReport.Collector();
         Path file = Files.writeString(app.resolve("carrel.yaml"), "storage: true");
-        SectionReader section =
-                new SectionReader(YamlTree.file(file, "carrel.yaml", findings).orElseThrow(), "", findings);
+        SectionReader section = new SectionReader(
+                YamlTreeParser.file(file, "carrel.yaml", findings).orElseThrow(), "", findings);
         HostingReader.read(
                 section,
                 Optional.empty(),

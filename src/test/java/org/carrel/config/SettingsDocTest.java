@@ -18,10 +18,10 @@ import org.carrel.base.yaml.SourcePosition;
 import org.carrel.server.KindRegistry;
 import org.junit.jupiter.api.Test;
 
-/// The guide's tables of keys against the keys that the readers take. A table of keys is one whose first column is
-/// headed by one of `HEADS`.
+/// Compares the guide's tables of settings keys with the keys that the readers accept. A table is included if the
+/// heading of its first column is in `PREFIXES_BY_HEADING`.
 class SettingsDocTest {
-    private static final Map<String, List<String>> HEADS = Map.of(
+    private static final Map<String, List<String>> PREFIXES_BY_HEADING = Map.of(
             "key", List.of(""),
             "key of an app", List.of("apps.NAME."),
             "key of an app or a group", List.of("apps.NAME.", "groups.NAME."),
@@ -33,21 +33,21 @@ class SettingsDocTest {
             "key in `warm`", List.of("apps.NAME.warm."),
             "key in `calendar`", List.of("apps.NAME.warm.calendar.NAME.", "pools.NAME.calendar.NAME."));
 
-    /// a name that is no key, for sections that hold names of the user's choice
+    /// A placeholder for names that the administrator chooses, such as app names. It is not a settings key.
     private static final String NAME = "zzz";
     private static final String NO_KEY = "yyy";
     private static final SourcePosition HERE = SourcePosition.of("x");
 
-    /// what must stand there for others to have a meaning
-    private static final Map<List<String>, SettingsTree> BESIDE =
+    /// The settings that must be present before certain other keys are accepted.
+    private static final Map<List<String>, SettingsTree> PREREQUISITES =
             Map.of(List.of("apps", NAME, "port"), text("6311"), List.of("apps", NAME, "service"), text("true"));
 
     private final Set<String> known = new TreeSet<>();
     private final Set<String> sections = new TreeSet<>();
 
     @Test
-    void every_key_stands_in_one_table_of_the_guide() throws Exception {
-        learn(List.of(), words());
+    void every_key_is_in_exactly_one_table_of_the_guide() throws Exception {
+        discoverKeys(List.of(), candidateKeys());
         List<String> documented = documented();
         assertThat(documented).doesNotHaveDuplicates();
         assertThat(known).as("tables name keys that no reader takes").containsAll(documented);
@@ -59,11 +59,11 @@ class SettingsDocTest {
 
     @Test
     void every_key_has_a_variable() throws Exception {
-        learn(List.of(), words());
+        discoverKeys(List.of(), candidateKeys());
         assertThat(known.stream()
                         .filter(key -> !sections.contains(key))
                         .filter(key -> !key.matches("(apps|groups|pools|notices)\\..*")))
-                .containsExactlyInAnyOrderElementsOf(Overrides.PATHS.stream()
+                .containsExactlyInAnyOrderElementsOf(SettingsOverrides.PATHS.stream()
                         .filter(path -> !path.equals("groups") && !path.equals("notices"))
                         .toList());
         assertThat(known.stream()
@@ -72,50 +72,50 @@ class SettingsDocTest {
                 .containsExactlyInAnyOrderElementsOf(AppReader.KEYS);
     }
 
-    /// Asks the readers of each word whether it is a key there, and of each key whether it is a section.
-    private void learn(List<String> section, Set<String> words) {
-        for (String word : words) {
+    /// Finds the candidates that are keys of the section, and descends into the keys that are sections themselves.
+    private void discoverKeys(List<String> section, Set<String> candidates) {
+        for (String word : candidates) {
             List<String> path = plus(section, word);
             SettingsTree probe = SettingsTree.Fields.empty(HERE).with(List.of(NAME, NO_KEY), text("1"));
-            List<String> unknown = unknown(path, probe);
+            List<String> unknown = unknownKeys(path, probe);
             if (unknown.contains(word)) continue;
             known.add(dotted(path));
-            if (unknown.contains(NAME)) within(path, path, words);
-            else if (unknown.contains(NO_KEY)) within(path, plus(path, NAME), words);
+            if (unknown.contains(NAME)) discoverSection(path, path, candidates);
+            else if (unknown.contains(NO_KEY)) discoverSection(path, plus(path, NAME), candidates);
         }
     }
 
-    private void within(List<String> key, List<String> section, Set<String> words) {
+    private void discoverSection(List<String> key, List<String> section, Set<String> candidates) {
         sections.add(dotted(key));
-        learn(section, words);
+        discoverKeys(section, candidates);
     }
 
-    /// @return the unknown keys that reading `value` at `path` complains of
-    private static List<String> unknown(List<String> path, SettingsTree value) {
+    /// Returns the keys that are reported as unknown when `value` is set at `path`.
+    private static List<String> unknownKeys(List<String> path, SettingsTree value) {
         SettingsTree.Fields tree = SettingsTree.Fields.empty(HERE);
-        for (Map.Entry<List<String>, SettingsTree> beside : BESIDE.entrySet())
+        for (Map.Entry<List<String>, SettingsTree> beside : PREREQUISITES.entrySet())
             if (path.size() == 3 && path.subList(0, 2).equals(beside.getKey().subList(0, 2)))
                 tree = tree.with(beside.getKey(), beside.getValue());
         SettingsReport.Collector findings = new SettingsReport.Collector();
         DefaultPaths defaultPaths = new DefaultPaths(Path.of("/x"), Path.of("/x"), Path.of("/x"));
-        new SettingsReader(defaultPaths, Written.MACHINE, new KindRegistry(false).traits(), true, findings)
+        new SettingsReader(defaultPaths, SettingsFixture.MACHINE, new KindRegistry(false).traits(), true, findings)
                 .read(tree.with(path, value), Path.of("/x"));
         return findings.report().findings().stream()
-                .map(SettingsReport.Finding::what)
+                .map(SettingsReport.Finding::message)
                 .filter(what -> what.startsWith("unknown key"))
                 .map(what -> what.split("\"")[1])
                 .toList();
     }
 
-    /// Every text in the readers' sources that could be a key.
-    private static Set<String> words() throws IOException {
-        Set<String> words = new TreeSet<>();
+    /// Returns every string literal in the readers' source code that could be a key.
+    private static Set<String> candidateKeys() throws IOException {
+        Set<String> candidates = new TreeSet<>();
         for (String source : texts("src/main/java/org/carrel/config", ".java"))
             Pattern.compile("\"([a-z][a-z0-9-]*)\"")
                     .matcher(source)
                     .results()
-                    .forEach(word -> words.add(word.group(1)));
-        return words;
+                    .forEach(word -> candidates.add(word.group(1)));
+        return candidates;
     }
 
     private static List<String> documented() throws IOException {
@@ -126,7 +126,8 @@ class SettingsDocTest {
                 if (line.startsWith("|--")) continue;
                 String first = line.replaceFirst("^\\| ([^|]+) \\|.*|.*", "$1");
                 if (first.isEmpty()) prefixes = List.of();
-                else if (HEADS.containsKey(first)) prefixes = HEADS.getOrDefault(first, List.of());
+                else if (PREFIXES_BY_HEADING.containsKey(first))
+                    prefixes = PREFIXES_BY_HEADING.getOrDefault(first, List.of());
                 else
                     for (String prefix : prefixes)
                         for (String key : first.split(", ")) keys.add(prefix + key.replace("`", ""));

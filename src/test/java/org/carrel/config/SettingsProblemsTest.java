@@ -14,18 +14,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What is refused, word for word: file, line and column, what is wrong, and the nearest right thing.
+/// Checks the exact messages for invalid settings: the file, line and column, the problem, and the suggested
+/// correction.
 class SettingsProblemsTest {
     @TempDir
     Path directory;
 
-    private List<String> said(String text) {
-        return new Written(directory).file(text).said();
+    private List<String> findings(String text) {
+        return new SettingsFixture(directory).file(text).findings();
     }
 
     @Test
-    void all_problems_are_said_at_once_in_the_order_of_the_file() {
-        assertThat(said("""
+    void reports_all_problems_together_in_file_order() {
+        assertThat(findings("""
                 lisen: 127.0.0.1:80
                 hosts: [r.lab.example, "http://x"]
                 node:
@@ -66,15 +67,15 @@ class SettingsProblemsTest {
     }
 
     @Test
-    void nobody_believes_everybody_who_somebody_is() {
-        assertThat(said("sign-in: {providers: {lab: {kind: header, from: 0.0.0.0/0}}}"))
+    void header_authentication_cannot_trust_every_address() {
+        assertThat(findings("sign-in: {providers: {lab: {kind: header, from: 0.0.0.0/0}}}"))
                 .containsExactly(
                         "carrel.yaml:1:49: error: sign-in.providers.lab.from must list only your proxies, because a client at a listed address can sign in as any user; use a narrow range, not \"0.0.0.0/0\"");
     }
 
     @Test
-    void a_house_shows_itself_in_colours_and_languages_that_can_be_read() {
-        assertThat(said("""
+    void rejects_invalid_branding_and_notices() {
+        assertThat(findings("""
                 portal: {name: "", logo: logo.gif, color: "#ffcc00", languages: [en, de]}
                 notices:
                   one: {text: {de: Wartung}, kind: loud}
@@ -92,8 +93,8 @@ class SettingsProblemsTest {
     }
 
     @Test
-    void copies_of_homes_have_bounds() {
-        assertThat(said("homes: {replicas: {every: often, bandwidth: 1K, free-percent: 101}}"))
+    void rejects_invalid_home_replica_settings() {
+        assertThat(findings("homes: {replicas: {every: often, bandwidth: 1K, free-percent: 101}}"))
                 .containsExactly(
                         "carrel.yaml:1:27: error: homes.replicas.every must be a duration such as 90s, 30m, 1h or 2d, not \"often\"",
                         "carrel.yaml:1:45: error: homes.replicas.bandwidth must be at least 64K, not \"1K\"",
@@ -101,8 +102,8 @@ class SettingsProblemsTest {
     }
 
     @Test
-    void quotas_have_bounds_and_a_word_for_none() {
-        assertThat(said("""
+    void quotas_must_be_in_range_or_unlimited() {
+        assertThat(findings("""
                 apps:
                   a: {kind: web, per-user: 0, sessions: many, weekly: 20}
                   b: {kind: web, service: true, weekly: 2h}
@@ -123,8 +124,8 @@ class SettingsProblemsTest {
     }
 
     @Test
-    void an_emptied_list_is_named_with_what_it_leaves_open() {
-        assertThat(said("""
+    void warns_about_the_effect_of_an_empty_list() {
+        assertThat(findings("""
                 node:
                   roles: []
                 apps:
@@ -149,32 +150,32 @@ class SettingsProblemsTest {
     }
 
     @Test
-    void a_limit_of_memory_is_no_less_than_what_is_kept_free() {
-        assertThat(said("apps: {a: {kind: web, memory-limit: 512M}, b: {kind: web, memory-limit: no}}"))
+    void the_memory_limit_cannot_be_below_the_reservation() {
+        assertThat(findings("apps: {a: {kind: web, memory-limit: 512M}, b: {kind: web, memory-limit: no}}"))
                 .containsExactly(
                         "carrel.yaml:1:37: error: apps.a.memory-limit must be at least as large as the `memory` setting (1G), which is the amount reserved for each session",
                         "carrel.yaml:1:73: error: apps.b.memory-limit must be a size such as 512M or 2G, not \"no\"");
     }
 
     @Test
-    void a_limit_of_cores_is_no_less_than_what_is_kept_free() {
-        assertThat(said("apps: {a: {kind: web, cpu: 2, cpu-limit: 1}, b: {kind: web, cpu-limit: 0}}"))
+    void the_cpu_limit_cannot_be_below_the_reservation() {
+        assertThat(findings("apps: {a: {kind: web, cpu: 2, cpu-limit: 1}, b: {kind: web, cpu-limit: 0}}"))
                 .containsExactly(
                         "carrel.yaml:1:42: error: apps.a.cpu-limit must be at least as large as the `cpu` setting, which is the number of cores reserved for each session",
                         "carrel.yaml:1:72: error: apps.b.cpu-limit must be at least 0.01 cores, not \"0\"");
     }
 
     @Test
-    void an_app_that_is_too_large_for_the_node_is_named() {
-        assertThat(said("apps: {a: {kind: web, cpu: 8}, b: {kind: web, memory: 9G}, c: {kind: web, cpu: 4}}"))
+    void warns_about_an_app_that_is_too_large_for_the_node() {
+        assertThat(findings("apps: {a: {kind: web, cpu: 8}, b: {kind: web, memory: 9G}, c: {kind: web, cpu: 4}}"))
                 .containsExactly(
                         "carrel.yaml:1:28: warning: apps.a.cpu exceeds this node's total capacity of 4.0 cores, so the app cannot start on this node",
                         "carrel.yaml:1:55: warning: apps.b.memory exceeds this node's total capacity of 7372M, so the app cannot start on this node");
     }
 
     @Test
-    void an_app_with_machines_says_whose_and_nothing_of_how_it_runs() {
-        assertThat(said("""
+    void a_pool_app_needs_a_known_pool_and_cannot_have_launch_settings() {
+        assertThat(findings("""
                 pools: {rstudio: {image: ami-1, type: t3.large}}
                 apps:
                   a: {pool: rstudio, kind: shiny, image: r, titel: A}
@@ -188,52 +189,52 @@ class SettingsProblemsTest {
     }
 
     @Test
-    void a_webhook_is_an_address() {
-        assertThat(said("notify: {webhook: chat.lab.example}"))
+    void a_webhook_must_be_a_url() {
+        assertThat(findings("notify: {webhook: chat.lab.example}"))
                 .containsExactly(
                         "carrel.yaml:1:19: error: notify.webhook must be a URL such as https://chat.lab.example/hooks/abc, not \"chat.lab.example\"");
     }
 
     @Test
     void mail_needs_a_server_and_tls_for_its_password() {
-        assertThat(said("notify: {mail: [ada]}"))
+        assertThat(findings("notify: {mail: [ada]}"))
                 .containsExactly(
                         "carrel.yaml:1:17: error: notify.mail must be an email address such as ada@lab.example, not \"ada\"");
-        assertThat(said("notify: {mail: ada@lab.example}"))
+        assertThat(findings("notify: {mail: ada@lab.example}"))
                 .containsExactly(
                         "carrel.yaml:1:16: error: notify.mail requires a mail server; add `mail: {server: smtp://mail.lab.example, from: carrel@lab.example}`");
-        assertThat(said("mail: {server: mail.lab.example, user: carrel}"))
+        assertThat(findings("mail: {server: mail.lab.example, user: carrel}"))
                 .containsExactly(
                         "carrel.yaml:1:7: error: mail.from is missing",
                         "carrel.yaml:1:7: error: mail.password-file is missing",
                         "carrel.yaml:1:16: error: mail.server must be a URL such as smtp://mail.lab.example:587, not \"mail.lab.example\"");
         assertThat(
-                        said(
+                        findings(
                                 "mail: {server: 'smtp://mail', from: c@lab.example, user: c, password-file: /dev/null, require-tls: false}"))
                 .containsExactly(
                         "carrel.yaml:1:100: error: mail.require-tls must be true when a password is sent to the mail server");
     }
 
     @Test
-    void the_ledger_s_database_has_no_password_in_its_address() {
-        assertThat(said("""
+    void the_ledger_database_url_cannot_contain_a_password() {
+        assertThat(findings("""
                 ledger: {keep: 7d, database: "jdbc:postgresql://db/carrel?user=a&password=b", prices: {core-hour: cheap}}
                 """))
                 .containsExactly(
                         "carrel.yaml:1:16: error: ledger.keep must be from 32d to 3660d, not \"7d\"",
                         "carrel.yaml:1:30: error: ledger.database must not contain a password; put the password in a file and set ledger.password-file",
                         "carrel.yaml:1:99: error: ledger.prices.core-hour must be an amount of money such as 0.04, not \"cheap\"");
-        assertThat(said("ledger: {database: mysql://db/x, password-file: nowhere}"))
+        assertThat(findings("ledger: {database: mysql://db/x, password-file: nowhere}"))
                 .containsExactly(
                         "carrel.yaml:1:20: error: ledger.database must be a PostgreSQL URL such as jdbc:postgresql://db.lab.example/carrel, not \"mysql://db/x\"",
                         "carrel.yaml:1:49: error: ledger.password-file refers to a file that does not exist: nowhere");
-        assertThat(said("ledger: {user: carrel}"))
+        assertThat(findings("ledger: {user: carrel}"))
                 .containsExactly("carrel.yaml:1:16: error: ledger.user can only be used when ledger.database is set");
     }
 
     @Test
-    void backups_need_a_place_and_a_key_that_others_open() {
-        assertThat(said("backup: {recipient: age1abc, at: noon, keep: 0}"))
+    void backups_require_a_directory_and_a_public_key() {
+        assertThat(findings("backup: {recipient: age1abc, at: noon, keep: 0}"))
                 .containsExactly(
                         "carrel.yaml:1:9: error: backup.to is missing; backups require a target directory (`to`) and a public key for encryption (`recipient`)",
                         "carrel.yaml:1:21: error: backup.recipient must be a public key from age-keygen (age1…), not \"age1abc\"",
@@ -243,7 +244,7 @@ class SettingsProblemsTest {
 
     @Test
     void a_host_belongs_to_one_service_and_neither_to_the_portal_nor_to_sessions() {
-        assertThat(said("""
+        assertThat(findings("""
                 hosts: [r.example.org]
                 sessions: {domain: "*.content.example"}
                 apps:
@@ -273,18 +274,18 @@ class SettingsProblemsTest {
                   a-b: {kind: web, memory: 100M}
                   a_b: {kind: web, memory: 100M}
                 """;
-        assertThat(said(apps)).isEmpty();
-        assertThat(new Written(directory)
+        assertThat(findings(apps)).isEmpty();
+        assertThat(new SettingsFixture(directory)
                         .file(apps)
                         .variable("CARREL_APPS_A_B_MEMORY", "200M")
-                        .said())
+                        .findings())
                 .containsExactly(
                         "CARREL_APPS_A_B_MEMORY: error: this environment variable is ambiguous: it could mean apps.a-b.memory or apps.a_b.memory; set the value in the settings file, or with the option --apps.a-b.memory");
     }
 
     @Test
-    void problems_of_the_cluster_are_said() {
-        assertThat(said("""
+    void reports_invalid_cluster_settings() {
+        assertThat(findings("""
                 cluster:
                   name: My Lab
                   key: nowhere
@@ -314,8 +315,8 @@ class SettingsProblemsTest {
     }
 
     @Test
-    void problems_of_the_faces_are_said() {
-        assertThat(said("""
+    void reports_invalid_compatibility_api_settings() {
+        assertThat(findings("""
                 compat: shiny-proxy
                 faces:
                   default-url: www.example.org
@@ -337,8 +338,8 @@ class SettingsProblemsTest {
     }
 
     @Test
-    void wrong_shapes_are_named() {
-        assertThat(said("""
+    void reports_values_of_the_wrong_type() {
+        assertThat(findings("""
                 node: n1
                 apps: [faithful]
                 drain: {a: 1}
@@ -356,41 +357,41 @@ class SettingsProblemsTest {
     }
 
     @Test
-    void a_key_may_stand_only_once() {
-        assertThat(said("log: json\ndrain: 1s\nlog: plain\n"))
+    void rejects_duplicate_keys() {
+        assertThat(findings("log: json\ndrain: 1s\nlog: plain\n"))
                 .containsExactly("carrel.yaml:3:1: error: duplicate key \"log\"; it first appears on line 1");
     }
 
     @Test
     void tags_and_merge_keys_are_refused() {
-        assertThat(said("log: !!javax.script.ScriptEngineManager [x]\nnode:\n  <<: {name: n1}\n"))
+        assertThat(findings("log: !!javax.script.ScriptEngineManager [x]\nnode:\n  <<: {name: n1}\n"))
                 .contains(
                         "carrel.yaml:1:6: error: YAML tags (\"tag:yaml.org,2002:javax.script.ScriptEngineManager\") are not allowed",
                         "carrel.yaml:3:3: error: YAML merge keys (\"<<\") are not supported; repeat the settings instead");
     }
 
     @Test
-    void broken_yaml_has_its_line() {
-        assertThat(said("listen: 127.0.0.1:80\nnode: {name: n1\ndrain: 1s\n"))
+    void reports_invalid_yaml_with_its_line() {
+        assertThat(findings("listen: 127.0.0.1:80\nnode: {name: n1\ndrain: 1s\n"))
                 .singleElement()
                 .asString()
                 .startsWith("carrel.yaml:3:6: error: invalid YAML: expected ',' or '}', but got :");
-        assertThat(said("a: 1\n\tb: 2\n"))
+        assertThat(findings("a: 1\n\tb: 2\n"))
                 .singleElement()
                 .asString()
                 .startsWith("carrel.yaml:2:1: error: invalid YAML: found character '\\t(TAB)'");
-        assertThat(said("log: info\nlisten:\u00a0127.0.0.1:80\ndrain: 1s\n"))
+        assertThat(findings("log: info\nlisten:\u00a0127.0.0.1:80\ndrain: 1s\n"))
                 .singleElement()
                 .asString()
                 .endsWith("; line 2 contains a non-breaking space, which must be replaced with a normal space");
     }
 
     @Test
-    void one_file_holds_one_document_and_begins_with_keys() {
-        assertThat(said("log: json\n---\nlog: plain\n"))
+    void the_file_must_contain_a_single_yaml_mapping() {
+        assertThat(findings("log: json\n---\nlog: plain\n"))
                 .containsExactly(
                         "carrel.yaml:2:1: error: a second YAML document starts here; the file can contain only one");
-        assertThat(said("- a\n"))
+        assertThat(findings("- a\n"))
                 .containsExactly("carrel.yaml:1:1: error: the file must contain \"key: value\" lines, not a list");
     }
 
@@ -399,37 +400,37 @@ class SettingsProblemsTest {
     void nested_aliases_do_not_blow_up() {
         StringBuilder bomb = new StringBuilder("a0: &a0 [x, x]\n");
         for (int i = 1; i < 60; i++) bomb.append("a%d: &a%d [*a%d, *a%d]\n".formatted(i, i, i - 1, i - 1));
-        assertThat(said(bomb + "hosts: *a59\n"))
+        assertThat(findings(bomb + "hosts: *a59\n"))
                 .hasSizeBetween(60, 100)
                 .contains("carrel.yaml:59:6: error: hosts must contain strings, not a list");
-        assertThat(said("hosts: &a [*a]\n"))
+        assertThat(findings("hosts: &a [*a]\n"))
                 .containsExactly("carrel.yaml:1:12: error: the YAML alias \"*a\" is undefined or refers to itself");
     }
 
     @Test
     void depth_and_size_are_bounded() throws Exception {
-        assertThat(said("a: " + "[".repeat(50) + "]".repeat(50)))
+        assertThat(findings("a: " + "[".repeat(50) + "]".repeat(50)))
                 .containsExactly("carrel.yaml:1:16: error: values are nested more than 12 levels deep");
-        assertThat(said("a: [" + "x,".repeat(20_001) + "]"))
+        assertThat(findings("a: [" + "x,".repeat(20_001) + "]"))
                 .singleElement()
                 .asString()
                 .contains("the file has more than 20000 values");
-        assertThat(said("# " + "x".repeat(1 << 20)))
+        assertThat(findings("# " + "x".repeat(1 << 20)))
                 .containsExactly("carrel.yaml: error: the file is larger than 1 MiB");
         Files.write(directory.resolve("carrel.yaml"), "# x\nlog: \u00e9".getBytes(StandardCharsets.ISO_8859_1));
-        assertThat(new Written(directory).said())
+        assertThat(new SettingsFixture(directory).findings())
                 .containsExactly("carrel.yaml:2:1: error: this line is not valid UTF-8; save the file as UTF-8");
     }
 
     @Test
-    void plain_http_from_other_machines_must_be_accepted_knowingly() {
-        assertThat(said("hosts: [r]\nlisten: 0.0.0.0:80"))
+    void plain_http_from_other_machines_must_be_allowed_explicitly() {
+        assertThat(findings("hosts: [r]\nlisten: 0.0.0.0:80"))
                 .singleElement()
                 .asString()
                 .startsWith(
                         "carrel.yaml:2:9: error: listen is reachable from other machines over plain HTTP, so passwords");
-        assertThat(said("listen: 0.0.0.0:80\ninsecure: true")).isEmpty();
-        assertThat(said("listen: 0.0.0.0:80\ntrusted-proxies: [10.1.1.1]"))
+        assertThat(findings("listen: 0.0.0.0:80\ninsecure: true")).isEmpty();
+        assertThat(findings("listen: 0.0.0.0:80\ntrusted-proxies: [10.1.1.1]"))
                 .singleElement()
                 .asString()
                 .contains("warning: listen is reachable");
@@ -438,29 +439,29 @@ class SettingsProblemsTest {
     @Test
     void addresses_are_never_looked_up() {
         assertThat(
-                        said(
+                        findings(
                                 "listen: [example.com:80, \"::1:80\", \"1.2.3.4\", 70000]\ntrusted-proxies: [proxy, 1.2.3.4/33]"))
                 .hasSize(6)
                 .allMatch(line -> line.contains(" must be an address"));
     }
 
     @Test
-    void a_domain_beside_the_portal_is_doubtful() {
-        assertThat(said("hosts: [r.lab.example]\nsessions: {domain: \"*.s.lab.example\"}"))
+    void warns_if_sessions_share_a_parent_domain_with_the_portal() {
+        assertThat(findings("hosts: [r.lab.example]\nsessions: {domain: \"*.s.lab.example\"}"))
                 .containsExactly("carrel.yaml:2:20: warning: sessions.domain shares the parent"
                         + " domain \"lab.example\" with the portal r.lab.example, so apps"
                         + " could set cookies for the portal; a separate domain is safer");
     }
 
     @Test
-    void variables_and_flags_are_named_as_the_place() {
-        assertThat(new Written(directory)
+    void errors_in_variables_and_flags_name_their_source() {
+        assertThat(new SettingsFixture(directory)
                         .variable("CARREL_DRAIN", "soon")
                         .variable("CARREL_LISTN", "x")
                         .variable("CARREL_TOKEN", "not a setting")
                         .flag("node.nam", "n1")
                         .flag("node.name", "N 1")
-                        .said())
+                        .findings())
                 .containsExactlyInAnyOrder(
                         "CARREL_DRAIN: error: drain must be a duration such as 90s, 30m, 1h or 2d, not \"soon\"",
                         "CARREL_LISTN: warning: unknown setting; did you mean CARREL_LISTEN?",
@@ -469,18 +470,18 @@ class SettingsProblemsTest {
     }
 
     @Test
-    void variables_of_the_command_line_are_no_settings_and_no_mistakes() throws Exception {
-        Written written = new Written(directory);
+    void ignores_the_environment_variables_of_the_cli() throws Exception {
+        SettingsFixture written = new SettingsFixture(directory);
         Pattern.compile("\\$(CARREL_\\w+)")
                 .matcher(Files.readString(Path.of("docs/guide/cli.md")))
                 .results()
                 .forEach(name -> written.variable(name.group(1), "carrel.yaml"));
-        assertThat(written.said()).isEmpty();
+        assertThat(written.findings()).isEmpty();
     }
 
     @Test
-    void secrets_in_variables_of_sessions_are_doubtful() {
-        assertThat(said("apps: {a: {kind: web, env: {DB_PASSWORD: x, \"a b\": y}}}"))
+    void warns_about_secrets_in_session_variables() {
+        assertThat(findings("apps: {a: {kind: web, env: {DB_PASSWORD: x, \"a b\": y}}}"))
                 .containsExactlyInAnyOrder(
                         "carrel.yaml:1:28: warning: apps.a.env contains DB_PASSWORD, which looks like a secret; environment variables can be read in /proc, so they are not safe for secrets",
                         "carrel.yaml:1:28: error: apps.a.env contains \"a b\", which is not a valid environment variable name");
@@ -488,28 +489,28 @@ class SettingsProblemsTest {
 
     @Test
     void messages_carry_no_control_characters() {
-        assertThat(said("\"\\e[31mred\": 1\nlog: \"\\e]0;x\\a\""))
+        assertThat(findings("\"\\e[31mred\": 1\nlog: \"\\e]0;x\\a\""))
                 .hasSize(2)
                 .allMatch(line -> line.chars().noneMatch(c -> c < 32));
     }
 
     @Test
     void a_named_file_must_exist() {
-        Configuration named = new Written(directory).configuration();
+        Configuration named = new SettingsFixture(directory).configuration();
         Configuration absent = new Configuration(
                 Optional.of(directory.resolve("x.yaml")),
                 named.environment(),
                 named.flags(),
                 named.kinds(),
-                named.places(),
+                named.defaultPaths(),
                 named.machine(),
                 Optional.empty());
         assertThat(absent.load().report().lines()).containsExactly(directory + "/x.yaml: error: no such file");
     }
 
     @Test
-    void the_pretty_form_shows_the_line_and_the_place() {
-        SettingsReport report = new Written(directory)
+    void the_pretty_format_shows_the_source_line_and_column() {
+        SettingsReport report = new SettingsFixture(directory)
                 .file("apps:\n  a:\n    kind: web\n    idel: 1h\n")
                 .configuration()
                 .load()
@@ -522,8 +523,8 @@ class SettingsProblemsTest {
     }
 
     @Test
-    void labels_are_names_with_values() {
-        assertThat(said("""
+    void rejects_invalid_label_names_and_values() {
+        assertThat(findings("""
                 node:
                   labels: {gpu: "a 100", "": x, zone: b}
                 """))
@@ -533,8 +534,8 @@ class SettingsProblemsTest {
     }
 
     @Test
-    void a_server_that_runs_already_is_named_wholly_or_not_at_all() {
-        assertThat(new Written(directory).file("""
+    void an_attached_rstudio_server_requires_all_its_settings() {
+        assertThat(new SettingsFixture(directory).file("""
                 apps:
                   a: {kind: rstudio, rserver: run/rserver.sock, secure-cookie-key: key, accounts: {"*": "*"}}
                   b: {kind: rstudio, rserver: "10.0.0.1:8787"}
@@ -542,7 +543,7 @@ class SettingsProblemsTest {
                   d: {kind: rstudio, accounts: {ada: ada}}
                   e: {kind: web, command: [x], rserver: /s, secure-cookie-key: /k, accounts: {ada: ada}}
                   f: {kind: rstudio, rserver: 127.0.0.1:99999, secure-cookie-key: /k, accounts: {ada: ada}}
-                """).said())
+                """).findings())
                 .containsExactly(
                         "carrel.yaml:2:31: error: apps.a.rserver must be the path of RStudio Server's socket (its www-socket option) or a loopback port, such as /run/rstudio-server/rserver.sock or 127.0.0.1:8787, not \"run/rserver.sock\"",
                         "carrel.yaml:2:68: error: apps.a.secure-cookie-key must be the absolute path of a file, not \"key\"",
@@ -557,18 +558,18 @@ class SettingsProblemsTest {
     }
 
     @Test
-    void a_service_of_pam_is_a_files_name_and_for_who_has_an_account() {
-        assertThat(said("sessions: {accounts: {ada: ada}, pam-service: ../su}"))
+    void the_pam_service_must_be_a_file_name_and_requires_accounts() {
+        assertThat(findings("sessions: {accounts: {ada: ada}, pam-service: ../su}"))
                 .containsExactly(
                         "carrel.yaml:1:47: error: sessions.pam-service must be the name of a file in /etc/pam.d, such as `carrel`, not \"../su\"");
-        assertThat(said("sessions: {pam-service: carrel}"))
+        assertThat(findings("sessions: {pam-service: carrel}"))
                 .containsExactly(
                         "carrel.yaml:1:25: error: sessions.pam-service requires the setting `sessions.accounts`, which maps users to system accounts");
     }
 
     @Test
-    void visitors_come_to_apps_that_can_bear_them() {
-        assertThat(said("""
+    void validates_visitor_and_embedding_settings() {
+        assertThat(findings("""
                 apps:
                   a: {kind: jupyter, visitors: true}
                   b: {kind: web, embed: "https://www.example.org", service: true}
@@ -588,8 +589,8 @@ class SettingsProblemsTest {
     }
 
     @Test
-    void a_source_is_pinned_and_holds_no_password() {
-        assertThat(said("""
+    void a_source_must_be_pinned_and_cannot_contain_a_password() {
+        assertThat(findings("""
                 apps:
                   a: {kind: web, source: "https://git.example.org/a.git"}
                   b: {kind: web, source: /srv/b.git, revision: main}
@@ -607,8 +608,8 @@ class SettingsProblemsTest {
     }
 
     @Test
-    void warm_sessions_are_anybodys_and_never_more_than_there_may_be() {
-        assertThat(said("""
+    void warm_sessions_must_be_user_independent_and_within_limits() {
+        assertThat(findings("""
                 apps:
                   a: {kind: jupyter, warm: {min-free: 1}}
                   b: {kind: shiny, files: true, warm: {}}
@@ -631,8 +632,8 @@ class SettingsProblemsTest {
     }
 
     @Test
-    void users_share_sessions_that_are_anybodys() {
-        assertThat(said("""
+    void shared_sessions_must_be_user_independent() {
+        assertThat(findings("""
                 apps:
                   a: {kind: jupyter, seats: 2}
                   b: {kind: shiny, files: true, seats: 2}
@@ -657,7 +658,7 @@ class SettingsProblemsTest {
 
     @Test
     void only_shiny_apps_without_files_are_forked() {
-        assertThat(said("""
+        assertThat(findings("""
                 apps:
                   a: {kind: jupyter, start: fork}
                   b: {kind: shiny, start: auto, files: true}
@@ -690,7 +691,7 @@ class SettingsProblemsTest {
                         "without @",
                         "parameters: {nonce: x}",
                         "cannot contain nonce")
-                .forEach((setting, error) -> assertThat(said(provider.formatted(setting)))
+                .forEach((setting, error) -> assertThat(findings(provider.formatted(setting)))
                         .singleElement()
                         .asString()
                         .contains(error));
@@ -699,7 +700,7 @@ class SettingsProblemsTest {
     @Test
     void the_mail_client_secret_is_never_sent_unencrypted() {
         assertThat(
-                        said(
+                        findings(
                                 "mail: {server: smtp://localhost, from: a@lab.example, oauth: {token-url: 'http://lab.example', client-id: x}}"))
                 .singleElement()
                 .asString()
@@ -708,8 +709,8 @@ class SettingsProblemsTest {
 
     @Test
     void the_public_url_must_be_one_that_carrel_answers() throws Exception {
-        assertThat(said("public-url: https://r.lab.example").toString()).contains("add its host name to `hosts`");
-        assertThat(said("hosts: [r.lab.example]\npublic-url: https://r.lab.example/r")
+        assertThat(findings("public-url: https://r.lab.example").toString()).contains("add its host name to `hosts`");
+        assertThat(findings("hosts: [r.lab.example]\npublic-url: https://r.lab.example/r")
                         .toString())
                 .contains("without a path");
     }

@@ -19,7 +19,7 @@ import org.carrel.base.yaml.SectionReader;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.base.yaml.SourcePosition;
-import org.carrel.cluster.DoorUrl;
+import org.carrel.cluster.PeerUrl;
 import org.carrel.cluster.trust.Role;
 import org.carrel.config.Settings.Limits;
 import org.carrel.config.Settings.Listen;
@@ -45,22 +45,22 @@ import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.membership.Candidate;
-import org.carrel.domain.placement.Strategy;
+import org.carrel.domain.placement.PlacementStrategy;
 import org.carrel.domain.portal.AccentColor;
 import org.carrel.domain.portal.Branding;
 import org.carrel.domain.quota.GroupRule;
 import org.carrel.domain.quota.GroupRules;
 import org.carrel.domain.quota.Prices;
-import org.carrel.domain.user.AccountRule;
 import org.carrel.domain.user.GroupMapping;
 import org.carrel.domain.user.MailAddress;
 import org.carrel.domain.user.ProviderId;
+import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.visitor.VisitorLimits;
 import org.carrel.feature.alerts.NotifySettings;
 import org.carrel.feature.alerts.WebhookFormat;
 import org.carrel.feature.backup.service.BackupSettings;
-import org.carrel.feature.compat.FaceSettings;
+import org.carrel.feature.compat.CompatibilitySettings;
 import org.carrel.feature.homes.model.ReplicaLimits;
 import org.carrel.feature.notices.Notice;
 import org.carrel.feature.publishing.model.PublishingRules;
@@ -68,7 +68,8 @@ import org.carrel.feature.usage.LedgerSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Defaults, the full mapping, and the order of file, environment and flags. What is refused: `SettingsProblemsTest`.
+/// Tests the defaults, the mapping of every key, and the precedence of file, environment and flags.
+/// `SettingsProblemsTest` covers invalid settings.
 class SettingsTest {
     private static final String COMMIT = "0123456789abcdef0123456789abcdef01234567";
     private static final String RECIPIENT = "age1s5xapqc6hgdvpvtat295mlsekuycmqjm8gd0wpsmld6lpdxx0apq87tfsn";
@@ -76,13 +77,13 @@ class SettingsTest {
     @TempDir
     Path directory;
 
-    private Written written() {
-        return new Written(directory);
+    private SettingsFixture fixture() {
+        return new SettingsFixture(directory);
     }
 
     @Test
     void without_a_file_everything_has_a_default() {
-        assertThat(written().settings())
+        assertThat(fixture().settings())
                 .isEqualTo(new Settings(
                         List.of(new Listen("127.0.0.1", 8080)),
                         List.of(),
@@ -101,8 +102,8 @@ class SettingsTest {
                                 List.of(),
                                 Optional.empty(),
                                 ClusterSettings.Mdns.AUTO,
-                                Strategy.SPREAD),
-                        FaceSettings.NONE,
+                                PlacementStrategy.SPREAD),
+                        CompatibilitySettings.NONE,
                         List.of(),
                         Limits.DEFAULT,
                         Duration.ofSeconds(30),
@@ -115,9 +116,9 @@ class SettingsTest {
                         directory.resolve("state"),
                         Path.of("/run/test"),
                         Optional.empty(),
-                        AccountRule.NONE,
+                        SystemAccountMapping.NONE,
                         Optional.empty(),
-                        Optional.of(ReplicaLimits.USUAL),
+                        Optional.of(ReplicaLimits.DEFAULT),
                         List.of(),
                         List.of(),
                         GroupRules.NONE,
@@ -125,25 +126,25 @@ class SettingsTest {
                         NotifySettings.NONE,
                         Optional.empty(),
                         Optional.empty(),
-                        PublishingRules.USUAL,
-                        SessionLogSettings.USUAL,
-                        Branding.USUAL,
+                        PublishingRules.DEFAULT,
+                        SessionLogSettings.DEFAULT,
+                        Branding.DEFAULT,
                         List.of()));
     }
 
     @Test
-    void a_role_that_is_left_out_takes_what_belongs_to_it() {
-        Settings gateway = written().file("node: {roles: gateway}\n").settings();
+    void omitting_a_role_disables_its_features() {
+        Settings gateway = fixture().file("node: {roles: gateway}\n").settings();
         assertThat(gateway.node().capacity().sessions()).isZero();
         Settings agent =
-                written().file("listen: 0.0.0.0:9090\nnode: {roles: [agent]}\n").settings();
+                fixture().file("listen: 0.0.0.0:9090\nnode: {roles: [agent]}\n").settings();
         assertThat(agent.listen()).containsExactly(new Listen("127.0.0.1", 9090));
         assertThat(agent.node().capacity().sessions()).isEqualTo(100);
     }
 
     @Test
-    void who_empties_an_audience_leaves_the_app_to_administrators() {
-        Settings settings = written().file("""
+    void an_empty_audience_restricts_the_app_to_administrators() {
+        Settings settings = fixture().file("""
                 pools: {desks: {image: ami-1, type: t3.large}}
                 apps:
                   list: {kind: web, groups: []}
@@ -158,13 +159,13 @@ class SettingsTest {
 
     @Test
     void a_node_whose_roles_were_emptied_has_both() {
-        assertThat(written().file("node: {roles: []}").settings().node().roles())
+        assertThat(fixture().file("node: {roles: []}").settings().node().roles())
                 .containsExactlyInAnyOrder(Role.values());
     }
 
     @Test
-    void a_session_may_be_limited_to_more_than_it_is_counted_with() {
-        List<App> apps = written().file("""
+    void a_sessions_limits_can_exceed_its_reservation() {
+        List<App> apps = fixture().file("""
                 apps:
                   a: {kind: web, memory: 100M, memory-limit: 2G, cpu-limit: 1.5, seats: 2}
                   b: {kind: web, memory: 100M, memory-limit: unlimited}
@@ -176,16 +177,16 @@ class SettingsTest {
     }
 
     @Test
-    void an_empty_file_says_the_same_as_none() {
-        Settings none = written().settings();
-        assertThat(written().file("# nothing yet\n").settings()).isEqualTo(none);
+    void an_empty_file_is_equivalent_to_no_file() {
+        Settings none = fixture().settings();
+        assertThat(fixture().file("# nothing yet\n").settings()).isEqualTo(none);
     }
 
     @Test
-    void every_key_is_taken_over() throws Exception {
+    void reads_every_key() throws Exception {
         Files.createDirectory(directory.resolve("keys"));
         Files.createDirectory(directory.resolve("users-files"));
-        Settings settings = written().file("""
+        Settings settings = fixture().file("""
                 listen: ["0.0.0.0:80", "[::1]:8081"]
                 hosts: [R.lab.example, r2]
                 public-url: https://r.lab.example:8443/
@@ -369,11 +370,11 @@ class SettingsTest {
                                         new Candidate("fe80::2", 7443)),
                                 Optional.of(directory.resolve("others")),
                                 ClusterSettings.Mdns.OFF,
-                                Strategy.PACK,
-                                new ClusterSettings.Web(true, List.of(DoorUrl.of("wss://proxy.example/n3"))),
+                                PlacementStrategy.PACK,
+                                new ClusterSettings.Web(true, List.of(PeerUrl.of("wss://proxy.example/n3"))),
                                 Optional.of(Duration.ofMinutes(10))),
-                        new FaceSettings(
-                                Optional.of(new FaceSettings.Maat(
+                        new CompatibilitySettings(
+                                Optional.of(new CompatibilitySettings.Maat(
                                         new Listen("0.0.0.0", 8786),
                                         "rsession2",
                                         2,
@@ -381,7 +382,8 @@ class SettingsTest {
                                         List.of(Settings.network("10.0.0.0/8")))),
                                 true,
                                 Optional.of("https://arena.example/app"),
-                                new FaceSettings.PiCluster(true, List.of(Settings.network("192.168.86.0/24")))),
+                                new CompatibilitySettings.PiCluster(
+                                        true, List.of(Settings.network("192.168.86.0/24")))),
                         List.of(),
                         new Limits(
                                 8 << 10,
@@ -408,7 +410,7 @@ class SettingsTest {
                         Path.of("/srv/state"),
                         Path.of("/run/here"),
                         Optional.of(directory.resolve("users-files")),
-                        new AccountRule(Map.of("ada", "alovelace", "*", "*")),
+                        new SystemAccountMapping(Map.of("ada", "alovelace", "*", "*")),
                         Optional.of("login"),
                         Optional.of(new ReplicaLimits(Duration.ofMinutes(10), 5 << 20, 30)),
                         List.of(
@@ -464,8 +466,8 @@ class SettingsTest {
                                                 Audience.EVERYBODY,
                                                 IdlePolicy.DEFAULT,
                                                 App.DEFAULT_START_TIMEOUT)
-                                        .launched(Launching.ORDINARY
-                                                .by(StartMode.FORK)
+                                        .withLaunching(Launching.ORDINARY
+                                                .withStartMode(StartMode.FORK)
                                                 .withSeats(4)
                                                 .with(new Warm(
                                                         3,
@@ -480,7 +482,7 @@ class SettingsTest {
                                                                         .atZone(ZoneId.systemDefault())
                                                                         .toInstant(),
                                                                 9)))))
-                                        .limitedTo(new Quota(
+                                        .withQuota(new Quota(
                                                 Optional.of(2), Optional.of(30), Optional.of(Duration.ofHours(20)))),
                                 new App(
                                         new AppId("open"),
@@ -511,7 +513,8 @@ class SettingsTest {
                                                 Audience.EVERYBODY,
                                                 IdlePolicy.DEFAULT,
                                                 App.DEFAULT_START_TIMEOUT)
-                                        .from(new Source("https://git.example.org/a.git", COMMIT, List.of("make")))),
+                                        .withSource(
+                                                new Source("https://git.example.org/a.git", COMMIT, List.of("make")))),
                         List.of(new MachineApp(
                                 new AppId("desk"), "rstudio", "Desk", "", new Audience(Set.of(), Set.of("staff")))),
                         new GroupRules(Map.of(
@@ -522,12 +525,12 @@ class SettingsTest {
                                         new Quota(Optional.of(1), Optional.of(60), Optional.of(Duration.ofHours(10)))),
                                 "staff",
                                 new GroupRule(
-                                        Optional.of(Quota.ALWAYS),
+                                        Optional.of(Quota.UNLIMITED_TIME),
                                         Optional.empty(),
                                         new Quota(
-                                                Optional.of(Quota.ANY_NUMBER),
+                                                Optional.of(Quota.UNLIMITED_SESSIONS),
                                                 Optional.empty(),
-                                                Optional.of(Quota.ALWAYS))))),
+                                                Optional.of(Quota.UNLIMITED_TIME))))),
                         new LedgerSettings(
                                 Duration.ofDays(90),
                                 Optional.of(new LedgerSettings.Database(
@@ -582,8 +585,8 @@ class SettingsTest {
     }
 
     @Test
-    void the_environment_goes_over_the_file_and_a_flag_over_both() {
-        Written written = written()
+    void the_environment_overrides_the_file_and_flags_override_both() {
+        SettingsFixture written = fixture()
                 .file("listen: 127.0.0.1:1\ndrain: 1s\nlog: json\n")
                 .variable("CARREL_LISTEN", "127.0.0.1:2")
                 .variable("CARREL_DRAIN", "2s")
@@ -595,7 +598,7 @@ class SettingsTest {
 
     @Test
     void every_setting_has_a_variable() {
-        Settings settings = written()
+        Settings settings = fixture()
                 .file("apps: {old-faithful: {kind: shiny}}")
                 .variable("CARREL_NODE_CAPACITY_MEMORY", "2G")
                 .variable("CARREL_SIGN_IN_FILE", "/etc/people")
@@ -614,19 +617,19 @@ class SettingsTest {
     void every_key_of_the_reader_can_be_given_by_variable() {
         SectionReader sectionReader = new SectionReader(
                 SettingsTree.Fields.empty(SourcePosition.of("x")), "", new SettingsReport.Collector());
-        for (String path : Overrides.PATHS)
-            assertThat(Overrides.variableOf(List.of(path.split("\\.")))).matches("CARREL_[A-Z_]+");
-        // one by one: a report holds fewer findings than there are keys
-        for (String path : Overrides.PATHS)
-            assertThat(written().flag(path, "[").said())
+        for (String path : SettingsOverrides.PATHS)
+            assertThat(SettingsOverrides.variableOf(List.of(path.split("\\.")))).matches("CARREL_[A-Z_]+");
+        // Check the keys one at a time, because there are more keys than a report can hold findings.
+        for (String path : SettingsOverrides.PATHS)
+            assertThat(fixture().flag(path, "[").findings())
                     .noneMatch(line -> line.contains("unknown key"))
                     .anyMatch(line -> line.startsWith("--" + path + ":"));
         assertThat(sectionReader.keys()).isEmpty();
     }
 
     @Test
-    void a_node_needs_no_file_when_variables_say_it_all() {
-        Settings settings = written()
+    void a_node_can_be_configured_with_variables_alone() {
+        Settings settings = fixture()
                 .variable("CARREL_NODE_CAPACITY_SESSIONS", "8")
                 .variable("CARREL_NODE_ROLES", "agent")
                 .variable("CARREL_NODE_LABELS", "{gpu: a100}")
@@ -647,8 +650,8 @@ class SettingsTest {
     }
 
     @Test
-    void a_variable_changes_the_app_of_the_file_that_it_can_mean_rather_than_making_another() {
-        assertThat(written()
+    void a_variable_changes_a_matching_app_instead_of_creating_a_new_one() {
+        assertThat(fixture()
                         .file("apps: {my_engine: {kind: shiny}}")
                         .variable("CARREL_APPS_MY_ENGINE_KIND", "jupyter")
                         .settings()
@@ -659,21 +662,21 @@ class SettingsTest {
     }
 
     @Test
-    void own_origins_are_the_default_only_where_localhost_is_the_browser_s_machine() {
-        assertThat(written().file("listen: 127.0.0.1:80").settings().contentDomain())
+    void session_origins_are_the_default_only_when_listening_on_loopback() {
+        assertThat(fixture().file("listen: 127.0.0.1:80").settings().contentDomain())
                 .hasValue("localhost");
-        assertThat(written()
+        assertThat(fixture()
                         .file("listen: 0.0.0.0:80\ninsecure: true")
                         .settings()
                         .contentDomain())
                 .isEmpty();
-        assertThat(written().file("sessions: {domain: none}").settings().contentDomain())
+        assertThat(fixture().file("sessions: {domain: none}").settings().contentDomain())
                 .isEmpty();
     }
 
     @Test
     void a_service_has_no_owner_and_is_never_idle() {
-        App app = written().file("""
+        App app = fixture().file("""
                 apps:
                   nginx_webserver: {kind: web, command: [nginx, "{socket}"], service: true, install: [sh, -c, "a b"], anonymous: true}
                 """).settings().apps().getFirst();
@@ -684,7 +687,7 @@ class SettingsTest {
 
     @Test
     void a_service_may_have_hosts_or_be_trusted_without() {
-        List<App> apps = written().file("""
+        List<App> apps = fixture().file("""
                 apps:
                   site: {kind: web, service: true, host: WWW.example.org}
                   docs: {kind: web, service: true, host: [docs.example.org, help.example.org]}
@@ -700,7 +703,7 @@ class SettingsTest {
     @Test
     void closing_idle_connections_of_a_full_front_requires_a_queue() {
         String app = "apps: {engine: {kind: web, per-node: 1, port: 6311, idle-when-full: 30s, waiting: %d}}";
-        assertThat(written()
+        assertThat(fixture()
                         .file(app.formatted(500))
                         .settings()
                         .apps()
@@ -709,12 +712,12 @@ class SettingsTest {
                         .orElseThrow()
                         .front())
                 .contains(FrontRules.at(6311).withIdleWhenFull(Duration.ofSeconds(30)));
-        assertThat(written().file(app.formatted(0)).said().toString()).contains("`waiting` must be greater than 0");
+        assertThat(fixture().file(app.formatted(0)).findings().toString()).contains("`waiting` must be greater than 0");
     }
 
     @Test
-    void what_each_node_runs_is_a_service_and_may_have_a_front() {
-        List<App> apps = written().file("""
+    void a_per_node_app_is_a_service_and_may_have_a_front() {
+        List<App> apps = fixture().file("""
                 apps:
                   usual: {kind: web, per-node: 2, port: 6311}
                   other: {kind: web, per-node: 1, port: 6312, allow: [10.0.0.0/8], connections: 5, waiting: 0, wait: 2s,
@@ -730,7 +733,7 @@ class SettingsTest {
                                 List.of(),
                                 FrontRules.DEFAULT_CONNECTIONS,
                                 FrontRules.DEFAULT_WAITING,
-                                FrontRules.DEFAULT_PATIENCE,
+                                FrontRules.DEFAULT_QUEUE_TIMEOUT,
                                 FrontRules.DEFAULT_IDLE,
                                 FrontRules.DEFAULT_MAX_LIFE),
                         new FrontRules(
@@ -741,17 +744,17 @@ class SettingsTest {
                                         Duration.ofSeconds(2),
                                         Optional.empty(),
                                         Optional.of(Duration.ofHours(1)))
-                                .of(7, Duration.ofSeconds(3))
+                                .withClientLimits(7, Duration.ofSeconds(3))
                                 .withGrace(Optional.empty())
                                 .with(new FrontRules.Encrypted(6313, Optional.of("/etc/ca.pem"))));
-        assertThat(written().file("""
+        assertThat(fixture().file("""
                 apps:
                   bad: {kind: web, per-node: 65, port: 0, allow: [example.org], grace: 25h}
                   desk: {kind: web, port: 6311}
                   lone: {kind: web, service: true, connections: 5}
                   same: {kind: web, service: true, port: 6311, tls-port: 6311}
                   bare: {kind: web, service: true, port: 6311, client-ca: ca.pem}
-                """).said())
+                """).findings())
                 .anyMatch(line -> line.contains("apps.bad.per-node"))
                 .anyMatch(line -> line.contains("apps.bad.port"))
                 .anyMatch(line -> line.contains("apps.bad.grace must be from 1s to 1d, or `never`"))
@@ -763,13 +766,13 @@ class SettingsTest {
     }
 
     @Test
-    void what_has_a_meaning_for_services_or_for_others_only_is_said() {
-        assertThat(written().file("""
+    void rejects_service_settings_on_apps_and_app_settings_on_services() {
+        assertThat(fixture().file("""
                 apps:
                   site: {kind: web, service: true, idle: 1h}
                   desk: {kind: web, anonymous: true, install: [sh], host: www.example.org}
                   both: {kind: web, service: true, host: a.example.org, trusted: true}
-                """).said())
+                """).findings())
                 .anyMatch(line -> line.contains("apps.site.idle cannot be used for a service"))
                 .anyMatch(line -> line.contains("apps.desk.anonymous can only be used for a service"))
                 .anyMatch(line -> line.contains("apps.desk.install can only be used for a service"))
@@ -778,8 +781,8 @@ class SettingsTest {
     }
 
     @Test
-    void an_anchor_may_be_used_again() {
-        Settings settings = written().file("""
+    void supports_yaml_anchors() {
+        Settings settings = fixture().file("""
                 apps:
                   a: {kind: shiny, groups: &g [one, two]}
                   b: {kind: shiny, groups: *g}

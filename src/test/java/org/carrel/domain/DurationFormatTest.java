@@ -25,7 +25,7 @@ class DurationFormatTest {
         "P3DT4H29M, 3 d 4 h",
         "P3DT23H30M, 4 d"
     })
-    void a_duration_is_said_to_the_nearest_unit(Duration duration, String words) {
-        assertThat(DurationFormat.words(duration)).isEqualTo(words);
+    void rounds_a_duration_to_the_nearest_unit(Duration duration, String expected) {
+        assertThat(DurationFormat.format(duration)).isEqualTo(expected);
     }
 }

@@ -9,8 +9,8 @@ import java.nio.file.StandardOpenOption;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.auth.Authenticator.Bar;
 import org.carrel.auth.Authenticator.Credentials;
+import org.carrel.auth.Authenticator.Restriction;
 import org.carrel.auth.Authenticator.Verdict;
 import org.carrel.auth.SubjectLookup.Status;
 import org.carrel.auth.ldap.LdapProvider;
@@ -53,7 +53,7 @@ class ActiveDirectoryTest extends DirectoryContract {
     }
 
     @Override
-    String provider() {
+    String providerSettings() {
         return """
                       servers: ["ldaps://localhost"]
                       base: %s
@@ -62,7 +62,7 @@ class ActiveDirectoryTest extends DirectoryContract {
     }
 
     @Override
-    Path authority() {
+    Path caCertificate() {
         return samba.authority();
     }
 
@@ -76,7 +76,7 @@ class ActiveDirectoryTest extends DirectoryContract {
         return List.of("LAB\\cleo", "cleo@lab.example", "cleo");
     }
 
-    private static LdapProvider directly() throws Exception {
+    private static LdapProvider ldapProvider() throws Exception {
         return new LdapProvider(
                 new ProviderId("lab"),
                 new LdapSettings(
@@ -94,28 +94,29 @@ class ActiveDirectoryTest extends DirectoryContract {
     }
 
     private static Verdict signIn(String name) throws Exception {
-        return directly().authenticate(new Credentials(name, RunningCarrel.PASSWORD));
+        return ldapProvider().authenticate(new Credentials(name, RunningCarrel.PASSWORD));
     }
 
     @Test
-    void a_name_of_another_domain_is_nobody_here() throws Exception {
-        assertThat(signIn("OTHER\\dora")).isInstanceOf(Verdict.NotMine.class);
-        assertThat(signIn("LAB\\dora")).isInstanceOf(Verdict.Vouched.class);
+    void a_name_from_another_domain_is_unknown() throws Exception {
+        assertThat(signIn("OTHER\\dora")).isInstanceOf(Verdict.UnknownUser.class);
+        assertThat(signIn("LAB\\dora")).isInstanceOf(Verdict.ExternallyAuthenticated.class);
     }
 
     @Test
-    void somebody_who_is_disabled_is_told_so_and_found_out_later() throws Exception {
-        Claims evan = ((Verdict.Vouched) signIn("evan")).claims();
-        assertThat(directly().find(evan.subject(), Optional.empty())).isInstanceOf(Status.Active.class);
+    void a_disabled_user_is_rejected_at_sign_in_and_detected_by_later_checks() throws Exception {
+        Claims evan = ((Verdict.ExternallyAuthenticated) signIn("evan")).claims();
+        assertThat(ldapProvider().find(evan.subject(), Optional.empty())).isInstanceOf(Status.Active.class);
         samba.tool("user", "disable", "evan");
         assertThat(signIn("evan"))
                 .isInstanceOfSatisfying(
-                        Verdict.Barred.class, said -> assertThat(said.bar()).isEqualTo(Bar.ACCOUNT));
-        assertThat(directly().find(evan.subject(), Optional.empty())).isInstanceOf(Status.Disabled.class);
+                        Verdict.Blocked.class,
+                        verdict -> assertThat(verdict.restriction()).isEqualTo(Restriction.ACCOUNT));
+        assertThat(ldapProvider().find(evan.subject(), Optional.empty())).isInstanceOf(Status.Disabled.class);
     }
 
     @Test
-    void a_password_that_must_be_changed_first_lets_nobody_in() throws Exception {
+    void rejects_a_password_that_must_be_changed_first() throws Exception {
         samba.tool(
                 "user",
                 "setpassword",
@@ -124,13 +125,14 @@ class ActiveDirectoryTest extends DirectoryContract {
                 "--must-change-at-next-login");
         assertThat(signIn("finn"))
                 .isInstanceOfSatisfying(
-                        Verdict.Barred.class, said -> assertThat(said.bar()).isEqualTo(Bar.PASSWORD));
+                        Verdict.Blocked.class,
+                        verdict -> assertThat(verdict.restriction()).isEqualTo(Restriction.PASSWORD));
     }
 
     @Test
-    void whoever_sets_it_up_sees_the_groups_that_came_and_those_given_here() throws Exception {
-        try (RunningCarrel carrel = RunningCarrel.upBy(this::write)) {
-            assertThat(carrel.command("check", "--user", "LAB\\cleo").said())
+    void check_shows_directory_groups_and_locally_assigned_groups() throws Exception {
+        try (RunningCarrel carrel = RunningCarrel.upWithSettings(this::writeSettings)) {
+            assertThat(carrel.command("check", "--user", "LAB\\cleo").output())
                     .containsPattern("groups at the provider: .*inner")
                     .contains(
                             "lab.groups: stats\n",
@@ -138,15 +140,15 @@ class ActiveDirectoryTest extends DirectoryContract {
                             "apps: lab\n");
             carrel.token("dora");
             carrel.command("user", "groups", "dora", "--add", "stats");
-            assertThat(carrel.command("check", "--user", "dora@lab.example").said())
+            assertThat(carrel.command("check", "--user", "dora@lab.example").output())
                     .contains("lab.groups: none\n", "user name in Carrel: dora\n", "apps: lab\n");
         }
     }
 
     @Test
-    void the_limits_of_a_group_hold_for_its_members_there() throws Exception {
-        try (RunningCarrel carrel = RunningCarrel.upBy((place, port) -> {
-            write(place, port);
+    void group_limits_apply_to_members_of_directory_groups() throws Exception {
+        try (RunningCarrel carrel = RunningCarrel.upWithSettings((place, port) -> {
+            writeSettings(place, port);
             Files.writeString(
                     place.resolve("carrel.yaml"), "groups: {stats: {per-user: 1}}\n", StandardOpenOption.APPEND);
         })) {
@@ -157,15 +159,18 @@ class ActiveDirectoryTest extends DirectoryContract {
     }
 
     @Test
-    void the_settings_hold_no_fault() throws Exception {
-        assertThat(directly().faults()).isEmpty();
+    void the_settings_have_no_problems() throws Exception {
+        assertThat(ldapProvider().findProblems()).isEmpty();
     }
 
     @Test
     void groups_include_the_primary_group_and_distribution_groups() throws Exception {
         samba.tool("group", "add", "everybody", "--group-type=Distribution");
         samba.tool("group", "addmembers", "everybody", "Domain Users");
-        assertThat(((Verdict.Vouched) signIn("dora")).claims().groups().orElseThrow())
+        assertThat(((Verdict.ExternallyAuthenticated) signIn("dora"))
+                        .claims()
+                        .groups()
+                        .orElseThrow())
                 .contains("Domain Users", "everybody")
                 .doesNotContain("stats");
     }

@@ -16,9 +16,9 @@ import javax.imageio.metadata.IIOMetadata;
 import javax.imageio.metadata.IIOMetadataNode;
 import javax.imageio.stream.ImageOutputStream;
 
-/// A GIF that runs for ever, each frame with a line of words below it.
+/// Writes a looping GIF animation with a caption below each frame.
 final class AnimatedPicture implements AutoCloseable {
-    private static final int STRIP = 34;
+    private static final int CAPTION_HEIGHT = 34;
 
     private final ImageWriter writer =
             ImageIO.getImageWritersByFormatName("gif").next();
@@ -46,7 +46,7 @@ final class AnimatedPicture implements AutoCloseable {
         IIOMetadataNode loop = new IIOMetadataNode("ApplicationExtension");
         loop.setAttribute("applicationID", "NETSCAPE");
         loop.setAttribute("authenticationCode", "2.0");
-        loop.setUserObject(new byte[] {1, 0, 0}); // 0: for ever
+        loop.setUserObject(new byte[] {1, 0, 0}); // A loop count of 0 repeats the animation forever.
         child(root, "ApplicationExtensions").appendChild(loop);
         metadata.setFromTree(format, root);
         writer.writeToSequence(new IIOImage(frame, null, metadata), null);
@@ -62,11 +62,11 @@ final class AnimatedPicture implements AutoCloseable {
 
     private static BufferedImage captioned(BufferedImage picture, String caption) {
         BufferedImage frame =
-                new BufferedImage(picture.getWidth(), picture.getHeight() + STRIP, BufferedImage.TYPE_INT_RGB);
+                new BufferedImage(picture.getWidth(), picture.getHeight() + CAPTION_HEIGHT, BufferedImage.TYPE_INT_RGB);
         Graphics2D graphics = frame.createGraphics();
         graphics.drawImage(picture, 0, 0, null);
         graphics.setColor(new Color(0x1d2429));
-        graphics.fillRect(0, picture.getHeight(), frame.getWidth(), STRIP);
+        graphics.fillRect(0, picture.getHeight(), frame.getWidth(), CAPTION_HEIGHT);
         graphics.setRenderingHint(RenderingHints.KEY_TEXT_ANTIALIASING, RenderingHints.VALUE_TEXT_ANTIALIAS_ON);
         graphics.setFont(new Font(Font.MONOSPACED, Font.PLAIN, 14));
         graphics.setColor(caption.startsWith("$") ? new Color(0xffb4a2) : new Color(0xe4ecf0));

@@ -14,8 +14,8 @@ import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.Test;
 
-/// An app is described once, by where its files come from and how it is started: a machine gets them by itself,
-/// whatever the app is written in, and visitors come to it.
+/// Checks that a node downloads and runs apps in different languages, given only their source and start command, and
+/// that visitors can open them.
 @Needs({Thing.R, Thing.DJANGO, Thing.GIT, Thing.PERL})
 class AnyPlatformTest {
     private static final String JAVA =
@@ -32,7 +32,7 @@ class AnyPlatformTest {
             """;
 
     @Test
-    void a_shiny_a_django_and_a_java_app_come_from_their_sources() throws Exception {
+    void fetches_and_runs_a_shiny_a_django_and_a_java_app() throws Exception {
         try (RunningCarrel carrel = RunningCarrel.prepared("")) {
             Path sources = Files.createDirectory(carrel.state().resolve("repositories"));
             String geyser = repository(sources.resolve("geyser"), "apps/geyser/app.R");
@@ -53,9 +53,9 @@ class AnyPlatformTest {
 
             String page;
             try (ExecutorService at = Executors.newVirtualThreadPerTaskExecutor()) {
-                Future<String> shiny = at.submit(() -> arrive(carrel, "geyser"));
-                Future<String> django = at.submit(() -> arrive(carrel, "site"));
-                Future<String> java = at.submit(() -> arrive(carrel, "desk"));
+                Future<String> shiny = at.submit(() -> openAsVisitor(carrel, "geyser"));
+                Future<String> django = at.submit(() -> openAsVisitor(carrel, "site"));
+                Future<String> java = at.submit(() -> openAsVisitor(carrel, "desk"));
                 assertThat(shiny.get()).contains("Shiny from a repository");
                 assertThat(java.get()).contains("Java from an archive");
                 page = django.get();
@@ -69,12 +69,12 @@ class AnyPlatformTest {
 
             Path source = sources.resolve("django/manage.py");
             Files.writeString(source, Files.readString(source).replace("Django in", "Django anew in"));
-            String next = committed(sources.resolve("django"));
+            String next = commit(sources.resolve("django"));
             Files.writeString(file, before + SETTINGS.formatted(geyser, next, archive, JAVA));
             RunningCarrel.await("the next revision", () -> carrel.outputText().contains("revision=" + next));
             RunningCarrel.await("it is used", () -> {
                 try {
-                    return arrive(carrel, "site").contains("Django anew in ");
+                    return openAsVisitor(carrel, "site").contains("Django anew in ");
                 } catch (Exception e) {
                     throw new IllegalStateException(e);
                 }
@@ -82,8 +82,8 @@ class AnyPlatformTest {
         }
     }
 
-    private static String arrive(RunningCarrel carrel, String app) throws Exception {
-        return new Stranger(carrel.port, "/app/" + app).arrive();
+    private static String openAsVisitor(RunningCarrel carrel, String app) throws Exception {
+        return new AnonymousBrowser(carrel.port, "/app/" + app).awaitApp();
     }
 
     private static String repository(Path directory, String file) throws Exception {
@@ -91,10 +91,10 @@ class AnyPlatformTest {
         Path from = Path.of("src/test/resources", file);
         Files.copy(from, directory.resolve(from.getFileName()));
         run(directory, "git", "init", "-q");
-        return committed(directory);
+        return commit(directory);
     }
 
-    private static String committed(Path repository) throws Exception {
+    private static String commit(Path repository) throws Exception {
         run(repository, "git", "add", ".");
         run(
                 repository,
@@ -110,14 +110,14 @@ class AnyPlatformTest {
         return run(repository, "git", "rev-parse", "HEAD");
     }
 
-    private static String run(Path directory, String... words) throws Exception {
-        List<String> command = new ArrayList<>(List.of(words));
+    private static String run(Path directory, String... arguments) throws Exception {
+        List<String> command = new ArrayList<>(List.of(arguments));
         Process process = new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        assertThat(process.waitFor()).as(said).isZero();
-        return said;
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
     }
 }

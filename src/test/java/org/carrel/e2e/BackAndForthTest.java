@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.carrel.base.json.Json;
-import org.carrel.e2e.RunningCarrel.Said;
+import org.carrel.e2e.RunningCarrel.CommandResult;
 import org.carrel.support.Needs;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
@@ -30,11 +30,11 @@ import org.junit.jupiter.api.Test;
 @Needs({Needs.Thing.ROOT, Needs.Thing.PERL})
 class BackAndForthTest {
     private static final List<String> OLDER = List.of(System.getProperty("carrel.from") + "/carrel");
-    /// A running node writes these all the time, and a start that fails may write to them too.
+    /// Matches the files that a running node writes continuously. A failed start may also write to them.
     private static final String VOLATILE = "(agent|audit|ledger|session-logs)/.*";
 
     private final List<JsonNode> sessions = new ArrayList<>();
-    /// The tokens of the users who are still allowed in, by name.
+    /// The tokens of the users who have not been removed, by user name.
     private final Map<String, String> validTokens = new HashMap<>();
 
     private final List<String> tokensOfRemovedUsers = new ArrayList<>();
@@ -53,29 +53,30 @@ class BackAndForthTest {
             PublishClient publisher = PublishClient.of(carrel, "admin");
             String app = publisher.create("report");
             publisher.publish(app, Map.of("manifest.json", PublishClient.manifest("static"), "index.html", "text"));
-            everythingContinues();
+            assertSessionsAndTokensWork();
             Path thesis = Files.writeString(carrel.state().resolve("n/homes/ada/thesis"), "chapter 1");
 
             upgradeFailsAfterItHasImportedTheState();
             // The second upgrade must not use what the first one imported.
             removeUser("kim");
-            everythingContinues();
+            assertSessionsAndTokensWork();
 
             carrel.upgrade();
             removeUser("lea");
-            everythingContinues();
+            assertSessionsAndTokensWork();
 
             olderVersionCannotTakeOver();
-            everythingContinues();
+            assertSessionsAndTokensWork();
 
             olderVersionCannotStart();
-            everythingContinues();
+            assertSessionsAndTokensWork();
             assertThat(thesis).hasContent("chapter 1");
-            assertThat(publisher.started(app).get("version").asInt()).isOne();
+            assertThat(publisher.liveStatus(app).get("version").asInt()).isOne();
         }
     }
 
-    /// The port of the Maat API is opened late in a start, after all stored data has been read.
+    /// Makes an upgrade fail by occupying the Maat API's port. Carrel opens that port late in its startup, after it
+    /// has read all stored data.
     private void upgradeFailsAfterItHasImportedTheState() throws Exception {
         Path file = carrel.state().resolve("carrel.yaml");
         String settings = Files.readString(file);
@@ -83,9 +84,9 @@ class BackAndForthTest {
         try (ServerSocket occupied = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Files.writeString(
                     file, settings + "faces: {maat: {listen: \"127.0.0.1:%d\"}}\n".formatted(occupied.getLocalPort()));
-            Said failed = printed("the failed upgrade", carrel.tryUpgrade());
+            CommandResult failed = printed("the failed upgrade", carrel.tryUpgrade());
             assertThat(failed.status()).isNotZero();
-            assertThat(failed.said()).contains("taking over", Integer.toString(occupied.getLocalPort()));
+            assertThat(failed.output()).contains("taking over", Integer.toString(occupied.getLocalPort()));
         } finally {
             Files.writeString(file, settings);
         }
@@ -96,9 +97,9 @@ class BackAndForthTest {
 
     private void olderVersionCannotTakeOver() throws Exception {
         Map<String, String> before = storedFiles();
-        Said refused = printed("the older version's upgrade", carrel.tryUpgradeTo(OLDER));
+        CommandResult refused = printed("the older version's upgrade", carrel.tryUpgradeTo(OLDER));
         assertThat(refused.status()).isNotZero();
-        assertThat(refused.said()).contains("Nothing was changed");
+        assertThat(refused.output()).contains("Nothing was changed");
         assertThat(ProcessHandle.of(carrel.pid())).isPresent();
         assertThat(storedFiles()).isEqualTo(before);
     }
@@ -115,19 +116,20 @@ class BackAndForthTest {
         } finally {
             older.destroyForcibly();
         }
-        Said refused = printed(
+        CommandResult refused = printed(
                 "the older version's start",
-                new Said(older.exitValue(), carrel.outputText().substring(earlierOutput)));
+                new CommandResult(older.exitValue(), carrel.outputText().substring(earlierOutput)));
         Map<String, String> after = storedFiles();
         carrel.program = List.of();
         carrel.startAgain();
         assertThat(refused.status()).isNotZero();
-        assertThat(refused.said()).contains("auth/");
+        assertThat(refused.output()).contains("auth/");
         assertThat(after).isEqualTo(before);
     }
 
-    /// Also starts one more session, with the token that the older version created.
-    private void everythingContinues() throws Exception {
+    /// Checks all sessions and tokens. Also starts one more session, using the token that the older version
+    /// created.
+    private void assertSessionsAndTokensWork() throws Exception {
         sessions.add(carrel.start("ada", "desk", "s" + sessions.size()));
         for (JsonNode session : sessions) {
             String id = session.get("id").asText();
@@ -172,8 +174,8 @@ class BackAndForthTest {
         return files;
     }
 
-    private static Said printed(String what, Said result) {
-        System.out.printf("---- %s exited with status %d:%n%s", what, result.status(), result.said());
+    private static CommandResult printed(String what, CommandResult result) {
+        System.out.printf("---- %s exited with status %d:%n%s", what, result.status(), result.output());
         return result;
     }
 }

@@ -14,14 +14,15 @@ import org.carrel.support.tier.DefaultTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A whole program in use, its backup, and the same machine after its settings, its state and users' files were lost.
+/// Backs up a running Carrel, and restores it on the same machine after its settings, state and home directories are
+/// lost.
 @Tag("slow")
 @DefaultTier
 class BackupTripTest {
-    private static final String WORDS = "three quiet desks\n";
+    private static final String PASSPHRASE = "three quiet desks\n";
 
     @Test
-    void a_backup_of_a_carrel_in_use_makes_it_anew() throws Exception {
+    void restores_a_node_from_a_backup_taken_while_it_was_in_use() throws Exception {
         Path program = Files.createTempDirectory("ck");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
         Path hello = Files.copy(Path.of(ProgramJar.classPath().split(":")[0]), program.resolve("hello.jar"));
@@ -38,25 +39,25 @@ class BackupTripTest {
                 """.formatted(java, hello))) {
             Files.copy(
                     Path.of("src/main/resources/web/logo.svg"), carrel.state().resolve("logo.svg"));
-            nameProvider(carrel.state());
+            configureProvider(carrel.state());
             carrel.startAgain();
             carrel.send("admin", "POST", "/api/v1/notices", "{\"text\":\"Closed on Monday\"}");
             String done = carrel.start("ben", "desk", "one").get("id").asText();
             carrel.send("ben", "DELETE", "/api/v1/sessions/" + done, "");
             carrel.awaitState("ben", done, "ended");
             JsonNode first = carrel.start("ada", "desk", "one");
-            String used = used(carrel);
-            Path words = Files.writeString(program.resolve("words"), WORDS);
-            Files.setPosixFilePermissions(words, PosixFilePermissions.fromString("rw-------"));
+            String used = usageOfBen(carrel);
+            Path passphraseFile = Files.writeString(program.resolve("words"), PASSPHRASE);
+            Files.setPosixFilePermissions(passphraseFile, PosixFilePermissions.fromString("rw-------"));
             Path archive = program.resolve("lab.age");
-            RunningCarrel.Said backup =
-                    carrel.command("backup", archive.toString(), "--passphrase-file", words.toString());
-            assertThat(backup.status()).as(backup.said()).isZero();
+            RunningCarrel.CommandResult backup =
+                    carrel.command("backup", archive.toString(), "--passphrase-file", passphraseFile.toString());
+            assertThat(backup.status()).as(backup.output()).isZero();
 
-            String[] restore = {"restore", archive.toString(), "--passphrase-file", words.toString(), "--yes"};
-            RunningCarrel.Said inUse = carrel.command(restore);
-            assertThat(inUse.status()).as(inUse.said()).isNotZero();
-            assertThat(inUse.said()).contains("Carrel is running with the state directory");
+            String[] restore = {"restore", archive.toString(), "--passphrase-file", passphraseFile.toString(), "--yes"};
+            RunningCarrel.CommandResult inUse = carrel.command(restore);
+            assertThat(inUse.status()).as(inUse.output()).isNotZero();
+            assertThat(inUse.output()).contains("Carrel is running with the state directory");
 
             carrel.kill9();
             Path lost = Files.createDirectory(program.resolve("lost"));
@@ -66,19 +67,19 @@ class BackupTripTest {
             byte[] damaged = Files.readAllBytes(archive);
             damaged[damaged.length - 100] ^= 1;
             Path other = Files.write(program.resolve("damaged.age"), damaged);
-            RunningCarrel.Said refused =
-                    carrel.command("restore", other.toString(), "--passphrase-file", words.toString(), "--yes");
-            assertThat(refused.status()).as(refused.said()).isEqualTo(1);
+            RunningCarrel.CommandResult refused = carrel.command(
+                    "restore", other.toString(), "--passphrase-file", passphraseFile.toString(), "--yes");
+            assertThat(refused.status()).as(refused.output()).isEqualTo(1);
             assertThat(carrel.state().resolve("carrel.yaml")).doesNotExist();
             assertThat(carrel.state().resolve("n")).doesNotExist();
 
-            RunningCarrel.Said restored = carrel.command(restore);
-            assertThat(restored.status()).as(restored.said()).isZero();
+            RunningCarrel.CommandResult restored = carrel.command(restore);
+            assertThat(restored.status()).as(restored.output()).isZero();
             carrel.startAgain();
             assertThat(carrel.state().resolve("logo.svg")).exists();
-            assertThat(carrel.state().resolve("secret")).hasContent(WORDS);
+            assertThat(carrel.state().resolve("secret")).hasContent(PASSPHRASE);
             assertThat(carrel.get("ada", "/api/v1/notices").toString()).contains("Closed on Monday");
-            // by a token of before: the session that ran all the time
+            // A token from before the backup still works, and finds the session that kept running.
             JsonNode found = carrel.start("ada", "desk", "one");
             assertThat(found.get("id")).isEqualTo(first.get("id"));
             String path = "/api/v1/sessions/" + found.get("id").asText();
@@ -86,18 +87,18 @@ class BackupTripTest {
             carrel.awaitState("ada", found.get("id").asText(), "ended");
             JsonNode second = carrel.start("ada", "desk", "one");
             String log = "/api/v1/sessions/" + second.get("id").asText() + "/logs";
-            RunningCarrel.await("the file is back", () -> said(carrel, log).contains("2 beginnings here"));
+            RunningCarrel.await("the file is back", () -> readLog(carrel, log).contains("2 beginnings here"));
             carrel.kill9();
-            RunningCarrel.Said beside = carrel.command(restore);
-            assertThat(beside.said()).contains("were not restored, because they already exist on this machine");
+            RunningCarrel.CommandResult beside = carrel.command(restore);
+            assertThat(beside.output()).contains("were not restored, because they already exist on this machine");
             carrel.startAgain();
             assertThat(carrel.start("ada", "desk", "one").get("id")).isEqualTo(second.get("id"));
-            assertThat(used(carrel)).isEqualTo(used).contains("ben");
+            assertThat(usageOfBen(carrel)).isEqualTo(used).contains("ben");
         }
     }
 
-    private static void nameProvider(Path directory) throws IOException {
-        Files.writeString(directory.resolve("secret"), WORDS);
+    private static void configureProvider(Path directory) throws IOException {
+        Files.writeString(directory.resolve("secret"), PASSPHRASE);
         String provider = "{kind: oidc, issuer: 'http://localhost:%d', client-id: carrel, client-secret-file: secret}"
                 .formatted(FreePort.next());
         Path settings = directory.resolve("carrel.yaml");
@@ -106,7 +107,7 @@ class BackupTripTest {
                 Files.readString(settings).replace("file: users", "file: users, providers: {uni: " + provider + "}"));
     }
 
-    private static String said(RunningCarrel carrel, String log) {
+    private static String readLog(RunningCarrel carrel, String log) {
         try {
             return carrel.send("ada", "GET", log, "").body();
         } catch (Exception e) {
@@ -114,8 +115,8 @@ class BackupTripTest {
         }
     }
 
-    /// By ben, whose session had ended before the backup.
-    private static String used(RunningCarrel carrel) throws Exception {
+    /// Returns the usage of Ben, whose session ended before the backup.
+    private static String usageOfBen(RunningCarrel carrel) throws Exception {
         return carrel.get("admin", "/api/v1/usage?by=user&user=ben")
                 .path("items")
                 .toString();

@@ -29,12 +29,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// What a visitor does in the first five minutes, in a real browser, on real R.
+/// Tests the main user workflows with a real browser and real R.
 @Tag("browser")
 @Needs({Thing.R, Thing.CHROMIUM})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BrowserTest {
-    private static final double SLOW = 60_000;
+    private static final double TIMEOUT_MILLIS = 60_000;
 
     private final ConsoleErrors console = new ConsoleErrors();
     private DemoInBrowser demo;
@@ -47,7 +47,7 @@ class BrowserTest {
     }
 
     @AfterEach
-    void no_console_shows_an_error() {
+    void assertNoConsoleErrors() {
         console.assertNoOthers();
     }
 
@@ -61,7 +61,7 @@ class BrowserTest {
     void old_faithful_from_sign_in_to_sign_out() {
         try (BrowserContext context = console.watch(demo.newVisitor())) {
             Page page = context.newPage();
-            Visit.signIn(page, carrel, "ada");
+            PortalSignInSteps.signIn(page, carrel, "ada");
             page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName(Pattern.compile("Old Faithful")))
                     .first()
                     .click();
@@ -85,10 +85,10 @@ class BrowserTest {
 
             try (BrowserContext other = console.watch(demo.newVisitor())) {
                 Page stranger = other.newPage();
-                Visit.signIn(stranger, carrel, "ben");
+                PortalSignInSteps.signIn(stranger, carrel, "ben");
                 Response answer = stranger.navigate(address);
                 assertThat(answer.status()).isEqualTo(404);
-                console.refused(404, answer.url());
+                console.expectFailure(404, answer.url());
                 assertThat(stranger.locator(".shiny-plot-output").count()).isZero();
             }
 
@@ -105,12 +105,12 @@ class BrowserTest {
     }
 
     @Test
-    void a_user_sits_down_at_a_rented_machine_and_gives_it_back() {
+    void a_user_opens_a_pool_machine_and_releases_it() {
         try (BrowserContext context = console.watch(demo.newVisitor())) {
             Page page = context.newPage();
-            Visit.signIn(page, carrel, "ada");
+            PortalSignInSteps.signIn(page, carrel, "ada");
             page.getByLabel("Start: A machine of your own").click();
-            // it may still boot: the page that says so will reconnect automatically
+            // The machine may still be booting. In that case, the waiting page reconnects automatically.
             Locator machine = page.getByText("It is assigned to you, ada");
             assertThat(machine).isVisible(visibleWithin());
             String address = page.url();
@@ -132,13 +132,13 @@ class BrowserTest {
     }
 
     @Test
-    void two_type_in_one_shiny_app_until_its_owner_ends_that() throws Exception {
-        TestApp.drop(carrel, "apps/together");
+    void two_users_edit_one_shiny_session_until_the_owner_ends_the_sharing() throws Exception {
+        TestApp.install(carrel, "apps/together");
         try (BrowserContext wide = console.watch(demo.newVisitor());
                 BrowserContext phone = console.watch(demo.newVisitor())) {
-            Page ada = withOpenBar(wide.newPage(), 1280);
-            Page ben = withOpenBar(phone.newPage(), 360);
-            Visit.signIn(ada, carrel, "ada");
+            Page ada = withAccessibleToolbar(wide.newPage(), 1280);
+            Page ben = withAccessibleToolbar(phone.newPage(), 360);
+            PortalSignInSteps.signIn(ada, carrel, "ada");
             ada.navigate(carrel.portal() + "/app/together");
             assertThat(ada.locator("#said")).containsText("5 FALSE", containsWithin());
             ada.fill("#name", "first");
@@ -149,14 +149,14 @@ class BrowserTest {
             String link = ada.locator("carrel-bar .made input").inputValue();
             ada.keyboard().press("Escape");
 
-            Visit.signIn(ben, carrel, "ben");
+            PortalSignInSteps.signIn(ben, carrel, "ben");
             ben.navigate(link);
             ben.locator("button.primary").click();
             assertThat(ben.locator("#said")).containsText("first 5 FALSE", containsWithin());
             ben.fill("#name", "from ben");
             assertThat(ada.locator("#said")).containsText("from ben 5", containsWithin());
             assertThat(ada.locator("#name")).hasValue("from ben");
-            assertThat(keptInputs(ada)).contains("from ben");
+            assertThat(savedInputs(ada)).contains("from ben");
             ada.check("#more");
             ada.selectOption("#kind", "b");
             ada.click("#go");
@@ -171,7 +171,7 @@ class BrowserTest {
             ada.keyboard().press("Escape");
 
             phone.clearCookies();
-            Visit.signIn(ben, carrel, "admin");
+            PortalSignInSteps.signIn(ben, carrel, "admin");
             ben.navigate(carrel.portal() + "/join?session=" + ada.url().replaceAll("http://(\\w+).*", "$1"));
             ben.locator("button.primary").click();
             ada.locator("carrel-bar [data-act=let-in]").click();
@@ -183,17 +183,17 @@ class BrowserTest {
             assertThat(ada.locator("#said")).containsText("seen 5 TRUE b 1");
             ada.fill("#name", "fatal");
             assertThat(ada.locator("carrel-bar #why")).containsText("boom", containsWithin());
-            assertThat(keptInputs(ada)).contains("more").doesNotContain("fatal");
+            assertThat(savedInputs(ada)).contains("more").doesNotContain("fatal");
         }
     }
 
     @Test
-    void a_reload_restores_exact_values_and_guests_and_reloads_repeat_no_button() throws Exception {
-        TestApp.drop(carrel, "apps/inputs");
+    void a_reload_restores_inputs_and_neither_reloads_nor_guests_repeat_button_clicks() throws Exception {
+        TestApp.install(carrel, "apps/inputs");
         try (BrowserContext first = console.watch(demo.newVisitor());
                 BrowserContext second = console.watch(demo.newVisitor())) {
-            Page ada = withOpenBar(first.newPage(), 1280);
-            Visit.signIn(ada, carrel, "ada");
+            Page ada = withAccessibleToolbar(first.newPage(), 1280);
+            PortalSignInSteps.signIn(ada, carrel, "ada");
             ada.navigate(carrel.portal() + "/app/inputs");
             assertThat(ada.locator("#values")).containsText("2020-03-01 fr Paris g1 stay 1", containsWithin());
             ada.click(".irs-handle");
@@ -220,7 +220,7 @@ class BrowserTest {
             String link = ada.locator("carrel-bar .made input").inputValue();
             ada.keyboard().press("Escape");
             Page ben = second.newPage();
-            Visit.signIn(ben, carrel, "ben");
+            PortalSignInSteps.signIn(ben, carrel, "ben");
             ben.navigate(link);
             ben.locator("button.primary").click();
             assertThat(ben.locator("#values")).containsText(restored + 2, containsWithin());
@@ -242,12 +242,12 @@ class BrowserTest {
 
     @Test
     @Needs(Needs.Thing.ROOT)
-    void a_bookmark_outlives_its_session_and_the_manager_gets_the_files_that_the_session_wrote() throws Exception {
-        TestApp.drop(carrel, "apps/survey");
+    void a_bookmark_outlives_its_session_and_the_manager_gets_the_written_files() throws Exception {
+        TestApp.install(carrel, "apps/survey");
         try (BrowserContext first = console.watch(demo.newVisitor());
                 BrowserContext second = console.watch(demo.newVisitor())) {
             Page ada = first.newPage();
-            Visit.signIn(ada, carrel, "ada");
+            PortalSignInSteps.signIn(ada, carrel, "ada");
             ada.navigate(carrel.portal() + "/app/survey?to=2020-01-31");
             assertThat(ada.locator("#echo")).containsText("word start 2020-01-31", containsWithin());
             ada.fill("#word", "marked");
@@ -270,7 +270,7 @@ class BrowserTest {
             assertThat(carrel.send("ada", "GET", archive, "").statusCode()).isEqualTo(404);
 
             Page ben = second.newPage();
-            Visit.signIn(ben, carrel, "ben");
+            PortalSignInSteps.signIn(ben, carrel, "ben");
             for (String address : List.of(link, fromAddressBar, carrel.portal() + "/s/" + session + "/" + query)) {
                 ben.navigate(address);
                 assertThat(ben.locator("#echo")).containsText("word marked", containsWithin());
@@ -286,12 +286,12 @@ class BrowserTest {
     }
 
     @Test
-    void a_page_that_was_signed_out_goes_on_when_its_user_signs_in_at_the_portal() {
+    void a_signed_out_page_resumes_when_its_user_signs_in_at_the_portal() {
         try (BrowserContext context = console.watch(demo.newVisitor())) {
             Page portal = context.newPage();
-            Visit.signIn(portal, carrel, "admin");
-            Page app = withOpenBar(context.newPage(), 1280);
-            // here every tab would have the keyboard
+            PortalSignInSteps.signIn(portal, carrel, "admin");
+            Page app = withAccessibleToolbar(context.newPage(), 1280);
+            // Simulate a background tab, because every tab has the focus in the test browser.
             app.addInitScript("document.hasFocus = () => false");
             List<String> asked = new ArrayList<>();
             app.onDialog(dialog -> {
@@ -302,13 +302,13 @@ class BrowserTest {
             app.locator("#say").click();
             app.locator("#say").fill("not sent yet");
             assertThat(app.locator("carrel-bar .bar")).isVisible();
-            // as a notebook that isn't saved
+            // Simulate a notebook with unsaved changes.
             app.evaluate("addEventListener('beforeunload', (event) => event.preventDefault())");
 
             portal.locator(".leave").click();
             portal.waitForURL("**/sign-in?out");
             assertThat(app.locator("carrel-bar .veil")).containsText("will reconnect automatically");
-            Visit.signIn(portal, carrel, "admin");
+            PortalSignInSteps.signIn(portal, carrel, "admin");
             app.waitForFunction("!document.body.inert");
             assertThat(app.evaluate("document.querySelector('#say').value")).isEqualTo("not sent yet");
             assertThat(app.evaluate("fetch('/').then(({ status }) => status)")).isEqualTo(200);
@@ -318,13 +318,13 @@ class BrowserTest {
         }
     }
 
-    /// what a reload would put back
-    private static String keptInputs(Page page) {
+    /// Returns the saved input values that a reload would restore.
+    private static String savedInputs(Page page) {
         return (String) page.evaluate("localStorage.getItem('carrel.inputs')");
     }
 
-    /// The bar keeps its inside to itself; a test presses its buttons.
-    private static Page withOpenBar(Page page, int width) {
+    /// Makes the toolbar's normally closed shadow DOM accessible, so that the test can click its buttons.
+    private static Page withAccessibleToolbar(Page page, int width) {
         page.setViewportSize(width, 800);
         page.addInitScript("const attach = Element.prototype.attachShadow;"
                 + "Element.prototype.attachShadow = function () { return attach.call(this, { mode: 'open' }); }");
@@ -332,7 +332,7 @@ class BrowserTest {
     }
 
     private static LocatorAssertions.ContainsTextOptions containsWithin() {
-        return new LocatorAssertions.ContainsTextOptions().setTimeout(SLOW);
+        return new LocatorAssertions.ContainsTextOptions().setTimeout(TIMEOUT_MILLIS);
     }
 
     @Test
@@ -353,9 +353,9 @@ class BrowserTest {
     void a_token_is_made_after_a_wrong_password_and_another_tab_follows_the_sign_out() {
         try (BrowserContext context = console.watch(demo.newVisitor())) {
             Page home = context.newPage();
-            Visit.signIn(home, carrel, "ben");
+            PortalSignInSteps.signIn(home, carrel, "ben");
             Page account = context.newPage();
-            // one that has run out is refused as this one is
+            // This invalid confirmation is rejected in the same way as an expired one.
             account.navigate(carrel.portal() + "/account#confirmed=over");
             account.getByText("Create a token (30 days)").press("Enter");
             account.locator("#confirm-password").fill("not this");
@@ -373,10 +373,10 @@ class BrowserTest {
     }
 
     @Test
-    void hello_shows_who_counts_and_echoes_over_a_websocket() {
+    void hello_shows_the_user_counts_clicks_and_echoes_over_a_websocket() {
         try (BrowserContext context = console.watch(demo.newVisitor())) {
             Page page = context.newPage();
-            Visit.signIn(page, carrel, "ben");
+            PortalSignInSteps.signIn(page, carrel, "ben");
             page.navigate(carrel.portal() + "/app/hello");
             assertThat(page.locator("#user")).hasText("ben", textWithin());
             page.locator("#add").click();
@@ -389,14 +389,14 @@ class BrowserTest {
     }
 
     private static LocatorAssertions.IsVisibleOptions visibleWithin() {
-        return new LocatorAssertions.IsVisibleOptions().setTimeout(SLOW);
+        return new LocatorAssertions.IsVisibleOptions().setTimeout(TIMEOUT_MILLIS);
     }
 
     private static LocatorAssertions.HasTextOptions textWithin() {
-        return new LocatorAssertions.HasTextOptions().setTimeout(SLOW);
+        return new LocatorAssertions.HasTextOptions().setTimeout(TIMEOUT_MILLIS);
     }
 
     private static LocatorAssertions.HasAttributeOptions attributeWithin() {
-        return new LocatorAssertions.HasAttributeOptions().setTimeout(SLOW);
+        return new LocatorAssertions.HasAttributeOptions().setTimeout(TIMEOUT_MILLIS);
     }
 }

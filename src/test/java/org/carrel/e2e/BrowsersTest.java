@@ -15,7 +15,7 @@ import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The same visit to a Shiny app in each browser.
+/// Runs the same Shiny workflow in Firefox and Chromium.
 @LongScenario("browsers")
 class BrowsersTest {
     private static final int TIMEOUT_MS = 120_000;
@@ -38,10 +38,10 @@ class BrowsersTest {
                 Browser browser = launcher.apply(playwright);
                 RunningCarrel carrel = RunningCarrel.demo()) {
             PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MS);
-            TestApp.drop(carrel, "link/desk");
+            TestApp.install(carrel, "link/desk");
             Page page = browser.newPage();
             page.setDefaultTimeout(TIMEOUT_MS);
-            Visit.signIn(page, carrel, "ada");
+            PortalSignInSteps.signIn(page, carrel, "ada");
             page.navigate(carrel.portal() + "/app/desk");
             assertThat(page.locator("#total")).hasText("0");
 

@@ -24,12 +24,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.carrel.cluster.membership.Members;
+import org.carrel.cluster.membership.MemberProcesses;
+import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.cluster.trust.ClusterName;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.tier.LongScenario;
-import org.carrel.cluster.trust.ClusterKey;
-import org.carrel.cluster.trust.ClusterName;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -48,17 +48,17 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.MethodName.class)
 class BurstOfPrograms {
-    private static final int BEGINS = Integer.getInteger("carrel.begins", 60);
+    private static final int STARTS = Integer.getInteger("carrel.begins", 60);
     private static final int MACHINES = Integer.getInteger("carrel.machines", 3);
     private static final int GATEWAYS = Integer.getInteger("carrel.gateways", 2);
     private static final int BURSTS = Integer.getInteger("carrel.bursts", 1);
     private static final int WARM = Integer.getInteger("carrel.warm", 0);
     private static final int WARM_AT_ONCE = 4;
     private static final boolean TOGETHER = Boolean.getBoolean("carrel.together");
-    private static final int[] PLACES = {40, 60, 60, 80, 100, 160};
-    /// 300 in 10 s
+    private static final int[] SESSION_CAPACITIES = {40, 60, 60, 80, 100, 160};
+    /// This interval gives 300 starts in 10 seconds.
     private static final int MILLIS_BETWEEN = 33;
-    private static final String NET = Members.freeNet();
+    private static final String NET = MemberProcesses.loopbackPrefix();
     private static final List<String> USERS = List.of("ada", "ben", "admin");
     private static final String SERVER = "socket(S,AF_UNIX,SOCK_STREAM,0);bind(S,sockaddr_un($ARGV[0]));listen(S,64);"
             + "while(accept(C,S)){sysread(C,$b,4096);syswrite(C,qq(HTTP/1.1 200 OK\\r\\nContent-Length: 2\\r\\n"
@@ -67,7 +67,7 @@ class BurstOfPrograms {
     private final List<RunningCarrel> machines = new ArrayList<>();
     private final List<RunningCarrel> gateways = new ArrayList<>();
     private Path key;
-    /// a ticket is good for one begin
+    /// Makes the tickets of each round unique, because a ticket is valid for only one start.
     private int round;
 
     @BeforeAll
@@ -75,7 +75,7 @@ class BurstOfPrograms {
         Path above = Files.createTempDirectory("ck");
         Files.setPosixFilePermissions(above, PosixFilePermissions.fromString("rwxr-xr-x"));
         key = above.resolve("key");
-        ClusterKey.make(key, new ClusterName("lab"), Instant.now());
+        ClusterKey.create(key, new ClusterName("lab"), Instant.now());
         for (int i = 1; i <= MACHINES; i++) machines.add(prepared(i));
         for (int i = 1; i <= GATEWAYS; i++) gateways.add(prepared(MACHINES + i));
         if (TOGETHER) {
@@ -101,14 +101,14 @@ class BurstOfPrograms {
     }
 
     private void warm() throws Exception {
-        for (int done = 0; done < WARM; done += BEGINS) {
+        for (int done = 0; done < WARM; done += STARTS) {
             try (ExecutorService users = Executors.newFixedThreadPool(WARM_AT_ONCE)) {
-                List<Future<Long>> begun = new ArrayList<>();
-                for (int i = 0; i < Math.min(BEGINS, WARM - done); i++) {
+                List<Future<Long>> placements = new ArrayList<>();
+                for (int i = 0; i < Math.min(STARTS, WARM - done); i++) {
                     int user = i;
-                    begun.add(users.submit(() -> begin(user, "stub", gateways.get(user % GATEWAYS))));
+                    placements.add(users.submit(() -> startSession(user, "stub", gateways.get(user % GATEWAYS))));
                 }
-                for (Future<Long> each : begun) each.get();
+                for (Future<Long> each : placements) each.get();
             }
             endAll();
         }
@@ -142,7 +142,7 @@ class BurstOfPrograms {
     }
 
     @Test
-    void a_burst_fills_the_machines_alike_and_begins_each_key_once() throws Exception {
+    void a_burst_fills_the_nodes_evenly_and_starts_each_session_once() throws Exception {
         for (int i = 0; i < BURSTS; i++) {
             if (i > 0) endAll();
             burst();
@@ -152,21 +152,21 @@ class BurstOfPrograms {
     private void burst() throws Exception {
         List<Long> waits = new ArrayList<>();
         try (ExecutorService users = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<Long>> begun = new ArrayList<>();
-            for (int i = 0; i < BEGINS; i++) {
+            List<Future<Long>> placements = new ArrayList<>();
+            for (int i = 0; i < STARTS; i++) {
                 int user = i;
-                begun.add(users.submit(() -> begin(user, "stub", gateways.get(user % GATEWAYS))));
-                // every tenth clicks twice, the second time at another gateway
-                if (user % 10 == 0) users.submit(() -> begin(user, "stub", gateways.get((user + 1) % GATEWAYS)));
+                placements.add(users.submit(() -> startSession(user, "stub", gateways.get(user % GATEWAYS))));
+                // Every tenth user sends the request again, to another gateway.
+                if (user % 10 == 0) users.submit(() -> startSession(user, "stub", gateways.get((user + 1) % GATEWAYS)));
                 TimeUnit.MILLISECONDS.sleep(MILLIS_BETWEEN);
             }
-            for (Future<Long> each : begun) waits.add(each.get());
+            for (Future<Long> each : placements) waits.add(each.get());
         }
-        Map<String, Integer> live = allLive();
-        double mean = BEGINS / (double) places();
+        Map<String, Integer> live = awaitAllLive();
+        double mean = STARTS / (double) totalCapacity();
         double fullest = 0;
         for (int i = 0; i < MACHINES; i++) {
-            double fill = live.getOrDefault("n" + (i + 1), 0) / (double) PLACES[i];
+            double fill = live.getOrDefault("n" + (i + 1), 0) / (double) SESSION_CAPACITIES[i];
             assertThat(fill).isLessThanOrEqualTo(1);
             fullest = Math.max(fullest, fill);
         }
@@ -175,31 +175,30 @@ class BurstOfPrograms {
                 Locale.ROOT,
                 "burst: %d begins in %.1f s at %d gateways for %d machines: fullest/mean %.3f, placed median %.0f ms,"
                         + " p99 %.0f ms%n",
-                BEGINS,
-                BEGINS * MILLIS_BETWEEN / 1e3,
+                STARTS,
+                STARTS * MILLIS_BETWEEN / 1e3,
                 GATEWAYS,
                 MACHINES,
                 fullest / mean,
-                waits.get(BEGINS / 2) / 1e6,
-                waits.get(BEGINS * 99 / 100) / 1e6);
-        // with few begins one more here or there weighs much
-        assertThat(fullest / mean).isLessThanOrEqualTo(BEGINS >= 300 ? 1.10 : 1.35);
+                waits.get(STARTS / 2) / 1e6,
+                waits.get(STARTS * 99 / 100) / 1e6);
+        // Allow more imbalance in a small burst, in which a single session has a large effect.
+        assertThat(fullest / mean).isLessThanOrEqualTo(STARTS >= 300 ? 1.10 : 1.35);
     }
 
     @Test
-    void with_a_killed_gateway_a_drain_a_new_app_and_a_flapping_machine_no_key_begins_twice_and_none_is_lost()
-            throws Exception {
+    void no_session_is_lost_or_duplicated_during_failures_and_configuration_changes() throws Exception {
         RunningCarrel killed = gateways.getLast();
         RunningCarrel flapping = machines.getLast();
         try {
-            faults(killed, flapping);
-            allLive();
+            burstWithFaults(killed, flapping);
+            awaitAllLive();
         } finally {
             signal(flapping, "CONT");
             killed.startAgain();
         }
         RunningCarrel.await("a whole cluster again", () -> allUp(killed));
-        // no reservation is left: what is committed is what runs
+        // No reservation may remain: each node must count only the sessions that it runs.
         for (int i = 0; i < MACHINES; i++) {
             String name = "n" + (i + 1);
             RunningCarrel machine = machines.get(i);
@@ -212,29 +211,29 @@ class BurstOfPrograms {
         }
     }
 
-    private void faults(RunningCarrel killed, RunningCarrel flapping) throws Exception {
+    private void burstWithFaults(RunningCarrel killed, RunningCarrel flapping) throws Exception {
         try (ExecutorService users = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<Long>> begun = new ArrayList<>();
-            for (int i = 0; i < BEGINS; i++) {
+            List<Future<Long>> placements = new ArrayList<>();
+            for (int i = 0; i < STARTS; i++) {
                 int user = i;
-                String app = i > BEGINS / 2 && i % 5 == 0 ? "late" : "stub";
-                begun.add(users.submit(() -> begin(user, app, gateways.get(user % GATEWAYS))));
-                if (i == BEGINS / 5) signal(flapping, "STOP");
-                if (i == BEGINS / 4) killed.kill9();
-                if (i == BEGINS / 3) users.submit(() -> drain(true));
-                if (i == BEGINS / 2) for (RunningCarrel each : all()) late(each);
-                if (i == BEGINS * 2 / 3) signal(flapping, "CONT");
-                if (i == BEGINS * 3 / 4) users.submit(() -> drain(false));
+                String app = i > STARTS / 2 && i % 5 == 0 ? "late" : "stub";
+                placements.add(users.submit(() -> startSession(user, app, gateways.get(user % GATEWAYS))));
+                if (i == STARTS / 5) signal(flapping, "STOP");
+                if (i == STARTS / 4) killed.kill9();
+                if (i == STARTS / 3) users.submit(() -> drain(true));
+                if (i == STARTS / 2) for (RunningCarrel each : all()) addLateApp(each);
+                if (i == STARTS * 2 / 3) signal(flapping, "CONT");
+                if (i == STARTS * 3 / 4) users.submit(() -> drain(false));
                 TimeUnit.MILLISECONDS.sleep(MILLIS_BETWEEN);
             }
-            for (Future<Long> each : begun) each.get();
+            for (Future<Long> each : placements) each.get();
         }
     }
 
-    /// As a patient user: what is refused or not answered is asked again, with the same ticket, at the next gateway.
-    /// @return nanoseconds until it was placed
-    private long begin(int user, String app, RunningCarrel first) throws Exception {
-        long began = System.nanoTime();
+    /// Starts a session. A rejected or unanswered request is retried at the next gateway with the same ticket.
+    /// @return the nanoseconds until the session was placed
+    private long startSession(int user, String app, RunningCarrel first) throws Exception {
+        long startedAt = System.nanoTime();
         String who = USERS.get(user % USERS.size());
         String ticket = "t" + round + "-" + user;
         int at = gateways.indexOf(first);
@@ -247,9 +246,9 @@ class BurstOfPrograms {
                         "/api/v1/sessions",
                         "{\"app\":\"%s\",\"name\":\"k%d\",\"queue\":true,\"ticket\":\"%s\"}"
                                 .formatted(app, user, ticket));
-                if (answer.statusCode() / 100 == 2) return System.nanoTime() - began;
+                if (answer.statusCode() / 100 == 2) return System.nanoTime() - startedAt;
                 if (tries > 200) throw new AssertionError(answer.body());
-                // an app that was just added is known everywhere a moment later
+                // A 404 is retried because a new app takes a moment to reach every node.
                 if (!Set.of(503, 404, 409).contains(answer.statusCode())) throw new AssertionError(answer.body());
             } catch (IOException gone) {
                 if (tries > 200) throw gone;
@@ -263,13 +262,14 @@ class BurstOfPrograms {
         return null;
     }
 
-    /// That all are there is shown a moment after the last was placed: a machine's list follows its agent.
-    private Map<String, Integer> allLive() throws Exception {
+    /// Waits until all sessions are listed, and returns the count per node. A node's list lags slightly behind its
+    /// agent.
+    private Map<String, Integer> awaitAllLive() throws Exception {
         Map<String, Integer> live = new TreeMap<>();
         try {
             Await.until("all are there", () -> {
                 live.putAll(live());
-                return live.values().stream().mapToInt(it -> it).sum() == BEGINS;
+                return live.values().stream().mapToInt(it -> it).sum() == STARTS;
             });
         } catch (AssertionError notAll) {
             throw new AssertionError(live + ", and ended: " + ended(), notAll);
@@ -277,7 +277,8 @@ class BurstOfPrograms {
         return live;
     }
 
-    /// Live sessions of each machine, as the machine itself says; no key twice.
+    /// Returns the number of live sessions that each node reports for itself. Asserts that no session key occurs
+    /// twice.
     private Map<String, Integer> live() throws Exception {
         Map<String, Integer> live = new TreeMap<>();
         Set<String> keys = new HashSet<>();
@@ -302,7 +303,7 @@ class BurstOfPrograms {
         return keys;
     }
 
-    /// What ended though nobody stopped it.
+    /// Returns the sessions that ended without being stopped by the test.
     private List<String> ended() {
         List<String> ended = new ArrayList<>();
         for (int i = 0; i < MACHINES; i++) {
@@ -333,9 +334,9 @@ class BurstOfPrograms {
         return Stream.concat(machines.stream(), gateways.stream()).toList();
     }
 
-    private int places() {
+    private int totalCapacity() {
         int places = 0;
-        for (int i = 0; i < MACHINES; i++) places += PLACES[i];
+        for (int i = 0; i < MACHINES; i++) places += SESSION_CAPACITIES[i];
         return places;
     }
 
@@ -345,8 +346,8 @@ class BurstOfPrograms {
                 .waitFor();
     }
 
-    /// An app is added while it runs, everywhere.
-    private static void late(RunningCarrel carrel) throws IOException {
+    /// Adds the app "late" to a running node.
+    private static void addLateApp(RunningCarrel carrel) throws IOException {
         Path fresh = Files.createDirectory(carrel.apps().resolve(".late"));
         Files.writeString(fresh.resolve("carrel.yaml"), app());
         Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -358,9 +359,9 @@ class BurstOfPrograms {
                 + json(List.of("perl", "-MSocket", "-e", SERVER, "{socket}")) + "}\n";
     }
 
-    private static String json(List<String> words) {
+    private static String json(List<String> arguments) {
         try {
-            return new ObjectMapper().writeValueAsString(words);
+            return new ObjectMapper().writeValueAsString(arguments);
         } catch (IOException impossible) {
             throw new IllegalStateException(impossible);
         }
@@ -368,7 +369,7 @@ class BurstOfPrograms {
 
     private RunningCarrel prepared(int number) throws Exception {
         boolean gateway = number > MACHINES;
-        int places = gateway ? 0 : PLACES[number - 1];
+        int places = gateway ? 0 : SESSION_CAPACITIES[number - 1];
         return RunningCarrel.prepared("""
                 node: {name: %1$s%2$d, roles: [%6$s], capacity: {sessions: %3$d, memory: %4$dM, cpu: 64, starts: 2}}
                 cluster: {key: %5$s, address: %7$s%2$d, peers: [%7$s1, %7$s2]}

@@ -50,7 +50,7 @@ class ClusterInUseTest {
             long millis = millisOfAll(size, i -> () -> {
                 RunningCarrel gateway = lab.node(1 + i % NUMBERS.size());
                 String user = lab.users.get(i);
-                String id = StartBurstTest.begin(gateway, user, "diary", "default");
+                String id = StartBurstTest.requestSession(gateway, user, "diary", "default");
                 awaitAsThePageDoes(gateway, user, "/api/v1/sessions/" + id);
                 return gateway.raw(user, id, "GET", "/", "");
             });
@@ -60,19 +60,19 @@ class ClusterInUseTest {
         }
     }
 
-    /// `waiting.js` follows the session's events, and asks every five seconds beside them.
+    /// Waits for the session as `waiting.js` does: by following its events and also polling every five seconds.
     private static void awaitAsThePageDoes(RunningCarrel gateway, String user, String session) throws Exception {
         try (ScheduledExecutorService beside = Executors.newSingleThreadScheduledExecutor();
                 Stream<String> events = gateway.follow(user, session + "/events")) {
-            beside.scheduleAtFixedRate(() -> look(gateway, user, session), 0, 5, TimeUnit.SECONDS);
+            beside.scheduleAtFixedRate(() -> poll(gateway, user, session), 0, 5, TimeUnit.SECONDS);
             assertThat(events.anyMatch(line -> line.contains("\"state\":\"ready\"")))
                     .as("%s is told that it is ready", user)
                     .isTrue();
         }
     }
 
-    /// For its load alone: the events say what becomes of the session.
-    private static void look(RunningCarrel gateway, String user, String session) {
+    /// Polls the session only to generate load. The test reads the session's state from the events.
+    private static void poll(RunningCarrel gateway, String user, String session) {
         try {
             gateway.get(user, session);
         } catch (Exception failed) {
@@ -83,7 +83,7 @@ class ClusterInUseTest {
     /// The parameter `from` is a built checkout of the older version.
     @Test
     @LongScenario("upgrade-from-release")
-    void pages_and_files_go_on_while_one_machine_after_the_other_leaves_an_older_version() throws Exception {
+    void pages_and_files_survive_a_rolling_upgrade_from_an_older_version() throws Exception {
         try (ThreeMachines lab = new ThreeMachines(NUMBERS.size());
                 Playwright playwright = Chromium.playwright();
                 Browser browser = Chromium.launch(playwright)) {
@@ -92,10 +92,10 @@ class ClusterInUseTest {
             lab.start();
             List<Page> pages = new ArrayList<>();
             for (int number : NUMBERS) {
-                atWork(lab, number);
+                startSessionAndWriteFile(lab, number);
                 for (int gateway : NUMBERS) {
                     Page page = browser.newPage();
-                    Visit.signIn(page, lab.node(gateway), userOf(number));
+                    PortalSignInSteps.signIn(page, lab.node(gateway), userOf(number));
                     page.navigate(lab.node(gateway).portal() + "/app/diary");
                     assertThat(page.locator("#page")).hasText("0");
                     pages.add(page);
@@ -106,22 +106,22 @@ class ClusterInUseTest {
                 for (Page page : pages) page.locator("#count").click();
                 for (Page page : pages) assertThat(page.locator("#page")).hasText(Integer.toString(upgraded));
                 lab.awaitUp();
-                allBeginWithTheirFiles(lab, "desk", "after" + upgraded);
+                assertAllStartWithTheirFiles(lab, "desk", "after" + upgraded);
                 for (int number : NUMBERS) listsAllNodesAsUp(lab.node(number));
             }
         }
     }
 
     private static void listsAllNodesAsUp(RunningCarrel node) throws Exception {
-        RunningCarrel.Said nodes = node.command("nodes");
-        System.out.print(nodes.said());
+        RunningCarrel.CommandResult nodes = node.command("nodes");
+        System.out.print(nodes.output());
         assertThat(nodes.status()).isZero();
-        for (int number : NUMBERS) assertThat(nodes.said()).containsPattern("(?m)^n" + number + " +up ");
+        for (int number : NUMBERS) assertThat(nodes.output()).containsPattern("(?m)^n" + number + " +up ");
     }
 
     @Test
     @LongScenario("cluster-restore")
-    void a_backup_makes_the_same_cluster_of_three_empty_machines() throws Exception {
+    void a_backup_restores_the_cluster_on_three_empty_machines() throws Exception {
         try (ThreeMachines lab = new ThreeMachines(NUMBERS.size())) {
             lab.start();
             for (int number : NUMBERS) {
@@ -129,12 +129,12 @@ class ClusterInUseTest {
                 String bens = node.startAt("n" + number, "ben", "stub", "s" + number)
                         .get("id")
                         .asText();
-                atWork(lab, number);
+                startSessionAndWriteFile(lab, number);
                 node.send("ben", "DELETE", "/api/v1/sessions/" + bens, "");
                 node.awaitState("admin", bens, "ended");
             }
             SignedInBrowser browser = SignedInBrowser.at(lab.node(1).port, "ada");
-            // ledgers follow their sessions by a moment
+            // The ledgers are updated shortly after the sessions change.
             Await.until(
                     "all three are in the ledgers",
                     () -> usedByBen(lab.node(1)).path(0).path("starts").asInt() == 3);
@@ -155,16 +155,16 @@ class ClusterInUseTest {
                 assertThat(node.state()).isEmptyDirectory();
                 assertThat(withPassphrase(node, "restore", archive.toString(), "--node=n" + number, "--yes"))
                         .isZero();
-                lab.lan.mend(number);
+                lab.lan.reconnect(number);
             }
             lab.start();
-            // all by the cookie and the tokens of before
+            // These checks use the cookie and the tokens from before the backup.
             for (int number : NUMBERS) {
                 assertThat(browser.me(lab.node(number).port).statusLine()).contains(" 200 ");
                 assertThat(usedByBen(lab.node(number))).isNotEmpty().isEqualTo(used);
                 assertThat(lab.sessions(number)).isEmpty();
             }
-            allBeginWithTheirFiles(lab, "diary", "restored");
+            assertAllStartWithTheirFiles(lab, "diary", "restored");
         }
     }
 
@@ -172,31 +172,32 @@ class ClusterInUseTest {
         return "u" + (machine - 1);
     }
 
-    private static void atWork(ThreeMachines lab, int number) throws Exception {
+    private static void startSessionAndWriteFile(ThreeMachines lab, int number) throws Exception {
         lab.node(number).startAt("n" + number, userOf(number), "diary", "default");
         Files.writeString(lab.home(number, userOf(number)).resolve("thesis"), userOf(number));
     }
 
-    private static void allBeginWithTheirFiles(ThreeMachines lab, String app, String name) throws Exception {
+    private static void assertAllStartWithTheirFiles(ThreeMachines lab, String app, String name) throws Exception {
         for (int number : NUMBERS)
             for (int gateway : NUMBERS) {
                 String user = userOf(number);
                 JsonNode session = lab.node(gateway).start(user, app, name + "-" + gateway);
                 assertThat(session.get("node").asText()).isEqualTo("n" + number);
-                assertThat(lab.ask(gateway, user, session.get("id").asText())).isEqualTo(200);
+                assertThat(lab.requestStatus(gateway, user, session.get("id").asText()))
+                        .isEqualTo(200);
                 assertThat(lab.home(number, user).resolve("thesis")).hasContent(user);
             }
     }
 
-    /// @return the exit code
-    private int withPassphrase(RunningCarrel node, String... words) throws Exception {
+    /// Runs a command with the backup passphrase and returns its exit code.
+    private int withPassphrase(RunningCarrel node, String... arguments) throws Exception {
         Path file = Files.writeString(directory.resolve("words"), "three quiet desks\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-        List<String> all = new ArrayList<>(List.of(words));
+        List<String> all = new ArrayList<>(List.of(arguments));
         all.add("--passphrase-file=" + file);
-        RunningCarrel.Said said = node.command(all.toArray(String[]::new));
-        System.out.print(said.said());
-        return said.status();
+        RunningCarrel.CommandResult result = node.command(all.toArray(String[]::new));
+        System.out.print(result.output());
+        return result.status();
     }
 
     private static JsonNode usedByBen(RunningCarrel node) throws Exception {
@@ -208,15 +209,16 @@ class ClusterInUseTest {
         return usage[0].path("items");
     }
 
-    /// @param start gives the app's page
+    /// Runs the starts concurrently and returns the total time in milliseconds.
+    /// @param start creates a task that starts the app and returns its page
     private static long millisOfAll(int count, IntFunction<Callable<String>> start) throws Exception {
-        long began = System.nanoTime();
+        long startedAt = System.nanoTime();
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
             for (Future<String> page :
                     threads.invokeAll(IntStream.range(0, count).mapToObj(start).toList()))
                 assertThat(page.get()).contains("Count");
         }
-        return (System.nanoTime() - began) / 1_000_000;
+        return (System.nanoTime() - startedAt) / 1_000_000;
     }
 
     private String bareStart() throws Exception {

@@ -2,12 +2,13 @@ package org.carrel.e2e;
 
 import java.util.List;
 import java.util.Map;
-import org.carrel.compatibility.Facts;
+import org.carrel.compatibility.InterfaceFacts;
 
-/// The status with which each path of the compatibility APIs responds. These APIs have no description to read, so add
-/// new paths to the lists here. The requests are chosen so that a path that no longer exists has another status.
+/// Collects the HTTP status of each path of the compatibility APIs. These APIs have no machine-readable description, so
+/// add new paths to the lists in this class. The requests are chosen so that removing a path changes its status.
 final class CompatibilityApiFacts {
-    /// Sent without credentials: a known path responds with 401, an unknown one with 404.
+    /// The Posit Connect requests. They are sent without credentials, so a known path returns 401 and an unknown
+    /// path returns 404.
     private static final String CONNECT = """
             GET /server_settings
             GET /server_settings/applications
@@ -83,10 +84,10 @@ final class CompatibilityApiFacts {
 
     private record Api(String name, SimpleHttp http, Map<String, String> headers, String requests) {}
 
-    static Facts collect(ServerWithEveryFeature server) throws Exception {
+    static InterfaceFacts collect(ServerWithEveryFeature server) throws Exception {
         Map<String, String> ada = server.token("ada", "use");
         String session = server.startSession(ada, "stub", "ready");
-        Facts facts = new Facts();
+        InterfaceFacts facts = new InterfaceFacts();
         for (Api api : List.of(
                 new Api("Posit Connect", server.portal(), Map.of(), CONNECT.replace(" /", " /__api__/")),
                 new Api("ShinyProxy", server.portal(), ada, SHINYPROXY),

@@ -13,13 +13,14 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
+import org.carrel.auth.oidc.FakeOidcServer;
+import org.carrel.auth.oidc.OidcVendor;
 import org.carrel.base.json.Json;
-import org.carrel.auth.oidc.ProviderDouble;
-import org.carrel.auth.oidc.Vendor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// In path mode, a user whose provider cannot re-authenticate creates a token with a confirmation password.
+/// Checks that, in path mode, a user whose provider does not support reauthentication can create a token with a
+/// confirmation password.
 @Tag("slow")
 class ConfirmationPasswordTest {
     private static final String USER = "ada@lab.example";
@@ -31,7 +32,7 @@ class ConfirmationPasswordTest {
 
     @Test
     void the_password_creates_a_token_but_never_replaces_the_provider() throws Exception {
-        try (ProviderDouble google = new ProviderDouble(Vendor.GOOGLE);
+        try (FakeOidcServer google = new FakeOidcServer(OidcVendor.GOOGLE);
                 RunningCarrel carrel = RunningCarrel.prepared("sessions: {domain: none}\n")) {
             Path settings = carrel.state().resolve("carrel.yaml");
             String provider = "{file: users, providers: {g: {kind: oidc, client-id: carrel, issuer: '%s'}}}"
@@ -43,7 +44,7 @@ class ConfirmationPasswordTest {
             assertThat(get("/account").body()).contains("/sign-in/g?anew");
             cookies.clear();
 
-            String code = carrel.command("user", "invite", USER).said().replaceFirst("(?s).*code=(\\S+).*", "$1");
+            String code = carrel.command("user", "invite", USER).output().replaceFirst("(?s).*code=(\\S+).*", "$1");
             String password = "&password=" + RunningCarrel.PASSWORD;
             assertThat(send(post("/invitation", FORM, "code=" + code + password))
                             .statusCode())
@@ -63,7 +64,7 @@ class ConfirmationPasswordTest {
         }
     }
 
-    private void signIn(ProviderDouble provider) throws Exception {
+    private void signIn(FakeOidcServer provider) throws Exception {
         Map<String, String> back = provider.signIn(
                 URI.create(get("/sign-in/g").headers().firstValue("Location").orElseThrow()));
         get("/sign-in/g/callback?code=" + back.get("code") + "&state=" + back.get("state"));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The interface of Posit Connect at the whole program, and Debian's R client before it.
+/// Tests the Posit Connect API end to end, including with Debian's rsconnect client.
 @Needs({Thing.R, Thing.RSCONNECT})
 class ConnectTest {
     private static LocalCran cran;
@@ -40,16 +40,16 @@ class ConnectTest {
 
     @Test
     void debians_rsconnect_publishes_an_app_with_a_package_of_the_repository(@TempDir Path home) throws Exception {
-        Laptop laptop = new Laptop(home);
+        PublisherComputer laptop = new PublisherComputer(home);
         cran.installInto(home.resolve("library"));
         laptop.environment.put("R_LIBS_USER", home.resolve("library").toString());
         Path app = laptop.write("tides", Map.of("app.R", """
                 library(shiny)
                 shinyApp(fluidPage(praise::praise("high tide")), function(input) {})
                 """));
-        Rsconnect r = new Rsconnect(laptop, Rsconnect.DEBIANS, cran.address());
+        Rsconnect r = new Rsconnect(laptop, Rsconnect.DEBIAN_RSCRIPT, cran.address());
         r.connectByKey(carrel.portal(), ada.key());
-        assertThat(Rsconnect.succeeded(r.deploy(app, "")).said()).contains("praise", "Version 1 is live");
+        assertThat(Rsconnect.succeeded(r.deploy(app, "")).output()).contains("praise", "Version 1 is live");
 
         String session = carrel.start("ada", "tides", "main").get("id").asText();
         assertThat(carrel.raw("ada", session, "GET", "/", "")).contains("high tide");
@@ -59,7 +59,7 @@ class ConnectTest {
     }
 
     @Test
-    void a_key_is_for_who_may_publish_and_for_nothing_else() throws Exception {
+    void only_publishers_get_an_api_key_and_the_key_only_allows_publishing() throws Exception {
         assertThatThrownBy(() -> PublishClient.of(carrel, "ben"))
                 .hasMessageContaining("does not have permission to publish");
         for (String path : List.of("/", "/account", "/app/tides", "/api/v1/sessions", "/api/v1/tokens"))
@@ -69,7 +69,7 @@ class ConnectTest {
     }
 
     @Test
-    void an_upload_may_be_larger_than_what_pages_take_and_one_beyond_the_size_is_refused_in_words() throws Exception {
+    void accepts_large_uploads_and_rejects_those_over_the_size_limit_with_a_message() throws Exception {
         String guid = ada.create("large");
         byte[] noise = new byte[2 << 20];
         new Random(1).nextBytes(noise);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// Apps in containers as a user meets them: the whole program, started by root, beside a real engine.
+/// Tests containerized apps end to end, with Carrel started as root and a real Docker engine.
 @Needs({Thing.DOCKER, Thing.PERL})
 class ContainersTest {
     private static final String SETTINGS = """
@@ -49,15 +49,15 @@ class ContainersTest {
         engine = withR.engine;
         Path site = Files.createSymbolicLink(engine.directory(".").resolve("current"), engine.directory("site"));
         Files.writeString(site.resolve("note"), "from the machine");
-        edition("first edition");
-        // below the test's own directory, since its checkout may be closed to sessions
+        loadImageWithPage("first edition");
+        // Copy the app into the test's directory, because sessions may be unable to read the checkout.
         Path app = Files.createDirectories(engine.directory("demo").resolve("apps/counter"));
         Files.copy(Path.of("demo/apps/counter/app.R"), app.resolve("app.R"));
-        carrel = RunningCarrel.up(
-                SETTINGS.formatted(engine.socket(), Dockerd.TINY, site, engine.directory("."), withR.container()));
+        carrel = RunningCarrel.up(SETTINGS.formatted(
+                engine.socket(), Dockerd.TINY, site, engine.directory("."), withR.containerSettings()));
     }
 
-    private static void edition(String text) throws Exception {
+    private static void loadImageWithPage(String text) throws Exception {
         Path page = engine.directory("tiny").resolve("www");
         Files.createDirectories(page);
         Files.writeString(page.resolve("index.html"), text);
@@ -81,18 +81,18 @@ class ContainersTest {
         try {
             assertThat(page(user, session, path)).isEqualTo(text);
         } catch (AssertionError failure) {
-            throw carrel.explained(new AssertionError(engine.log(), failure));
+            throw carrel.withLogs(new AssertionError(engine.log(), failure));
         }
     }
 
     @Test
-    void a_session_outlives_carrel_and_keeps_its_image_while_new_ones_begin_with_the_next() throws Exception {
+    void a_session_survives_a_crash_and_keeps_its_image_while_new_sessions_use_the_new_image() throws Exception {
         JsonNode first = carrel.start("ada", "page", "default");
         assertPage("ada", first, "/", "first edition");
         assertPage("ada", first, "/mine/note", "from the machine");
         assertThat(page("ben", first, "/")).doesNotContain("edition");
         carrel.kill9();
-        edition("second edition");
+        loadImageWithPage("second edition");
         carrel.startAgain();
         JsonNode second = carrel.start("ben", "page", "default");
         assertPage("ben", second, "/", "second edition");
@@ -103,22 +103,23 @@ class ContainersTest {
     }
 
     @Test
-    void visitors_have_a_container_each_and_none_of_them_stays() throws Exception {
+    void each_visitor_gets_a_container_that_is_removed_when_idle() throws Exception {
         List<String> containers = new ArrayList<>();
         try (ExecutorService at = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Stranger> visitors = Stream.generate(() -> new Stranger(carrel.port, "/app/open"))
+            List<AnonymousBrowser> visitors = Stream.generate(() -> new AnonymousBrowser(carrel.port, "/app/open"))
                     .limit(4)
                     .toList();
             List<Future<String>> pages = visitors.stream()
                     .map(visitor -> at.submit(() -> {
-                        String page = visitor.arrive();
-                        // at once: it may be idle by the time the last one has arrived
-                        assertThat(names()).contains("carrel-" + visitor.session());
+                        String page = visitor.awaitApp();
+                        // Check immediately, because this session may reach its idle timeout before the last visitor
+                        // arrives.
+                        assertThat(containerNames()).contains("carrel-" + visitor.session());
                         return page;
                     }))
                     .toList();
             for (Future<String> page : pages) assertThat(page.get()).contains("edition");
-            for (Stranger visitor : visitors) {
+            for (AnonymousBrowser visitor : visitors) {
                 assertThat(visitor.statuses).as(visitor.toString()).isSubsetOf(200, 302, 303);
                 containers.add("carrel-" + visitor.session());
             }
@@ -126,19 +127,19 @@ class ContainersTest {
         assertThat(containers).doesNotHaveDuplicates();
         RunningCarrel.await("their containers are gone", () -> {
             try {
-                return names().stream().noneMatch(containers::contains);
+                return containerNames().stream().noneMatch(containers::contains);
             } catch (Exception e) {
                 throw new IllegalStateException(e);
             }
         });
     }
 
-    private static List<String> names() throws Exception {
+    private static List<String> containerNames() throws Exception {
         return engine.docker("ps", "--all", "--format", "{{.Names}}").lines().toList();
     }
 
     @Test
-    void a_shiny_app_of_this_machine_runs_with_the_r_of_its_image() throws Exception {
+    void a_shiny_app_stored_on_the_host_runs_with_the_r_of_its_image() throws Exception {
         JsonNode session = carrel.start("ada", "counter", "default");
         assertThat(page("ada", session, "/")).contains("carrel-link").contains("shiny");
         assertThat(engine.docker("exec", "carrel-" + session.get("id").asText(), "/usr/bin/id", "-u"))

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A lecturer, who is no administrator, plans courses on a machine with room for fifty.
+/// Tests how a lecturer who is not an administrator schedules courses on a node with capacity for 50 sessions.
 @Tag("browser")
 @Tag("slow")
 @Needs({Needs.Thing.PERL, Needs.Thing.CHROMIUM})
@@ -60,8 +60,8 @@ class CourseTest {
         page = Chromium.launchShell(playwright)
                 .newPage(new Browser.NewPageOptions().setLocale("en").setTimezoneId("Europe/Paris"));
         page.onPageError(errors::add);
-        page.onConsoleMessage(said -> {
-            if (said.type().equals("error")) errors.add(said.text());
+        page.onConsoleMessage(message -> {
+            if (message.type().equals("error")) errors.add(message.text());
         });
         page.navigate(carrel.portal());
         page.fill("input[name=user]", "ada");
@@ -86,7 +86,7 @@ class CourseTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1280, 360})
-    void ten_places_are_missing_tomorrow_and_that_is_mended_on_the_page(int width) throws IOException {
+    void the_page_reports_a_shortage_of_ten_seats_and_lets_the_lecturer_fix_it(int width) throws IOException {
         page.setViewportSize(width, 800);
         press("Schedule a course");
         page.locator("#course-title").fill("Übung <b>1");
@@ -104,7 +104,7 @@ class CourseTest {
     }
 
     @Test
-    void sessions_are_ready_for_a_course_and_its_lecturer_sees_who_came_and_what_broke() throws Exception {
+    void a_course_gets_warm_sessions_and_its_lecturer_sees_attendance_and_failures() throws Exception {
         carrel.send("ada", "POST", "/api/v1/courses", """
                 {"title":"Now","apps":["quiz","broken"],"groups":["stats"],"people":3,"begins":"%s","zone":"UTC","minutes":60,"reserve":50}
                 """.formatted(
@@ -134,7 +134,7 @@ class CourseTest {
     }
 
     private void assertUsable() throws IOException {
-        assertThat(Chromium.barriers(page.mainFrame())).isEmpty();
+        assertThat(Chromium.accessibilityViolations(page.mainFrame())).isEmpty();
         assertThat(page.evaluate(
                         "[...document.querySelectorAll('html, dialog')].some((it) => it.scrollWidth > it.clientWidth)"))
                 .isEqualTo(false);

@@ -21,8 +21,9 @@ import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Promise 1: a session's process survives everything but its machine.
-/// `-Dcarrel.rounds=20 -Dcarrel.sessions=20` runs the long form; CI runs a short one.
+/// Tests promise 1: a session's process survives every failure except the loss of its machine.
+///
+/// Use `-Dcarrel.rounds=20 -Dcarrel.sessions=20` for the long run. CI uses a short run.
 @Tag("real")
 @Needs(Thing.R)
 class CrashTest {
@@ -36,10 +37,10 @@ class CrashTest {
         Random random = new Random(seed);
         try (RunningCarrel carrel = RunningCarrel.demo()) {
             Map<String, Long> pids = new TreeMap<>();
-            lightApp(carrel);
+            installLightApp(carrel);
             List<JsonNode> sessions = startAll(carrel);
             for (JsonNode session : sessions) pids.put(session.get("id").asText(), pidOf(session));
-            String counted = sessions.getFirst().get("id").asText(); // ada's
+            String counted = sessions.getFirst().get("id").asText(); // The first session belongs to ada.
             for (int round = 1; round <= ROUNDS; round++) {
                 assertThat(countOnce(carrel, counted))
                         .as("round %d of seed %d", round, seed)
@@ -64,7 +65,7 @@ class CrashTest {
         try (RunningCarrel carrel = RunningCarrel.demo()) {
             JsonNode session = carrel.start("ada", "counter", "default");
             long pid = pidOf(session);
-            carrel.awaitWrittenDown(session.get("id").asText());
+            carrel.awaitJournaled(session.get("id").asText());
             for (int round = 1; round <= ROUNDS; round++) {
                 carrel.kill9();
                 List<Path> records;
@@ -89,9 +90,9 @@ class CrashTest {
         }
     }
 
-    /// The demo's counter, with little memory. Its `cpu` stays the usual: that is also its weight beside the sessions
-    /// of other tests.
-    private static void lightApp(RunningCarrel carrel) throws Exception {
+    /// Installs the demo's counter app with a low memory limit. The app keeps the default `cpu`, because that
+    /// setting is also its scheduling weight relative to the sessions of other tests.
+    private static void installLightApp(RunningCarrel carrel) throws Exception {
         Path app = Files.createDirectory(carrel.apps().resolve("light"));
         Files.writeString(app.resolve("carrel.yaml"), "memory: 128 MiB\n");
         Files.copy(Path.of("demo/apps/counter/app.R"), app.resolve("app.R"));
@@ -104,7 +105,8 @@ class CrashTest {
         });
     }
 
-    /// As many at once as the node starts at once: one's time in its queue would count against the wait for it.
+    /// Starts the sessions with the same concurrency as the node, because time in the node's start queue would
+    /// count against the test's timeout.
     private List<JsonNode> startAll(RunningCarrel carrel) throws Exception {
         List<JsonNode> sessions = new ArrayList<>();
         try (ExecutorService users =
@@ -120,25 +122,25 @@ class CrashTest {
         return sessions;
     }
 
-    /// Another start is under way when the program dies, a little further each round: it must end as ready or as ended
-    /// with its reason.
+    /// Kills Carrel while another session is starting. That session must either become ready or end with a reason.
     private void killAtARandomStepOfAStart(RunningCarrel carrel, int round, Random random) throws Exception {
-        var begun = carrel.send(
+        var response = carrel.send(
                 "ben", "POST", "/api/v1/sessions", "{\"app\":\"counter\",\"name\":\"victim" + round + "\"}");
-        assertThat(begun.statusCode()).as(begun.body()).isIn(200, 201);
-        TimeUnit.MILLISECONDS.sleep(
-                random.nextInt(1200)); // not a wait for anything: the moment of the kill is what varies
+        assertThat(response.statusCode()).as(response.body()).isIn(200, 201);
+        TimeUnit.MILLISECONDS.sleep(random.nextInt(1200)); // This sleep only randomizes the time of the kill.
         carrel.kill9();
     }
 
-    /// A ready session has its pid at once, after a start and after an adoption.
+    /// Returns the PID, which must be available as soon as the session is ready, after either a start or an
+    /// adoption.
     private static long pidOf(JsonNode session) {
         assertThat(session.path("state").asText()).isEqualTo("ready");
         assertThat(session.path("pid").asLong()).as("pid of %s", session).isPositive();
         return session.path("pid").asLong();
     }
 
-    /// A page comes, clicks once and goes. @return the count in R's global variable, which outlives pages
+    /// Simulates a page that connects, clicks the button once and disconnects.
+    /// @return the value of the global counter in R, which persists across pages
     private static int countOnce(RunningCarrel carrel, String id) throws Exception {
         try (RawWebSocket page = carrel.webSocket("ada", id, "/websocket/")) {
             assertThat(page.isOpen()).as(page.statusLine).isTrue();

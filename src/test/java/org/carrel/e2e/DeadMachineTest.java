@@ -21,24 +21,24 @@ import org.carrel.support.tier.DefaultTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A machine dies for good, with all that runs on it: here one of the demo's nodes.
+/// Tests the permanent loss of a machine and all its processes, using one of the demo's nodes.
 @Tag("slow")
 @Tag("browser")
 @Needs({Thing.ROOT, Thing.CHROMIUM})
 @DefaultTier
 class DeadMachineTest {
     private static final Pattern SECOND = Pattern.compile("n2 at http://localhost:\\d+/, process (\\d+)");
-    private static final double SLOW = 60_000;
+    private static final double TIMEOUT_MILLIS = 60_000;
 
     @Test
-    void its_user_is_at_work_again_by_one_click_and_forget_takes_what_was_there_off_the_list() throws Exception {
-        try (RunningCarrel carrel = RunningCarrel.demoAt(DemoNodesTest.threePorts(26_080), "--nodes", "2");
+    void the_user_gets_a_new_session_with_one_click_and_forgetting_the_node_removes_the_old_one() throws Exception {
+        try (RunningCarrel carrel = RunningCarrel.demoAt(DemoNodesTest.findFreePortRange(26_080), "--nodes", "2");
                 Playwright playwright = Chromium.playwright();
                 Browser browser = Chromium.launchShell(playwright);
                 BrowserContext context = browser.newContext(new Browser.NewContextOptions().setLocale("en"))) {
             RunningCarrel.await(
                     "both nodes are up", () -> "up".equals(carrel.nodeStates().get("n2")));
-            String old = startedAtSecond(carrel);
+            String old = startOnSecondNode(carrel);
             ConsoleErrors console = new ConsoleErrors();
             Page page = console.watch(context).newPage();
             page.navigate(carrel.portal() + "/");
@@ -47,14 +47,14 @@ class DeadMachineTest {
             page.keyboard().press("Enter");
             page.waitForURL(carrel.portal() + "/");
 
-            killAllOf(carrel);
-            // the page that was open all the time says so
+            killSecondNode(carrel);
+            // The open page reports the unreachable node without a reload.
             assertThat(page.locator(".chip.silent"))
-                    .hasCount(1, new LocatorAssertions.HasCountOptions().setTimeout(SLOW));
+                    .hasCount(1, new LocatorAssertions.HasCountOptions().setTimeout(TIMEOUT_MILLIS));
             page.locator(".session a.primary").click();
             page.waitForURL(
                     Pattern.compile("http://(?!" + old + ")[a-z2-7]{16}\\.localhost:.*"),
-                    new Page.WaitForURLOptions().setTimeout(SLOW));
+                    new Page.WaitForURLOptions().setTimeout(TIMEOUT_MILLIS));
 
             console.assertNoOthers();
             Assertions.assertThat(sessions(carrel)).hasSize(2);
@@ -66,11 +66,12 @@ class DeadMachineTest {
         }
     }
 
-    /// Asked for there: a machine that has just begun answers others slowly.
-    private static String startedAtSecond(RunningCarrel carrel) throws Exception {
+    /// Starts a session through the second node's own API, because a node that has just started responds slowly to
+    /// its peers.
+    private static String startOnSecondNode(RunningCarrel carrel) throws Exception {
         int second = carrel.port + 1;
-        RunningCarrel.await("the second node serves", () -> DemoNodesTest.answers(second));
-        String begun = RawHttp.send(
+        RunningCarrel.await("the second node serves", () -> DemoNodesTest.isLive(second));
+        String response = RawHttp.send(
                         second,
                         "localhost:" + second,
                         "POST",
@@ -79,18 +80,18 @@ class DeadMachineTest {
                         "Authorization: Bearer " + carrel.tokenAt(second, "ada"),
                         "Content-Type: application/json")
                 .body();
-        String id = carrel.json(begun).path("id").asText();
-        Assertions.assertThat(id).as(begun).isNotEmpty();
+        String id = carrel.json(response).path("id").asText();
+        Assertions.assertThat(id).as(response).isNotEmpty();
         RunningCarrel.await("the first node knows of it", () -> sessions(carrel).size() == 1);
         carrel.awaitState("ada", id, "ready");
         return id;
     }
 
-    /// As a power cut would: its sessions and what started them end with it.
-    private static void killAllOf(RunningCarrel carrel) {
-        Matcher said = SECOND.matcher(carrel.outputText());
-        Assertions.assertThat(said.find()).isTrue();
-        ProcessHandle node = ProcessHandle.of(Long.parseLong(said.group(1))).orElseThrow();
+    /// Simulates a power failure by killing the second node together with its starter and sessions.
+    private static void killSecondNode(RunningCarrel carrel) {
+        Matcher matcher = SECOND.matcher(carrel.outputText());
+        Assertions.assertThat(matcher.find()).isTrue();
+        ProcessHandle node = ProcessHandle.of(Long.parseLong(matcher.group(1))).orElseThrow();
         List<ProcessHandle> all =
                 Stream.concat(Stream.of(node), node.descendants()).toList();
         all.forEach(ProcessHandle::destroyForcibly);

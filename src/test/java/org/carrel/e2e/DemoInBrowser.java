@@ -5,7 +5,7 @@ import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Playwright;
 import org.carrel.support.Chromium;
 
-/// A demo, and a browser to look at it with.
+/// Runs the Carrel demo together with a browser.
 final class DemoInBrowser implements AutoCloseable {
     final RunningCarrel carrel;
     private final Playwright playwright;
@@ -17,7 +17,7 @@ final class DemoInBrowser implements AutoCloseable {
         carrel = RunningCarrel.demo();
     }
 
-    /// Somebody whom nobody has signed in yet.
+    /// Returns a new browser context in which no user is signed in.
     BrowserContext newVisitor() {
         return browser.newContext(new Browser.NewContextOptions().setLocale("en"));
     }

@@ -17,33 +17,33 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.carrel.session.kind.Qap;
+import org.carrel.session.kind.RawRserveClient;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// `carrel demo` as root: three programs, one cluster.
+/// Tests `carrel demo` run as root, where three processes form one cluster.
 @Tag("slow")
 @Needs(Thing.ROOT)
 class DemoNodesTest {
-    private static final Pattern OTHER = Pattern.compile("n[23] at http://localhost:(\\d+)/, process (\\d+)");
+    private static final Pattern OTHER_NODE_LINE = Pattern.compile("n[23] at http://localhost:(\\d+)/, process (\\d+)");
 
     @Test
-    void what_runs_on_another_node_is_used_at_the_first_and_ends_with_the_demo() throws Exception {
+    void a_session_on_another_node_is_reachable_through_the_first_and_all_nodes_stop_with_the_demo() throws Exception {
         List<ProcessHandle> others;
-        try (RunningCarrel carrel = RunningCarrel.quietDemoAt(threePorts(), "--nodes", "3")) {
+        try (RunningCarrel carrel = RunningCarrel.quietDemoAt(findFreePortRange(), "--nodes", "3")) {
             RunningCarrel.await(
                     "the demo says where its nodes are",
-                    () -> OTHER.matcher(carrel.outputText()).results().count() == 2);
-            Matcher said = OTHER.matcher(carrel.outputText());
-            others = said.results()
+                    () -> OTHER_NODE_LINE.matcher(carrel.outputText()).results().count() == 2);
+            Matcher matcher = OTHER_NODE_LINE.matcher(carrel.outputText());
+            others = matcher.results()
                     .map(one -> ProcessHandle.of(Long.parseLong(one.group(2))).orElseThrow())
                     .toList();
             int second = carrel.port + 1;
-            RunningCarrel.await("the second node serves", () -> answers(second));
+            RunningCarrel.await("the second node serves", () -> isLive(second));
             String token = carrel.tokenAt(second, "ada");
-            String begun = RawHttp.send(
+            String response = RawHttp.send(
                             second,
                             "localhost:" + second,
                             "POST",
@@ -52,8 +52,8 @@ class DemoNodesTest {
                             "Authorization: Bearer " + token,
                             "Content-Type: application/json")
                     .body();
-            assertThat(begun).as("the answer to a start").contains("\"id\"");
-            String id = carrel.json(begun).get("id").asText();
+            assertThat(response).as("the answer to a start").contains("\"id\"");
+            String id = carrel.json(response).get("id").asText();
             RunningCarrel.await("the first node knows of it", () -> {
                 try {
                     return carrel.send("ada", "GET", "/api/v1/sessions/" + id, "")
@@ -76,7 +76,7 @@ class DemoNodesTest {
         assertThat(others).noneMatch(ProcessHandle::isAlive);
     }
 
-    /// The script `carrel` may add two lines to the output, which must not exceed 25.
+    /// Asserts that the demo's output is short. The limit is 25 lines, of which the `carrel` script may add two.
     private static void assertQuiet(RunningCarrel carrel) throws Exception {
         RunningCarrel.await(
                 "all nodes are up", () -> carrel.nodeStates().equals(Map.of("n1", "up", "n2", "up", "n3", "up")));
@@ -95,27 +95,28 @@ class DemoNodesTest {
     }
 
     @Test
-    void a_demo_that_was_killed_and_started_again_ends_with_all_its_programs() throws Exception {
+    void a_killed_and_restarted_demo_stops_all_its_processes_on_exit() throws Exception {
         List<ProcessHandle> others = new ArrayList<>();
-        try (RunningCarrel carrel = RunningCarrel.demoAt(threePorts(), "--nodes", "2")) {
+        try (RunningCarrel carrel = RunningCarrel.demoAt(findFreePortRange(), "--nodes", "2")) {
             int second = carrel.port + 1;
-            RunningCarrel.await("the second node serves", () -> answers(second));
-            others.addAll(others(carrel));
+            RunningCarrel.await("the second node serves", () -> isLive(second));
+            others.addAll(otherNodeProcesses(carrel));
             carrel.kill9();
             carrel.startAgain();
             RunningCarrel.await(
                     "the second node is another program",
                     () -> !others.getFirst().isAlive());
-            RunningCarrel.await("it serves", () -> answers(second));
-            others.addAll(others(carrel));
+            RunningCarrel.await("it serves", () -> isLive(second));
+            others.addAll(otherNodeProcesses(carrel));
             assertThat(others).hasSizeGreaterThan(1);
         }
         assertThat(others).noneMatch(ProcessHandle::isAlive);
     }
 
-    /// Those the demo has told of that are there.
-    private static List<ProcessHandle> others(RunningCarrel carrel) {
-        return OTHER.matcher(carrel.outputText())
+    /// Returns the other nodes' processes that the demo has printed and that still exist.
+    private static List<ProcessHandle> otherNodeProcesses(RunningCarrel carrel) {
+        return OTHER_NODE_LINE
+                .matcher(carrel.outputText())
                 .results()
                 .flatMap(one -> ProcessHandle.of(Long.parseLong(one.group(2))).stream())
                 .toList();
@@ -123,19 +124,20 @@ class DemoNodesTest {
 
     @Test
     @Needs(Thing.RSERVE)
-    void programs_reach_the_r_of_every_node_at_one_port_as_the_demo_says() throws Exception {
-        int port = threePorts();
+    void clients_reach_rserve_on_every_node_through_the_port_that_the_demo_prints() throws Exception {
+        int port = findFreePortRange();
         int front = port + 3;
         try (RunningCarrel carrel =
                 RunningCarrel.demoAt(port, "--nodes", "3", "--rserve-port", Integer.toString(front))) {
             RunningCarrel.await("it says where", () -> carrel.outputText().contains("localhost:" + front));
             Set<Double> parents = new HashSet<>();
             RunningCarrel.await("three Rserves answer", () -> {
-                // held together, so that each goes where there are fewest
-                try (Qap one = connect(front);
-                        Qap two = connect(front);
-                        Qap three = connect(front)) {
-                    for (Qap each : List.of(one, two, three)) parents.add(each.number(RserveTest.PARENT));
+                // Keep all three connections open, so that each goes to the replica with the fewest connections.
+                try (RawRserveClient one = connect(front);
+                        RawRserveClient two = connect(front);
+                        RawRserveClient three = connect(front)) {
+                    for (RawRserveClient each : List.of(one, two, three))
+                        parents.add(each.evalNumber(RserveTest.PARENT_PID_CODE));
                     return parents.size() == 3;
                 } catch (IOException notYet) {
                     return false;
@@ -145,16 +147,17 @@ class DemoNodesTest {
         assertThat(isFree(front)).isTrue();
     }
 
-    private static Qap connect(int front) throws IOException {
-        return Qap.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), front));
+    private static RawRserveClient connect(int front) throws IOException {
+        return RawRserveClient.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), front));
     }
 
-    /// Below those that connections of other tests come from.
-    private static int threePorts() {
-        return threePorts(20_080);
+    /// Returns the first of several consecutive free ports. They are below the ephemeral range that other tests'
+    /// connections use.
+    private static int findFreePortRange() {
+        return findFreePortRange(20_080);
     }
 
-    static int threePorts(int from) {
+    static int findFreePortRange(int from) {
         return IntStream.iterate(from, port -> port < 32_000, port -> port + 10)
                 .filter(first -> IntStream.range(first, first + 4).allMatch(DemoNodesTest::isFree))
                 .findFirst()
@@ -169,7 +172,7 @@ class DemoNodesTest {
         }
     }
 
-    static boolean answers(int port) {
+    static boolean isLive(int port) {
         try {
             return RawHttp.send(port, "localhost:" + port, "GET", "/health/live", "")
                     .statusLine()

@@ -10,24 +10,24 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// People of a directory use Carrel. It knows cleo, who is in the group `inner`, which is in `stats`, and dora, who is
-/// in
-/// none; both have `RunningCarrel.PASSWORD`.
+/// Defines the sign-in tests that run against every LDAP directory. The directory must contain two users with the
+/// password `RunningCarrel.PASSWORD`. The user cleo is in the group `inner`, which is nested in `stats`. The user dora
+/// is in no group.
 abstract class DirectoryContract {
-    /// lines of the provider, indented by six
-    abstract String provider();
+    /// Returns the identity provider's YAML settings, indented by six spaces.
+    abstract String providerSettings();
 
-    /// who signed the directory's certificate
-    abstract Path authority();
+    /// Returns the certificate of the CA that signed the directory's certificate.
+    abstract Path caCertificate();
 
-    /// of Carrel's own account there
+    /// Returns the password of Carrel's service account in the directory.
     abstract String password();
 
-    /// ways to write cleo's name
+    /// Returns the different spellings of cleo's user name.
     abstract List<String> spellings();
 
-    void write(Path directory, int port) throws Exception {
-        Files.copy(authority(), directory.resolve("ca.pem"));
+    void writeSettings(Path directory, int port) throws Exception {
+        Files.copy(caCertificate(), directory.resolve("ca.pem"));
         Files.writeString(directory.resolve("password"), password());
         Files.writeString(directory.resolve("users"), RunningCarrel.USERS);
         Files.writeString(directory.resolve("carrel.yaml"), """
@@ -43,12 +43,12 @@ abstract class DirectoryContract {
                       password-file: password
                       groups: [stats]
                 %s""".formatted(
-                        port, StubApp.settings("groups: [stats], "), provider()));
+                        port, StubApp.settings("groups: [stats], "), providerSettings()));
     }
 
     @Test
-    void a_group_in_a_group_opens_an_app_and_all_spellings_are_one_person_with_one_session() throws Exception {
-        try (RunningCarrel carrel = RunningCarrel.upBy(this::write)) {
+    void a_nested_group_grants_access_and_all_spellings_of_a_name_share_one_session() throws Exception {
+        try (RunningCarrel carrel = RunningCarrel.upWithSettings(this::writeSettings)) {
             Set<String> sessions = new HashSet<>();
             for (String name : spellings()) {
                 JsonNode session = carrel.start(name, "lab", "default");

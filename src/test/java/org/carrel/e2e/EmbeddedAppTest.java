@@ -33,8 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A course page on another host shows a user's own Shiny app, over https, in a browser that blocks the cookies of
-/// third parties.
+/// Tests a course page on another host that embeds a user's Shiny session over HTTPS, in a browser that blocks
+/// third-party cookies.
 @Tag("browser")
 @Tag("slow")
 @Needs({Needs.Thing.R, Needs.Thing.CHROMIUM})
@@ -70,7 +70,7 @@ class EmbeddedAppTest {
         Files.copy(
                 Path.of("demo/apps/counter/app.R"),
                 Files.createDirectory(carrel.state().resolve("counter")).resolve("app.R"));
-        carrel.encrypt(files);
+        carrel.enableTls(files);
         carrel.startAgain();
     }
 
@@ -84,10 +84,10 @@ class EmbeddedAppTest {
         return "https://" + name + ".localhost:" + site.getAddress().getPort();
     }
 
-    /// By its bare address the portal is in path mode.
+    /// The portal uses path mode when it is accessed by IP address.
     @ParameterizedTest
     @CsvSource({"localhost, ada, 1280", "127.0.0.1, ben, 360"})
-    void a_user_signs_in_by_a_button_works_in_the_frame_and_is_out_with_the_portal(
+    void a_user_signs_in_from_the_frame_and_loses_access_after_signing_out_of_the_portal(
             String host, String user, int width, @TempDir Path profile) throws IOException {
         String portal = "https://" + host + ":" + carrel.port;
         try (Playwright playwright = Chromium.playwright();
@@ -99,7 +99,7 @@ class EmbeddedAppTest {
             Frame frame = course.frames().getLast();
             assertThat(frame.evaluate("document.cookie = 'third=party; Secure; SameSite=None', document.cookie"))
                     .isEqualTo("");
-            assertThat(Chromium.barriers(frame)).isEmpty();
+            assertThat(Chromium.accessibilityViolations(frame)).isEmpty();
 
             signIn(course, user);
             count(course, 1);
@@ -111,7 +111,7 @@ class EmbeddedAppTest {
             Page stranger = browser.newPage();
             stranger.waitForConsoleMessage(
                     new Page.WaitForConsoleMessageOptions()
-                            .setPredicate(said -> said.text().contains("frame-ancestors")),
+                            .setPredicate(message -> message.text().contains("frame-ancestors")),
                     () -> stranger.navigate(site("stranger") + "/?" + portal + "/app/counter"));
 
             stranger.navigate(portal + "/");
@@ -124,7 +124,7 @@ class EmbeddedAppTest {
 
     @Test
     @Needs(Needs.Thing.JUPYTER)
-    void who_is_signed_in_at_the_portal_gets_a_notebook_by_one_click(@TempDir Path profile) throws IOException {
+    void a_user_signed_in_to_the_portal_gets_a_notebook_with_one_click(@TempDir Path profile) throws IOException {
         try (Playwright playwright = Chromium.playwright();
                 BrowserContext browser = Chromium.withoutThirdPartyCookies(playwright, profile)) {
             Page page = browser.newPage();
@@ -152,7 +152,7 @@ class EmbeddedAppTest {
         page.locator("header.head").waitFor();
         page.fill("input[name=user]", user);
         page.fill("input[name=password]", RunningCarrel.PASSWORD);
-        // the window may close before a key is up again
+        // Submit with a script, because the window could close before a pressed key is released.
         page.evaluate("setTimeout(() => document.querySelector('form').requestSubmit())");
     }
 

@@ -13,27 +13,28 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.carrel.session.kind.Qap;
+import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.cluster.trust.ClusterName;
+import org.carrel.session.kind.RawRserveClient;
 import org.carrel.support.FreePort;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
-import org.carrel.cluster.trust.ClusterKey;
-import org.carrel.cluster.trust.ClusterName;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// `carrel up --end-sessions`, as a container runs it, beside another node that sees it go.
+/// Tests the shutdown of `carrel up --end-sessions`, the mode that containers use, while a second node observes it.
 @Tag("real")
 @Needs({Thing.ROOT, Thing.RSERVE})
 @Timeout(120)
 class EndSessionsTest {
-    /// of this test alone: another one may run beside it, and members listen at a port of their own
+    /// A loopback subnet reserved for this test. Other tests may run concurrently, and cluster membership listens
+    /// on its own port.
     private static final String NETWORK = "127.0.14.";
 
-    /// a web app that has something to do before it ends
+    /// A web app that needs time to save its work before it exits.
     private static final String SAVER = """
             use IO::Socket::UNIX;
             $SIG{TERM} = sub { sleep 1; syswrite STDOUT, "all is saved\\n"; exit 0 };
@@ -45,21 +46,21 @@ class EndSessionsTest {
             }
             """;
 
-    private Path above;
-    private RunningCarrel stays;
-    private RunningCarrel goes;
+    private Path keyDirectory;
+    private RunningCarrel remainingNode;
+    private RunningCarrel leavingNode;
     private int front;
 
     @BeforeEach
     void open() throws Exception {
-        above = Files.createTempDirectory(Path.of("/tmp"), "ck");
-        Files.setPosixFilePermissions(above, PosixFilePermissions.fromString("rwxr-xr-x"));
-        ClusterKey.make(above.resolve("key"), new ClusterName("lab"), Instant.now());
+        keyDirectory = Files.createTempDirectory(Path.of("/tmp"), "ck");
+        Files.setPosixFilePermissions(keyDirectory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        ClusterKey.create(keyDirectory.resolve("key"), new ClusterName("lab"), Instant.now());
         int first = FreePort.next();
         int second = FreePort.next();
         front = FreePort.next();
-        stays = RunningCarrel.up(node("n1", NETWORK + 1, first, NETWORK + "2:" + second));
-        goes = RunningCarrel.up(
+        remainingNode = RunningCarrel.up(node("n1", NETWORK + 1, first, NETWORK + "2:" + second));
+        leavingNode = RunningCarrel.up(
                 node("n2", NETWORK + 2, second, NETWORK + "1:" + first)
                         + """
                 drain: 1m
@@ -75,50 +76,54 @@ class EndSessionsTest {
                       - "{socket}"
                 """.formatted(front, SAVER.indent(10).stripTrailing()),
                 "--end-sessions");
-        for (RunningCarrel each : List.of(stays, goes))
+        for (RunningCarrel each : List.of(remainingNode, leavingNode))
             RunningCarrel.await("both see each other", () -> each.nodeStates().equals(Map.of("n1", "up", "n2", "up")));
     }
 
-    private String node(String name, String address, int door, String peer) {
+    private String node(String name, String address, int peerPort, String peer) {
         return """
                 node: {name: %s}
                 cluster: {key: %s, address: %s, door: %d, peers: ["%s"], mdns: off}
-                """.formatted(name, above.resolve("key"), address, door, peer);
+                """.formatted(name, keyDirectory.resolve("key"), address, peerPort, peer);
     }
 
     @AfterEach
     void close() throws Exception {
-        if (goes != null) goes.close();
-        if (stays != null) stays.close();
-        try (Stream<Path> all = Files.walk(above)) {
+        if (leavingNode != null) leavingNode.close();
+        if (remainingNode != null) remainingNode.close();
+        try (Stream<Path> all = Files.walk(keyDirectory)) {
             for (Path path : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(path);
         }
     }
 
     @Test
-    void a_stop_waits_for_who_is_connected_then_ends_sessions_gently_and_leaves_the_cluster() throws Exception {
-        goes.startAt("n2", "ada", "saver", "default");
+    void shutdown_waits_for_clients_then_stops_sessions_gracefully_and_leaves_the_cluster() throws Exception {
+        leavingNode.startAt("n2", "ada", "saver", "default");
         long rserve;
-        try (Qap client = Qap.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), front))) {
-            rserve = (long) client.number(RserveTest.PARENT);
-            ProcessHandle.of(goes.pid()).orElseThrow().destroy();
+        try (RawRserveClient client =
+                RawRserveClient.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), front))) {
+            rserve = (long) client.evalNumber(RserveTest.PARENT_PID_CODE);
+            ProcessHandle.of(leavingNode.pid()).orElseThrow().destroy();
             RunningCarrel.await(
                     "it takes no more",
-                    () -> "draining".equals(stays.nodeStates().get("n2")));
-            assertThat(client.number("6 * 7")).as("who is connected may finish").isEqualTo(42);
+                    () -> "draining".equals(remainingNode.nodeStates().get("n2")));
+            assertThat(client.evalNumber("6 * 7"))
+                    .as("who is connected may finish")
+                    .isEqualTo(42);
         }
-        // in less than `drain`: nobody is connected any more
-        goes.stop();
+        // The node stops before the `drain` period ends, because no clients remain connected.
+        leavingNode.stop();
         assertThat(ProcessHandle.of(rserve)).as("Rserve").isEmpty();
-        assertThat(logs(goes.state())).contains("all is saved");
-        RunningCarrel.await("it has said goodbye", () -> stays.nodeStates().equals(Map.of("n1", "up")));
+        assertThat(logs(leavingNode.state())).contains("all is saved");
+        RunningCarrel.await(
+                "it has said goodbye", () -> remainingNode.nodeStates().equals(Map.of("n1", "up")));
     }
 
     private static String logs(Path state) throws IOException {
-        StringBuilder said = new StringBuilder();
+        StringBuilder output = new StringBuilder();
         try (Stream<Path> all = Files.walk(state)) {
-            for (Path log : all.filter(file -> file.endsWith("log")).toList()) said.append(Files.readString(log));
+            for (Path log : all.filter(file -> file.endsWith("log")).toList()) output.append(Files.readString(log));
         }
-        return said.toString();
+        return output.toString();
     }
 }

@@ -5,16 +5,16 @@ import java.nio.file.Path;
 import java.util.List;
 import org.carrel.support.Dockerd;
 
-/// A real engine with an image in which R runs Shiny apps.
+/// Runs a real Docker engine with an image that can run Shiny apps.
 final class EngineWithR implements AutoCloseable {
-    /// an image without a program: R and all it needs are this machine's, lent to it
-    private static final String BORROWING = "borrowing:1";
+    /// An image that contains no programs. R and its dependencies are mounted from the host.
+    private static final String HOST_R_IMAGE = "borrowing:1";
 
-    private static final String LENT =
+    private static final String HOST_MOUNTS =
             "\"/usr:/usr:ro\", \"/etc/R:/etc/R:ro\", \"/etc/alternatives:/etc/alternatives:ro\"";
 
-    /// The long form: the image is made by the recipe in `images`, which takes minutes.
-    private static final boolean MADE = Boolean.getBoolean("carrel.images");
+    /// Whether to build the real image with the script in `images`, which takes minutes.
+    private static final boolean BUILD_REAL_IMAGE = Boolean.getBoolean("carrel.images");
 
     final Dockerd engine;
 
@@ -24,25 +24,26 @@ final class EngineWithR implements AutoCloseable {
 
     static EngineWithR open() throws Exception {
         Dockerd engine = Dockerd.open();
-        if (MADE) engine.make("images/r-shiny/build", "r-shiny:1");
-        else borrow(engine);
+        if (BUILD_REAL_IMAGE) engine.build("images/r-shiny/build", "r-shiny:1");
+        else loadHostRImage(engine);
         return new EngineWithR(engine);
     }
 
-    private static void borrow(Dockerd engine) throws Exception {
+    private static void loadHostRImage(Dockerd engine) throws Exception {
         Path links = engine.directory("links");
         for (String link : List.of("bin", "lib", "lib64"))
             Files.createSymbolicLink(links.resolve(link), Path.of("usr/" + link));
-        engine.load(links, BORROWING, "ENV PATH=/usr/bin");
+        engine.load(links, HOST_R_IMAGE, "ENV PATH=/usr/bin");
     }
 
     Path socket() {
         return engine.socket();
     }
 
-    /// What an app's settings say of its container.
-    String container() {
-        return "{image: \"%s\", volumes: [%s]}".formatted(MADE ? "r-shiny:1" : BORROWING, MADE ? "" : LENT);
+    /// Returns the value for an app's container setting.
+    String containerSettings() {
+        return "{image: \"%s\", volumes: [%s]}"
+                .formatted(BUILD_REAL_IMAGE ? "r-shiny:1" : HOST_R_IMAGE, BUILD_REAL_IMAGE ? "" : HOST_MOUNTS);
     }
 
     @Override

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Carrel dies on a disk that takes nothing any more, and is started again there.
+/// Tests killing and restarting Carrel on a disk that no longer accepts writes.
 @Tag("slow")
 @Needs({Needs.Thing.NAMESPACES, Needs.Thing.PERL})
 class FullDiskTest {
@@ -32,7 +32,7 @@ class FullDiskTest {
     private enum Fault {
         FULL {
             @Override
-            void begin(SmallDisk disk) throws IOException {
+            void start(SmallDisk disk) throws IOException {
                 disk.fill();
             }
 
@@ -43,7 +43,7 @@ class FullDiskTest {
         },
         NO_INODES {
             @Override
-            void begin(SmallDisk disk) throws IOException {
+            void start(SmallDisk disk) throws IOException {
                 disk.useUpInodes();
             }
 
@@ -54,7 +54,7 @@ class FullDiskTest {
         },
         READ_ONLY {
             @Override
-            void begin(SmallDisk disk) throws IOException {
+            void start(SmallDisk disk) throws IOException {
                 disk.readOnly();
             }
 
@@ -64,15 +64,15 @@ class FullDiskTest {
             }
         };
 
-        abstract void begin(SmallDisk disk) throws IOException;
+        abstract void start(SmallDisk disk) throws IOException;
 
         abstract void end(SmallDisk disk) throws IOException;
     }
 
     @ParameterizedTest
     @EnumSource
-    void a_start_on_a_disk_that_takes_nothing_serves_what_runs_and_mends_itself(Fault fault, @TempDir Path above)
-            throws Exception {
+    void a_restart_on_an_unwritable_disk_serves_running_sessions_and_recovers_automatically(
+            Fault fault, @TempDir Path above) throws Exception {
         Files.setPosixFilePermissions(above, PosixFilePermissions.fromString("rwxr-xr-x"));
         try (SmallDisk disk = new SmallDisk(above.resolve("disk"), 24);
                 RunningCarrel carrel = RunningCarrel.prepared(SETTINGS, "--end-sessions")) {
@@ -80,44 +80,44 @@ class FullDiskTest {
             carrel.startAgain();
             String running = carrel.start("ada", "stub", "before").path("id").asText();
             carrel.token("admin");
-            carrel.awaitWrittenDown(running);
-            fault.begin(disk);
+            carrel.awaitJournaled(running);
+            fault.start(disk);
             carrel.kill9();
             carrel.startAgain();
 
             assertThat(carrel.raw("ada", running, "GET", "/", "")).isEqualTo("ok");
-            HttpResponse<String> meanwhile = begin(carrel, "meanwhile");
-            // the last page of a full disk may have been enough to begin it
-            String said = meanwhile.statusCode() == 201
+            HttpResponse<String> meanwhile = start(carrel, "meanwhile");
+            // The last free page of a full disk may have been enough to create the session.
+            String message = meanwhile.statusCode() == 201
                     ? carrel.awaitState(
                                     "ada",
                                     carrel.json(meanwhile.body()).path("id").asText(),
                                     "ended")
                             .toString()
                     : meanwhile.body();
-            assertThat(said).containsAnyOf("the disk of", "No space left", "Read-only");
+            assertThat(message).containsAnyOf("the disk of", "No space left", "Read-only");
             Path tokens = carrel.state().resolve("n/store/tokens.jsonl");
-            if (fault == Fault.NO_INODES) assertSaved(carrel, tokens); // appending needs no inode
-            else // the first tokens may still fit into the file's last block
+            // Appending to a file needs no new inode.
+            if (fault == Fault.NO_INODES) assertSaved(carrel, tokens);
+            else // The first tokens may still fit into the file's last block.
             assertThatThrownBy(() -> {
                             for (int i = 0; i < MAX_TOKENS_IN_A_BLOCK; i++) assertSaved(carrel, tokens);
                         })
                         .hasMessageContaining("\"detail\":\"could not save the token");
-            assertThat(troubles(carrel)).contains("disk");
+            assertThat(alerts(carrel)).contains("disk");
 
             fault.end(disk);
-            RunningCarrel.await("a new session", () -> begin(carrel, "after").statusCode() == 201);
+            RunningCarrel.await("a new session", () -> start(carrel, "after").statusCode() == 201);
             RunningCarrel.await(
                     "no trouble left",
-                    () -> !troubles(carrel).contains("disk")
-                            && !troubles(carrel).contains("ledger"));
+                    () -> !alerts(carrel).contains("disk") && !alerts(carrel).contains("ledger"));
             JsonNode still = carrel.get("ada", "/api/v1/sessions/" + running);
             assertThat(still.path("state").asText()).isEqualTo("ready");
         }
     }
 
     @Test
-    void with_no_room_for_temporary_files_there_is_a_local_socket_all_the_same(@TempDir Path above) throws Exception {
+    void creates_the_local_socket_even_if_the_temporary_directory_is_full(@TempDir Path above) throws Exception {
         try (SmallDisk disk = new SmallDisk(above.resolve("tmp"));
                 RunningCarrel carrel = RunningCarrel.prepared(SETTINGS, "--end-sessions")) {
             disk.fill();
@@ -133,7 +133,7 @@ class FullDiskTest {
         assertThat(tokens).content().contains(AuthNode.digest(token));
     }
 
-    private static HttpResponse<String> begin(RunningCarrel carrel, String name) {
+    private static HttpResponse<String> start(RunningCarrel carrel, String name) {
         try {
             return carrel.send("ada", "POST", "/api/v1/sessions", "{\"app\":\"stub\",\"name\":\"" + name + "\"}");
         } catch (Exception e) {
@@ -141,7 +141,7 @@ class FullDiskTest {
         }
     }
 
-    private static String troubles(RunningCarrel carrel) {
+    private static String alerts(RunningCarrel carrel) {
         try {
             return carrel.get("admin", "/api/v1/troubles").toString();
         } catch (Exception e) {

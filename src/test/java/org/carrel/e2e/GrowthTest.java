@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Needs({Needs.Thing.ROOT, Needs.Thing.PERL})
 @LongScenario("growth")
 class GrowthTest {
-    /// in which each other node is asked for its samples once
+    /// The measurement window, during which the samples of each other node are fetched once.
     private static final Duration WINDOW = Duration.ofSeconds(10);
 
     private static final Duration WARM_UP = Duration.ofSeconds(1);
@@ -34,17 +34,17 @@ class GrowthTest {
     @Test
     void all_work_is_done_and_its_cost_is_printed() throws Exception {
         System.out.println("| work | n | CPU, ms | allocated, MB | sent, kB |");
-        for (GrowingWork row : rows(System.getProperty("carrel.growth"))) measure(row);
+        for (ScalingWorkload row : rows(System.getProperty("carrel.growth"))) measure(row);
     }
 
-    private static List<GrowingWork> rows(String wanted) {
-        if (wanted.equals("all")) return List.of(GrowingWork.values());
+    private static List<ScalingWorkload> rows(String wanted) {
+        if (wanted.equals("all")) return List.of(ScalingWorkload.values());
         return Stream.of(wanted.toUpperCase(Locale.ROOT).split(","))
-                .map(GrowingWork::valueOf)
+                .map(ScalingWorkload::valueOf)
                 .toList();
     }
 
-    private void measure(GrowingWork row) throws Exception {
+    private void measure(ScalingWorkload row) throws Exception {
         Map<Size, List<Integer>> programs =
                 row.sizes.stream().collect(Collectors.groupingBy(row::size, LinkedHashMap::new, Collectors.toList()));
         List<Cost> costs = new ArrayList<>();
@@ -58,7 +58,7 @@ class GrowthTest {
             }
     }
 
-    private static void print(GrowingWork row, int n, Cost cost, Cost first) {
+    private static void print(ScalingWorkload row, int n, Cost cost, Cost first) {
         System.out.printf(
                 Locale.ROOT,
                 "| %s | %,d (%dx) | %,.0f (%.1fx) | %,.1f (%.1fx) | %,.0f (%.1fx) |%n",

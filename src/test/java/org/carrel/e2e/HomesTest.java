@@ -16,21 +16,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.carrel.cluster.membership.Members;
-import org.carrel.support.Needs;
-import org.carrel.support.ProgramJar;
+import org.carrel.cluster.membership.MemberProcesses;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
+import org.carrel.support.Needs;
+import org.carrel.support.ProgramJar;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Two whole programs as root, each with homes of its own, and users with uids of their own.
+/// Tests home directories with two Carrel processes started as root. Each node has its own home storage, and each user
+/// has a separate UID.
 @Tag("slow")
 @Needs(Needs.Thing.ROOT)
 class HomesTest {
-    private static final String NET = Members.freeNet();
+    private static final String NET = MemberProcesses.loopbackPrefix();
 
     private final List<RunningCarrel> running = new ArrayList<>();
     private Path key;
@@ -39,14 +40,14 @@ class HomesTest {
     @BeforeEach
     void makeKey() throws IOException {
         Path above = Files.createTempDirectory("ck");
-        // sessions run with uids of their own, and read the program
+        // Sessions run under their own UIDs and must be able to read the JAR.
         Files.setPosixFilePermissions(above, PosixFilePermissions.fromString("rwxr-xr-x"));
         hello = Files.copy(Path.of(ProgramJar.classPath().split(":")[0]), above.resolve("hello.jar"));
         Files.setPosixFilePermissions(hello, PosixFilePermissions.fromString("rw-r--r--"));
         Files.setPosixFilePermissions(
                 Files.createDirectory(above.resolve("survey")), PosixFilePermissions.fromString("rwxr-xr-x"));
         key = above.resolve("key");
-        ClusterKey.make(key, new ClusterName("lab"), Instant.now());
+        ClusterKey.create(key, new ClusterName("lab"), Instant.now());
     }
 
     @AfterEach
@@ -64,8 +65,8 @@ class HomesTest {
         RunningCarrel.await("n1 sees n2", () -> first.nodeStates().equals(Map.of("n1", "up", "n2", "up")));
         RunningCarrel.await("n2 sees n1", () -> second.nodeStates().equals(Map.of("n1", "up", "n2", "up")));
 
-        JsonNode begun = first.start("ada", "desk", "one");
-        String home = begun.get("node").asText();
+        JsonNode started = first.start("ada", "desk", "one");
+        String home = started.get("node").asText();
         String other = home.equals("n1") ? "n2" : "n1";
         RunningCarrel there = home.equals("n1") ? first : second;
         RunningCarrel elsewhere = there == first ? second : first;
@@ -74,15 +75,15 @@ class HomesTest {
                 () -> home(elsewhere).path("node").asText().equals(home));
         JsonNode two = elsewhere.start("ada", "desk", "two");
         assertThat(two.get("node").asText()).isEqualTo(home);
-        said(there, begun, "1 beginnings here");
-        said(there, two, "2 beginnings here");
+        awaitLogLine(there, started, "1 beginnings here");
+        awaitLogLine(there, two, "2 beginnings here");
 
         String move = "/api/v1/homes/ada/move";
         String to = "{\"to\":\"" + other + "\"}";
         assertThat(first.send("ada", "POST", move, to).statusCode()).isEqualTo(403);
         HttpResponse<String> inUse = first.send("admin", "POST", move, to);
         assertThat(inUse.statusCode()).as(inUse.body()).isEqualTo(409);
-        for (JsonNode session : List.of(begun, two)) {
+        for (JsonNode session : List.of(started, two)) {
             String path = "/api/v1/sessions/" + session.get("id").asText();
             there.send("ada", "DELETE", path, "");
             there.awaitState("ada", session.get("id").asText(), "ended");
@@ -96,15 +97,15 @@ class HomesTest {
                         .equals("done"));
         await("the old home knows", () -> home(there).path("node").asText().equals(other));
 
-        // through the old home's gateway, which has heard of it
+        // Use the gateway of the former home node, which has learned about the move.
         JsonNode three = there.start("ada", "desk", "three");
         assertThat(three.get("node").asText()).isEqualTo(other);
-        said(elsewhere, three, "3 beginnings here");
+        awaitLogLine(elsewhere, three, "3 beginnings here");
     }
 
     @Test
     @Needs(Needs.Thing.RSYNC)
-    void who_works_on_a_machine_that_dies_goes_on_with_a_copy() throws Exception {
+    void a_user_whose_home_node_dies_continues_from_a_replica() throws Exception {
         RunningCarrel first = start(1);
         RunningCarrel second = start(2);
         RunningCarrel.await("n1 sees n2", () -> first.nodeStates().equals(Map.of("n1", "up", "n2", "up")));
@@ -113,9 +114,10 @@ class HomesTest {
         String old = one.get("node").asText();
         RunningCarrel dead = old.equals("n1") ? first : second;
         RunningCarrel alive = dead == first ? second : first;
-        said(dead, one, "1 beginnings here");
+        awaitLogLine(dead, one, "1 beginnings here");
         useStorage(old, alive);
-        // the second is one that began after the session had written; a machine that is slow to answer tells of none
+        // Wait for two replications, because the second one started after the session wrote its file. A node that
+        // responds slowly reports no replicas.
         Set<String> copied = new HashSet<>();
         await("there is a copy, and then another", () -> {
             JsonNode replicas = home(alive).path("replicas");
@@ -133,12 +135,12 @@ class HomesTest {
         assertThat(alive.send("ben", "POST", restore, "{}").statusCode()).isEqualTo(404);
         HttpResponse<String> restored = alive.send("ada", "POST", restore, "{}");
         assertThat(restored.statusCode()).as(restored.body()).isEqualTo(200);
-        said(alive, alive.start("ada", "desk", "two"), "2 beginnings here");
+        awaitLogLine(alive, alive.start("ada", "desk", "two"), "2 beginnings here");
 
         assertThat(alive.send("admin", "POST", "/api/v1/homes/_data.survey/restore", "{}")
                         .statusCode())
                 .isEqualTo(200);
-        said(alive, alive.start("ada", "survey", "three"), "3 responses");
+        awaitLogLine(alive, alive.start("ada", "survey", "three"), "3 responses");
 
         dead.startAgain();
         await(
@@ -162,7 +164,7 @@ class HomesTest {
         JsonNode one = first.start("ada", "desk", "one");
         RunningCarrel repaired = one.get("node").asText().equals("n1") ? first : second;
         RunningCarrel holder = repaired == first ? second : first;
-        said(repaired, one, "1 beginnings here");
+        awaitLogLine(repaired, one, "1 beginnings here");
         repaired.send("ada", "DELETE", "/api/v1/sessions/" + one.get("id").asText(), "");
         repaired.awaitState("ada", one.get("id").asText(), "ended");
         await("the file is replicated", () -> Files.exists(holder.state().resolve("n/homes/.replica.ada/files/here")));
@@ -184,7 +186,7 @@ class HomesTest {
                 () -> holder.get("admin", "/api/v1/troubles").toString().contains("recovered from the replica"));
     }
 
-    /// Two users write to an app's storage on `node`, and the other node gets its replica.
+    /// Makes two users write to an app's storage on `node`, and waits until the other node has a replica.
     private static void useStorage(String node, RunningCarrel other) throws Exception {
         JsonNode bens = other.startAt(node, "ben", "survey", "one");
         JsonNode adas = other.start("ada", "survey", "two");
@@ -214,7 +216,7 @@ class HomesTest {
         return carrel.get("ada", "/api/v1/homes/ada");
     }
 
-    private static void said(RunningCarrel carrel, JsonNode session, String line) throws Exception {
+    private static void awaitLogLine(RunningCarrel carrel, JsonNode session, String line) throws Exception {
         String log = "/api/v1/sessions/" + session.get("id").asText() + "/logs";
         await(line, () -> carrel.send("ada", "GET", log, "").body().contains(line));
     }

@@ -21,52 +21,52 @@ import org.carrel.gateway.restart.Predecessor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Hot restarts that go wrong, at each step of the hand-over: somebody always serves.
+/// Tests that one process keeps serving when a hot restart fails at any step.
 @Tag("slow")
 class HotRestartFailureTest {
     @Test
-    void a_successor_that_ends_at_any_step_leaves_the_old_one_in_its_place() throws Exception {
+    void the_old_process_keeps_serving_if_its_successor_exits_at_any_step() throws Exception {
         try (RunningCarrel carrel = RunningCarrel.demo()) {
             Path control = carrel.state().resolve("demo/n1/agent/control.sock");
             AtomicBoolean over = new AtomicBoolean();
-            List<SteadyUse> uses = uses(carrel, over);
-            uses.forEach(SteadyUse::start);
+            List<ContinuousClient> uses = createClients(carrel, over);
+            uses.forEach(ContinuousClient::start);
             long pid = carrel.pid();
-            // it asked, and no more
-            Predecessor asked = Predecessor.ask(control, "test").orElseThrow();
+            // The successor requests the takeover and then disconnects.
+            Predecessor asked = Predecessor.requestHandover(control, "test").orElseThrow();
             asked.listeners().forEach(listener -> listener.close());
             asked.close();
-            goOn(uses);
-            // it has everything in its hands, and dies
+            awaitProgress(uses);
+            // The successor receives all sockets and connections and then dies.
             RunningCarrel.await("its place can be asked for again", () -> takeAndDie(control));
-            goOn(uses);
+            awaitProgress(uses);
             over.set(true);
-            for (SteadyUse use : uses) use.join();
+            for (ContinuousClient use : uses) use.join();
             try {
-                assertThat(uses).allSatisfy(use -> assertThat(use.troubles()).isEmpty());
+                assertThat(uses).allSatisfy(use -> assertThat(use.failures()).isEmpty());
                 assertThat(carrel.pid()).isEqualTo(pid);
             } catch (AssertionError failure) {
-                throw carrel.explained(failure);
+                throw carrel.withLogs(failure);
             }
-            // and the real one can still come
+            // A real upgrade must still succeed.
             carrel.upgrade();
         }
     }
 
     @Test
-    void when_the_old_one_dies_in_the_middle_the_new_one_starts() throws Exception {
+    void the_new_process_starts_if_the_old_one_dies_during_the_upgrade() throws Exception {
         try (RunningCarrel carrel = RunningCarrel.demo()) {
             JsonNode session = carrel.start("ada", "hello", "default");
             Process command = carrel.startUpgrade();
-            List<String> said = new ArrayList<>();
+            List<String> output = new ArrayList<>();
             try (BufferedReader lines = command.inputReader()) {
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                    said.add(line);
+                    output.add(line);
                     if (line.contains("preparing")) carrel.kill9();
                 }
             }
-            assertThat(command.waitFor()).as("%s", said).isZero();
-            carrel.isNow(String.join("\n", said));
+            assertThat(command.waitFor()).as("%s", output).isZero();
+            carrel.trackSuccessor(String.join("\n", output));
             assertThat(carrel.get("ada", "/api/v1/sessions/" + session.get("id").asText())
                             .path("state")
                             .asText())
@@ -74,9 +74,10 @@ class HotRestartFailureTest {
         }
     }
 
-    /// A page under way holds the old one between "ready" and "yours", so that its death surely falls there.
+    /// An unfinished request blocks the old process between the "ready" and "yours" messages, which guarantees that
+    /// it is killed in that interval.
     @Test
-    void when_the_old_one_dies_after_the_new_one_said_ready_service_goes_on() throws Exception {
+    void service_continues_if_the_old_process_dies_after_the_new_one_reports_ready() throws Exception {
         try (RunningCarrel carrel = RunningCarrel.demo();
                 Socket page = new Socket(InetAddress.getLoopbackAddress(), carrel.port)) {
             String id = carrel.start("ada", "hello", "default").get("id").asText();
@@ -88,19 +89,19 @@ class HotRestartFailureTest {
                             .getBytes(StandardCharsets.US_ASCII));
             AtomicBoolean over = new AtomicBoolean();
             List<String> refused = new CopyOnWriteArrayList<>();
-            Thread dialling = Thread.ofPlatform().start(() -> dial(carrel.port, over, refused));
+            Thread dialling = Thread.ofPlatform().start(() -> connectRepeatedly(carrel.port, over, refused));
             try {
                 Process command = carrel.startUpgrade();
-                List<String> said = new ArrayList<>();
+                List<String> output = new ArrayList<>();
                 try (BufferedReader lines = command.inputReader()) {
                     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                        said.add(line);
+                        output.add(line);
                         if (line.contains("taking over")) carrel.kill9();
                     }
                 }
-                assertThat(command.waitFor()).as("%s", said).isZero();
-                assertThat(said).anyMatch(line -> line.contains("exited during the handover; starting"));
-                carrel.isNow(String.join("\n", said));
+                assertThat(command.waitFor()).as("%s", output).isZero();
+                assertThat(output).anyMatch(line -> line.contains("exited during the handover; starting"));
+                carrel.trackSuccessor(String.join("\n", output));
                 assertThat(pid(carrel.raw("ada", id, "GET", "/who", ""))).isEqualTo(pid);
             } finally {
                 over.set(true);
@@ -112,36 +113,37 @@ class HotRestartFailureTest {
     }
 
     @Test
-    void a_new_one_that_can_not_start_is_told_of_and_the_old_one_goes_on() throws Exception {
+    void a_failed_start_of_the_new_process_is_reported_and_the_old_one_keeps_running() throws Exception {
         try (RunningCarrel carrel = RunningCarrel.demo()) {
             long pid = carrel.pid();
             Path users = carrel.state().resolve("demo/n1/users");
             Files.delete(users);
-            Files.createDirectory(users); // nothing can be read from it
-            RunningCarrel.Said tried = carrel.tryUpgrade();
-            assertThat(tried.status()).as(tried.said()).isNotZero();
-            assertThat(tried.said()).contains("not started", pid + " is still running");
+            Files.createDirectory(users); // This makes the users file unreadable.
+            RunningCarrel.CommandResult tried = carrel.tryUpgrade();
+            assertThat(tried.status()).as(tried.output()).isNotZero();
+            assertThat(tried.output()).contains("not started", pid + " is still running");
             assertThat(ProcessHandle.of(pid)).isPresent();
             Files.delete(users);
             assertThat(carrel.health()).isEqualTo(200);
         }
     }
 
-    private static List<SteadyUse> uses(RunningCarrel carrel, AtomicBoolean over) throws Exception {
+    private static List<ContinuousClient> createClients(RunningCarrel carrel, AtomicBoolean over) throws Exception {
         String id = carrel.start("ada", "hello", "default").get("id").asText();
         String host = id + ".localhost:" + carrel.port;
         String token = "Authorization: Bearer " + carrel.token("ada");
         return List.of(
-                SteadyUse.requests(carrel.port, host, "/count", over, token, "Origin: http://" + host),
-                SteadyUse.fresh(carrel.port, over),
-                SteadyUse.echo(carrel.webSocket("ada", id, "/echo"), over),
-                SteadyUse.stream(carrel.port, host, "/ticks", over, token));
+                ContinuousClient.requests(carrel.port, host, "/count", over, token, "Origin: http://" + host),
+                ContinuousClient.newConnections(carrel.port, over),
+                ContinuousClient.echo(carrel.webSocket("ada", id, "/echo"), over),
+                ContinuousClient.stream(carrel.port, host, "/ticks", over, token));
     }
 
-    /// @return false when it is not to be had yet
+    /// Acts as a successor that receives all connections and then dies.
+    /// @return false if the old process does not accept a takeover yet
     private static boolean takeAndDie(Path control) {
         List<HandedConnection> handedConnections = new ArrayList<>();
-        try (Predecessor old = Predecessor.ask(control, "test").orElseThrow()) {
+        try (Predecessor old = Predecessor.requestHandover(control, "test").orElseThrow()) {
             old.receive(handedConnections);
             old.listeners().forEach(listener -> listener.close());
             handedConnections.forEach(HandedConnection::drop);
@@ -151,15 +153,16 @@ class HotRestartFailureTest {
         }
     }
 
-    private static void dial(int port, AtomicBoolean over, List<String> refused) {
+    private static void connectRepeatedly(int port, AtomicBoolean over, List<String> refused) {
         while (!over.get())
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 socket.getOutputStream().write(0);
-                LockSupport.parkNanos(2_000_000); // each takes a port of this machine for a minute
+                // Limit the rate, because each connection occupies a local port for a minute.
+                LockSupport.parkNanos(2_000_000);
             } catch (ConnectException nobodyListens) {
                 refused.add(nobodyListens.toString());
             } catch (IOException reset) {
-                // one that the old one had taken died with it
+                // A connection that the old process had accepted was reset when that process died.
             }
     }
 
@@ -169,7 +172,7 @@ class HotRestartFailureTest {
         return who.substring(at, who.indexOf(',', at));
     }
 
-    private static void goOn(List<SteadyUse> uses) throws Exception {
-        for (SteadyUse use : uses) use.awaitMore();
+    private static void awaitProgress(List<ContinuousClient> uses) throws Exception {
+        for (ContinuousClient use : uses) use.awaitProgress();
     }
 }

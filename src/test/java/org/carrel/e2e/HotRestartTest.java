@@ -10,8 +10,10 @@ import org.carrel.support.tier.DefaultTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// `carrel upgrade` under load: nobody is refused, reset or cut, no request is lost or done twice, no session ends.
-/// `-Dcarrel.rounds=20` runs the long form; CI runs a short one.
+/// Tests `carrel upgrade` under load. No connection may be refused, reset or closed, no request may be lost or
+/// duplicated, and no session may end.
+///
+/// Use `-Dcarrel.rounds=20` for the long run. CI uses a short run.
 @Tag("slow")
 @DefaultTier
 class HotRestartTest {
@@ -34,34 +36,35 @@ class HotRestartTest {
             String token = "Authorization: Bearer " + carrel.token("ada");
             String who = carrel.raw("ada", id, "GET", "/who", "");
             AtomicBoolean over = new AtomicBoolean();
-            List<SteadyUse> uses = new ArrayList<>();
+            List<ContinuousClient> uses = new ArrayList<>();
             for (int i = 0; i < CLIENTS; i++)
-                uses.add(SteadyUse.requests(carrel.port, host, "/count", over, token, "Origin: http://" + host));
-            uses.add(SteadyUse.fresh(carrel.port, over));
-            for (int i = 0; i < SOCKETS; i++) uses.add(SteadyUse.echo(carrel.webSocket("ada", id, "/echo"), over));
-            uses.add(SteadyUse.stream(carrel.port, host, "/ticks", over, token));
-            uses.forEach(SteadyUse::start);
+                uses.add(ContinuousClient.requests(carrel.port, host, "/count", over, token, "Origin: http://" + host));
+            uses.add(ContinuousClient.newConnections(carrel.port, over));
+            for (int i = 0; i < SOCKETS; i++)
+                uses.add(ContinuousClient.echo(carrel.webSocket("ada", id, "/echo"), over));
+            uses.add(ContinuousClient.stream(carrel.port, host, "/ticks", over, token));
+            uses.forEach(ContinuousClient::start);
             for (int round = 1; round <= ROUNDS; round++) {
-                for (SteadyUse use : uses) use.awaitMore();
+                for (ContinuousClient use : uses) use.awaitProgress();
                 long before = carrel.pid();
-                String said = carrel.upgrade();
-                assertThat(carrel.pid()).as(said).isNotEqualTo(before);
-                for (SteadyUse use : uses) use.awaitMore();
+                String output = carrel.upgrade();
+                assertThat(carrel.pid()).as(output).isNotEqualTo(before);
+                for (ContinuousClient use : uses) use.awaitProgress();
             }
             over.set(true);
             long counted = 0;
             long longest = 0;
-            for (SteadyUse use : uses) {
+            for (ContinuousClient use : uses) {
                 use.join();
                 if (use.name().startsWith("requests")) counted += use.done();
                 longest = Math.max(longest, use.longestMillis());
             }
             System.out.println("hot restart rounds=" + ROUNDS + " requests=" + counted + " longest_wait_ms=" + longest);
-            assertThat(uses).allSatisfy(use -> assertThat(use.troubles()).isEmpty());
+            assertThat(uses).allSatisfy(use -> assertThat(use.failures()).isEmpty());
             assertThat(carrel.raw("ada", id, "GET", "/count", "")).contains("\"count\":" + counted);
             assertThat(pid(carrel.raw("ada", id, "GET", "/who", ""))).isEqualTo(pid(who));
         } catch (AssertionError failure) {
-            throw carrel.explained(failure);
+            throw carrel.withLogs(failure);
         }
     }
 

@@ -14,12 +14,12 @@ import org.carrel.support.Needs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The file server of one user's home has stopped answering.
+/// Tests the behavior when the file server for a user's home directory stops responding.
 @Tag("slow")
 @Needs({Needs.Thing.FUSE, Needs.Thing.PERL})
 class HungHomeTest {
     @Test
-    void one_home_that_hangs_is_told_to_its_user_and_felt_by_nobody_else() throws Exception {
+    void a_hung_home_is_reported_to_its_user_and_affects_nobody_else() throws Exception {
         String settings = """
                 node: {name: n1, capacity: {memory: 1G, cpu: 8, starts: 1}}
                 apps:
@@ -33,8 +33,8 @@ class HungHomeTest {
             JsonNode bens = carrel.start("ben", "stub", "before");
             List<String> hanging = new ArrayList<>();
             try (HungDisk _ = HungDisk.at(home)) {
-                for (String name : List.of("one", "two", "three")) hanging.add(begin(carrel, name));
-                // more than there are places at the gate, and processors
+                for (String name : List.of("one", "two", "three")) hanging.add(requestSession(carrel, name));
+                // The hung starts outnumber both the permitted concurrent starts and the processors.
                 carrel.start("ben", "stub", "meanwhile");
                 carrel.start("ada", "stub", "without-files");
                 carrel.send(
@@ -44,16 +44,16 @@ class HungHomeTest {
                     assertThat(carrel.awaitState("ada", id, "ended").toString())
                             .contains(home.toString())
                             .contains("is not responding");
-                assertThat(troubles(carrel)).contains(home.toString());
+                assertThat(alerts(carrel)).contains(home.toString());
             }
-            RunningCarrel.await("nothing hangs", () -> !troubles(carrel).contains(home.toString()));
+            RunningCarrel.await("nothing hangs", () -> !alerts(carrel).contains(home.toString()));
             carrel.start("ada", "desk", "after");
             assertThat(Files.isDirectory(home)).isTrue();
         }
     }
 
     @Test
-    void when_the_server_of_all_homes_is_away_what_needs_none_starts_and_carrel_does_too() throws Exception {
+    void carrel_and_apps_without_homes_start_while_the_shared_file_server_hangs() throws Exception {
         Path homes = Files.createTempDirectory("homes");
         Files.setPosixFilePermissions(homes, PosixFilePermissions.fromString("rwxr-xr-x"));
         String settings = """
@@ -75,14 +75,14 @@ class HungHomeTest {
         }
     }
 
-    private static String begin(RunningCarrel carrel, String name) throws Exception {
-        HttpResponse<String> begun =
+    private static String requestSession(RunningCarrel carrel, String name) throws Exception {
+        HttpResponse<String> response =
                 carrel.send("ada", "POST", "/api/v1/sessions", "{\"app\":\"desk\",\"name\":\"" + name + "\"}");
-        assertThat(begun.statusCode()).as(begun.body()).isEqualTo(201);
-        return carrel.json(begun.body()).path("id").asText();
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(201);
+        return carrel.json(response.body()).path("id").asText();
     }
 
-    private static String troubles(RunningCarrel carrel) {
+    private static String alerts(RunningCarrel carrel) {
         try {
             return carrel.get("admin", "/api/v1/troubles").toString();
         } catch (Exception e) {

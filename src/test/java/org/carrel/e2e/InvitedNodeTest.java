@@ -13,21 +13,21 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.carrel.cluster.membership.Members;
-import org.carrel.support.Needs;
+import org.carrel.cluster.membership.MemberProcesses;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
+import org.carrel.support.Needs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// `carrel invite` on one machine, `carrel join` on another, then `carrel up` there, as whole programs; nothing but the
-/// token is carried over. It was invited to run sessions and can't do more; and it is shut out.
+/// Tests `carrel invite` on one node, followed by `carrel join` and `carrel up` on another. Only the token is
+/// transferred between them. The invited node may only run sessions, and can be revoked.
 @Tag("slow")
 @Needs(Needs.Thing.ROOT)
 class InvitedNodeTest {
-    private static final String NET = Members.freeNet();
+    private static final String NET = MemberProcesses.loopbackPrefix();
 
     private final List<RunningCarrel> running = new ArrayList<>();
     private Path directory;
@@ -35,7 +35,7 @@ class InvitedNodeTest {
     @BeforeEach
     void makeKey() throws IOException {
         directory = Files.createTempDirectory("cj");
-        ClusterKey.make(directory.resolve("key1"), new ClusterName("lab"), Instant.now());
+        ClusterKey.create(directory.resolve("key1"), new ClusterName("lab"), Instant.now());
     }
 
     @AfterEach
@@ -47,20 +47,21 @@ class InvitedNodeTest {
     }
 
     @Test
-    void a_machine_with_a_token_is_a_member_without_the_cluster_s_keys_and_as_what_it_was_invited() throws Exception {
+    void a_node_joins_with_a_token_without_the_cluster_key_and_only_in_its_invited_role() throws Exception {
         RunningCarrel first = RunningCarrel.up(settings(1, "agent, gateway"));
         running.add(first);
         assertThat(first.send("admin", "POST", "/api/v1/invitations", "{}").statusCode())
                 .as("an administrator of the portal is not enough")
                 .isEqualTo(403);
-        RunningCarrel.Said invited = first.command("invite", "--roles", "agent", "--json");
-        assertThat(invited.status()).as(invited.said()).isZero();
-        String token = new ObjectMapper().readTree(invited.said()).path("token").asText();
+        RunningCarrel.CommandResult invited = first.command("invite", "--roles", "agent", "--json");
+        assertThat(invited.status()).as(invited.output()).isZero();
+        String token =
+                new ObjectMapper().readTree(invited.output()).path("token").asText();
 
         RunningCarrel second = RunningCarrel.prepared(settings(2, "agent"));
-        RunningCarrel.Said joined = second.command("join", token);
-        assertThat(joined.status()).as(joined.said()).isZero();
-        assertThat(joined.said())
+        RunningCarrel.CommandResult joined = second.command("join", token);
+        assertThat(joined.status()).as(joined.output()).isZero();
+        assertThat(joined.output())
                 .contains("of cluster lab")
                 .contains("carrel up --roles agent")
                 .doesNotContain(token);
@@ -73,15 +74,15 @@ class InvitedNodeTest {
         RunningCarrel.await("n2 sees n1", () -> second.nodeStates().equals(both));
         RunningCarrel.await("n1 knows what n2 is", () -> roles(first, "n2").equals(List.of("agent")));
         assertThat(roles(second, "n2")).containsExactly("agent");
-        // what n1 says of itself tells where its door is, too
+        // The status that n1 reports also contains the address of its peer port.
         RunningCarrel.await("n2 knows where n1 is", () -> !roles(second, "n1").isEmpty());
-        RunningCarrel.Said drain = second.command("drain", "n1");
-        assertThat(drain.said()).contains("requires the role gateway");
-        RunningCarrel.Said cant = second.command("invite");
+        RunningCarrel.CommandResult drain = second.command("drain", "n1");
+        assertThat(drain.output()).contains("requires the role gateway");
+        RunningCarrel.CommandResult cant = second.command("invite");
         assertThat(cant.status()).isNotZero();
-        assertThat(cant.said()).contains("run the command on a node that has the key");
-        RunningCarrel.Said revoked = second.command("forget", "n1", "--revoke");
-        assertThat(revoked.said()).contains("run the command on a node that has the key");
+        assertThat(cant.output()).contains("run the command on a node that has the key");
+        RunningCarrel.CommandResult revoked = second.command("forget", "n1", "--revoke");
+        assertThat(revoked.output()).contains("run the command on a node that has the key");
         assertThat(first.command("forget", "n2", "--revoke").status()).isZero();
         RunningCarrel.await("n1 shows nothing of it", () -> first.nodeStates().equals(Map.of("n1", "up")));
         RunningCarrel.await("n2 has lost n1", () -> !second.nodeStates().equals(both));

@@ -10,7 +10,8 @@ import org.carrel.support.tier.DefaultTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A real notebook server with the R kernel, used as its page uses it: REST, then the kernel's WebSocket.
+/// Tests a real notebook server with the R kernel. Like the notebook page, the test uses the REST API and then the
+/// kernel's WebSocket.
 @Tag("real")
 @Needs(Thing.JUPYTER)
 @DefaultTier
@@ -18,7 +19,7 @@ class JupyterTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @Test
-    void one_and_one_is_computed_by_r_through_the_gateway() throws Exception {
+    void the_r_kernel_evaluates_an_expression_through_the_gateway() throws Exception {
         try (RunningCarrel carrel = RunningCarrel.demo()) {
             JsonNode session = carrel.start("ada", "notebook", "default");
             String id = session.get("id").asText();
@@ -29,14 +30,14 @@ class JupyterTest {
             try (RawWebSocket channels =
                     carrel.webSocket("ada", id, prefix + "/api/kernels/" + kernel + "/channels?session_id=test")) {
                 assertThat(channels.isOpen()).as(channels.statusLine).isTrue();
-                channels.sendText(execute("1+1"));
-                // the R kernel displays its results
+                channels.sendText(executeRequest("1+1"));
+                // The R kernel sends its results as display data.
                 String result = channels.await(text -> text.contains("\"display_data\""))
                         .orElseThrow();
                 JsonNode data = JSON.readTree(result).path("content").path("data");
                 assertThat(data.path("text/plain").asText()).isEqualTo("[1] 2");
             }
-            // what a user sends counts as use; it shows with the next sample
+            // User input counts as activity, which appears in the next sample.
             RunningCarrel.await("a sample that saw the input", () -> {
                 try {
                     return carrel.get("ada", "/api/v1/sessions/" + id).hasNonNull("lastInput");
@@ -48,7 +49,7 @@ class JupyterTest {
     }
 
     /// Source: Jupyter messaging protocol 5.3, "execute_request".
-    static String execute(String code) {
+    static String executeRequest(String code) {
         return "{\"header\":{\"msg_id\":\"m1\",\"username\":\"ada\",\"session\":\"test\",\"msg_type\":\"execute_request\","
                 + "\"version\":\"5.3\",\"date\":\"2026-01-01T00:00:00Z\"},\"parent_header\":{},\"metadata\":{},\"channel\":\"shell\","
                 + "\"buffers\":[],\"content\":{\"code\":\"" + code + "\",\"silent\":false,\"store_history\":true,"

@@ -20,8 +20,9 @@ import org.carrel.support.Needs.Thing;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 
-/// SAML by a broker, as the guide has it. One realm of the Keycloak that the scenario `keycloak` starts is the
-/// identity provider. Another has no users, speaks SAML with the first, and OpenID Connect with Carrel.
+/// Tests SAML sign-in through a broker, as the guide describes it. The scenario `keycloak` starts a Keycloak server, in
+/// which one realm acts as the identity provider. A second realm has no users and acts as the broker. It uses SAML with
+/// the first realm and OpenID Connect with Carrel.
 @LongScenario("keycloak")
 @Needs({Thing.ROOT, Thing.CHROMIUM})
 class KeycloakBrokerTest {
@@ -29,12 +30,12 @@ class KeycloakBrokerTest {
     private static final String BROKER = "carrel-broker";
 
     @Test
-    void people_of_a_provider_that_speaks_saml_come_with_their_name_and_groups() throws Exception {
-        try (RunningCarrel carrel = RunningCarrel.upBy(KeycloakBrokerTest::write);
-                KeycloakRealm _ = KeycloakRealm.make(CAMPUS, campus());
-                KeycloakRealm broker = KeycloakRealm.make(BROKER, broker(carrel.portal()));
+    void users_of_a_saml_provider_sign_in_with_their_name_and_groups() throws Exception {
+        try (RunningCarrel carrel = RunningCarrel.upWithSettings(KeycloakBrokerTest::write);
+                KeycloakRealm _ = KeycloakRealm.create(CAMPUS, campus());
+                KeycloakRealm broker = KeycloakRealm.create(BROKER, broker(carrel.portal()));
                 Playwright playwright = Chromium.playwright()) {
-            broker.awaitKnown(carrel.portal(), "uni");
+            broker.awaitDiscovered(carrel.portal(), "uni");
             Page page = Chromium.launch(playwright).newPage();
             page.navigate(carrel.portal() + "/sign-in/uni?next=/");
             page.locator("#social-campus").click();
@@ -99,7 +100,7 @@ class KeycloakBrokerTest {
                    "identityProviderMapper": "saml-advanced-group-idp-mapper",
                    "config": {"syncMode": "INHERIT", "group": "/staff",
                      "attributes": "[{\\"key\\": \\"groups\\", \\"value\\": \\"employees\\"}]"}}]
-                """.formatted(KeycloakRealm.carrel(portal, "uni"), campus, certificate(campus), attributes);
+                """.formatted(KeycloakRealm.carrelClient(portal, "uni"), campus, certificate(campus), attributes);
     }
 
     private static String forEach(String json, String... attributes) {

@@ -45,7 +45,7 @@ class KeycloakClockTest {
 
     @BeforeAll
     void open() throws Exception {
-        // the program gives up root
+        // The directory must stay readable after Carrel drops root privileges.
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         Path secret = Files.writeString(directory.resolve("secret"), KeycloakRealm.SECRET);
         clock = Files.writeString(directory.resolve("clock"), "+0");
@@ -59,14 +59,15 @@ class KeycloakClockTest {
                 "LD_PRELOAD", "/usr/$LIB/faketime/libfaketime.so.1",
                 "FAKETIME_TIMESTAMP_FILE", clock.toString(),
                 "FAKETIME_CACHE_DURATION", "1",
-                // only the time of day: a wait stays as long as it is
+                // Shift only the wall clock, so that timeouts keep their length.
                 "FAKETIME_DONT_FAKE_MONOTONIC", "1",
                 "NO_FAKE_STAT", "1"));
         carrel.startAgain();
-        keycloak = KeycloakRealm.make(REALM, """
+        keycloak = KeycloakRealm.create(REALM, """
                 "users": [%s], "clients": [%s]""".formatted(
-                KeycloakRealm.user("emmy", "Emmy", "N", List.of()), KeycloakRealm.carrel(carrel.portal(), "uni")));
-        keycloak.awaitKnown(carrel.portal(), "uni");
+                        KeycloakRealm.user("emmy", "Emmy", "N", List.of()),
+                        KeycloakRealm.carrelClient(carrel.portal(), "uni")));
+        keycloak.awaitDiscovered(carrel.portal(), "uni");
         playwright = Chromium.playwright();
         browser = Chromium.launch(playwright);
     }
@@ -81,7 +82,7 @@ class KeycloakClockTest {
     private Page signIn(Duration ahead) throws Exception {
         Files.writeString(clock, "+" + ahead.toSeconds());
         Await.until("Carrel's clock is ahead", () -> {
-            Duration off = Duration.between(Instant.now().plus(ahead), served());
+            Duration off = Duration.between(Instant.now().plus(ahead), serverTime());
             return off.abs().toSeconds() < 3;
         });
         Page page = browser.newContext().newPage();
@@ -90,19 +91,19 @@ class KeycloakClockTest {
         return page;
     }
 
-    private Instant served() throws Exception {
+    private Instant serverTime() throws Exception {
         URLConnection asked =
                 URI.create(carrel.portal() + "/health/live").toURL().openConnection();
         return Instant.ofEpochMilli(asked.getDate());
     }
 
     @Test
-    void a_clock_that_is_11_seconds_off_lets_people_in() throws Exception {
+    void sign_in_succeeds_with_a_clock_skew_of_11_seconds() throws Exception {
         assertThat(signIn(Duration.ofSeconds(11)).locator(".who")).hasText("emmy");
     }
 
     @Test
-    void when_it_is_15_minutes_off_people_read_both_times() throws Exception {
+    void a_clock_skew_of_15_minutes_shows_an_error_with_both_times() throws Exception {
         assertThat(signIn(Duration.ofMinutes(15)).locator("#alert"))
                 .containsText(Pattern.compile("The clock of University shows .+, but this server’s clock shows .+"));
     }

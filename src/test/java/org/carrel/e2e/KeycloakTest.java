@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/// OpenID Connect with a real Keycloak, which the scenario `keycloak` starts. The second gateway begins each sign-in,
-/// and the first one, which Keycloak knows, finishes it.
+/// Tests OpenID Connect with a real Keycloak server, which the scenario `keycloak` starts. Each sign-in starts on the
+/// second gateway and completes on the first, which is registered with Keycloak.
 @LongScenario("keycloak")
 @Needs({Thing.ROOT, Thing.CHROMIUM})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -54,7 +54,7 @@ class KeycloakTest {
 
     @BeforeAll
     void open() throws Exception {
-        // the program gives up root
+        // The directory must stay readable after Carrel drops root privileges.
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         Path secret = Files.writeString(directory.resolve("secret"), KeycloakRealm.SECRET);
         int nobody = FreePort.next();
@@ -69,13 +69,14 @@ class KeycloakTest {
                         KeycloakRealm.issuer(REALM),
                         portal,
                         nobody));
-        keycloak = KeycloakRealm.make(REALM, settings(first().portal()));
-        for (RunningCarrel gateway : cluster.nodes()) keycloak.awaitKnown(gateway.portal(), "uni");
+        keycloak = KeycloakRealm.create(REALM, settings(first().portal()));
+        for (RunningCarrel gateway : cluster.nodes()) keycloak.awaitDiscovered(gateway.portal(), "uni");
         playwright = Chromium.playwright();
         browser = Chromium.launch(playwright);
     }
 
-    /// An access token ends soon, so that Carrel soon asks for another, and hears what became of its user.
+    /// Returns the realm settings. Access tokens are short-lived, so that Carrel refreshes them often and quickly
+    /// learns of changes to a user.
     private static String settings(String portal) {
         List<String> institutes =
                 IntStream.range(0, 300).mapToObj(n -> "institute-" + n).toList();
@@ -98,7 +99,7 @@ class KeycloakTest {
                                         "Many",
                                         "Groups",
                                         institutes.stream().map("/"::concat).toList())),
-                        KeycloakRealm.carrel(portal, "uni", "named"));
+                        KeycloakRealm.carrelClient(portal, "uni", "named"));
     }
 
     private RunningCarrel first() {
@@ -128,12 +129,12 @@ class KeycloakTest {
         context.close();
     }
 
-    private void begin(Page tab, String provider, String next) {
+    private void startSignIn(Page tab, String provider, String next) {
         tab.navigate(last().portal() + "/sign-in/" + provider + "?next=" + next);
     }
 
     private void signIn(String user, String next) {
-        begin(page, "uni", next);
+        startSignIn(page, "uni", next);
         KeycloakRealm.signIn(page, user);
     }
 
@@ -141,12 +142,12 @@ class KeycloakTest {
         return context.request().get(gateway.portal() + "/api/v1/me").text();
     }
 
-    private boolean isOut() {
+    private boolean isSignedOut() {
         return cluster.nodes().stream().allMatch(gateway -> me(gateway).contains("\"status\":401"));
     }
 
     @Test
-    void lands_in_the_app_whose_link_was_clicked_through_another_gateway() {
+    void sign_in_through_another_gateway_opens_the_requested_app() {
         signIn("emmy", "/app/hello");
         page.waitForURL(APP);
     }
@@ -159,13 +160,13 @@ class KeycloakTest {
     }
 
     @Test
-    void sign_out_ends_both_without_a_question() {
+    void sign_out_also_ends_the_keycloak_session_without_confirmation() {
         signIn("emmy", "/");
         signOut();
     }
 
     @Test
-    void somebody_in_300_groups_signs_in_with_those_that_count_and_out() {
+    void a_user_in_300_groups_signs_in_with_only_the_mapped_groups_and_signs_out() {
         signIn("many", "/");
         assertThat(page.locator(".who")).hasText("many");
         assertThat(me(first())).contains("\"groups\":[\"many\"]");
@@ -176,39 +177,39 @@ class KeycloakTest {
         page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("Sign out"))
                 .click();
         page.waitForURL(SIGNED_OUT);
-        begin(page, "uni", "/");
+        startSignIn(page, "uni", "/");
         assertThat(page.locator("#username")).isVisible();
     }
 
     @Test
     void two_tabs_sign_in_at_once() {
         Page other = context.newPage();
-        begin(page, "uni", "/app/hello");
-        begin(other, "uni", "/cluster");
+        startSignIn(page, "uni", "/app/hello");
+        startSignIn(other, "uni", "/cluster");
         KeycloakRealm.signIn(page, "emmy");
         page.waitForURL(APP);
-        // it knows by now who it is, or asks
+        // Keycloak either recognizes the user by now or shows its sign-in form.
         other.reload();
         if (other.locator("#username").isVisible()) KeycloakRealm.signIn(other, "emmy");
         other.waitForURL(Pattern.compile(".*/cluster$"));
     }
 
     @Test
-    void a_name_with_a_comma_a_capital_and_an_umlaut() {
-        begin(page, "named", "/");
+    void normalizes_a_name_with_a_comma_a_capital_and_an_umlaut() {
+        startSignIn(page, "named", "/");
         KeycloakRealm.signIn(page, "ben");
         assertThat(page.locator(".who")).hasText(Pattern.compile("ben[a-z.-]*mueller[a-z.-]*"));
     }
 
     @Test
-    void a_provider_that_is_down_is_named() {
-        begin(page, "down", "/");
+    void the_error_names_the_provider_that_is_down() {
+        startSignIn(page, "down", "/");
         assertThat(page.locator("#alert")).containsText("Museum is not responding");
     }
 
-    /// How soon after the news is told, not asserted.
+    /// The delay between Carrel's learning of the change and the sign-out is printed but not asserted.
     @Test
-    void who_is_disabled_there_is_out_here_open_pages_included() throws Exception {
+    void a_user_disabled_in_keycloak_is_signed_out_including_open_pages() throws Exception {
         signIn("cleo", "/app/hello");
         page.waitForURL(APP);
         Page home = context.newPage();
@@ -220,16 +221,16 @@ class KeycloakTest {
                 Duration.ofMinutes(1),
                 () -> cluster.nodes().stream()
                         .anyMatch(gateway -> gateway.outputText().contains("did not confirm the account user=cleo")));
-        long heard = System.nanoTime();
+        long detectedNanos = System.nanoTime();
         home.waitForURL(SIGN_IN);
-        // nobody can work on it any more: the bar's card lies over the app
+        // The toolbar's dialog covers the app, which blocks further use.
         page.waitForFunction("document.elementFromPoint(innerWidth / 2, innerHeight / 2).localName === 'carrel-bar'");
-        System.out.println("out of both pages after " + (System.nanoTime() - heard) / 1_000_000 + " ms");
-        assertThat(isOut()).isTrue();
+        System.out.println("out of both pages after " + (System.nanoTime() - detectedNanos) / 1_000_000 + " ms");
+        assertThat(isSignedOut()).isTrue();
     }
 
     @Test
-    void who_is_signed_out_by_an_administrator_there_is_out_at_every_gateway() throws Exception {
+    void a_user_signed_out_by_a_keycloak_administrator_is_signed_out_on_every_gateway() throws Exception {
         signIn("dora", "/");
         Page other = context.newPage();
         other.navigate(last().portal());
@@ -237,17 +238,17 @@ class KeycloakTest {
         keycloak.signOut("dora");
         page.waitForURL(SIGN_IN);
         other.waitForURL(SIGN_IN);
-        assertThat(isOut()).isTrue();
+        assertThat(isSignedOut()).isTrue();
     }
 
     @Test
-    void who_signs_out_in_another_application_is_out_here_too() {
+    void signing_out_of_another_application_also_signs_out_of_carrel() {
         signIn("evan", "/");
         assertThat(page.locator(".who")).hasText("evan");
         Page other = context.newPage();
-        other.navigate(keycloak.signOutOf("library"));
+        other.navigate(keycloak.signOutUrl("library"));
         other.locator("#kc-logout").click();
         page.waitForURL(SIGN_IN);
-        assertThat(isOut()).isTrue();
+        assertThat(isSignedOut()).isTrue();
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// With a real OpenLDAP.
+/// Tests sign-in against a real OpenLDAP server.
 @Needs({SLAPD, PERL})
 class LdapUsersTest extends DirectoryContract {
     @TempDir
@@ -54,16 +54,16 @@ class LdapUsersTest extends DirectoryContract {
     }
 
     @Test
-    void the_users_file_lets_an_administrator_in_while_the_directory_is_down() throws Exception {
+    void an_administrator_from_the_users_file_can_sign_in_while_ldap_is_down() throws Exception {
         slapd.close();
-        try (RunningCarrel carrel = RunningCarrel.upBy(this::write)) {
+        try (RunningCarrel carrel = RunningCarrel.upWithSettings(this::writeSettings)) {
             assertThat(carrel.get("admin", "/api/v1/me").path("admin").asBoolean())
                     .isTrue();
         }
     }
 
     @Override
-    String provider() {
+    String providerSettings() {
         return """
                       servers: ["%s"]
                       base: %s
@@ -72,7 +72,7 @@ class LdapUsersTest extends DirectoryContract {
     }
 
     @Override
-    Path authority() {
+    Path caCertificate() {
         return slapd.authority();
     }
 

@@ -30,34 +30,36 @@ import org.carrel.support.Postgres;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The ledger of a real run against what its launcher logged and the kernel showed: sessions come and go, one ends
-/// by itself, and Carrel is killed and started again meanwhile. `-Dcarrel.seconds=600` runs the long form.
+/// Compares the usage ledger of a real run with the launcher's log and the kernel's process table. During the run,
+/// sessions start and stop, one session exits unexpectedly, and Carrel is killed and restarted. Use
+/// `-Dcarrel.seconds=600` for the long run.
 @Tag("slow")
 @Needs({Thing.POSTGRES, Thing.PERL})
 class LedgerRunTest {
     private static final Duration RUN = Duration.ofSeconds(Integer.getInteger("carrel.seconds", 40));
-    /// Only the long form, which has the machine to itself, says how near to each other two programs see a moment.
+    /// Whether to assert tight timing tolerances. Only the long run does so, because it has the machine to itself.
     private static final boolean TIMED = Integer.getInteger("carrel.seconds") != null;
 
     private static final long BETWEEN_STARTS = 1;
     private static final String SUMS =
             "select subject, sum(ended - began) / 1000.0 from spell where state <> 'waiting' group by subject";
-    /// An agent looks once a second whether what nobody stopped still runs.
-    private static final double LOOK = 1;
+    /// The interval, in seconds, at which an agent checks whether a session's process has exited by itself.
+    private static final double POLL_SECONDS = 1;
 
-    /// of the ledger's and the log's times, seconds
+    /// The rounding error of the timestamps in the ledger and the log, in seconds.
     private static final double ROUNDING = 0.005;
 
-    /// @param lastSeen its process, which is looked at every few milliseconds
+    /// One observed session.
+    /// @param lastSeen when the session's process was last seen alive; it is polled every few milliseconds
     private record Run(String session, String user, long pid, Instant asked, CompletableFuture<Instant> lastSeen) {}
 
     private final List<Run> runs = new ArrayList<>();
 
     @Test
-    void each_session_has_the_time_of_its_process_in_the_file_and_in_postgresql() throws Exception {
+    void sqlite_and_postgresql_both_record_the_actual_run_time_of_each_session() throws Exception {
         try (Postgres postgres = Postgres.open();
                 RunningCarrel carrel = carrel(postgres)) {
-            live(carrel);
+            runWorkload(carrel);
             carrel.stop();
             Map<String, JsonNode> started = lines(carrel, "session process started");
             Map<String, JsonNode> ended = lines(carrel, "session ended");
@@ -72,7 +74,7 @@ class LedgerRunTest {
                 double ran = surely + start.get("took_ms").asLong() / 1000.0;
                 all += ran;
                 System.out.printf("%s ran %.3f s and has %.3f s%n", run.session(), ran, written.get(run.session()));
-                double late = run == runs.getLast() ? LOOK : 0;
+                double late = run == runs.getLast() ? POLL_SECONDS : 0;
                 assertThat(written.get(run.session()))
                         .as(run.toString())
                         .isBetween(surely - ROUNDING, atMost + ROUNDING);
@@ -82,7 +84,7 @@ class LedgerRunTest {
             }
             double sum = byUser.values().stream().mapToDouble(it -> it).sum();
             System.out.printf("%d sessions ran %.3f s and have %.3f s%n", runs.size(), all, sum);
-            if (TIMED) assertThat(sum).isCloseTo(all, within(LOOK + 0.05 * runs.size()));
+            if (TIMED) assertThat(sum).isCloseTo(all, within(POLL_SECONDS + 0.05 * runs.size()));
             carrel.startAgain();
             for (JsonNode line : carrel.get("admin", "/api/v1/usage").path("items"))
                 assertThat(line.path("bootingSeconds").asDouble()
@@ -106,13 +108,13 @@ class LedgerRunTest {
         return carrel;
     }
 
-    private void live(RunningCarrel carrel) throws Exception {
+    private void runWorkload(RunningCarrel carrel) throws Exception {
         long sessions = RUN.toSeconds() / BETWEEN_STARTS;
         for (int i = 0; i < sessions; i++) {
-            begin(carrel, i % 2 == 0 ? "ada" : "ben", "s" + i);
+            startSession(carrel, i % 2 == 0 ? "ada" : "ben", "s" + i);
             if (i >= 2) stop(carrel, runs.get(i - 2));
             if (i == sessions / 2) {
-                // a stop that was answered within the last moments may be forgotten
+                // A crash may lose a stop request that was acknowledged just before it.
                 for (Run stopped : runs.subList(0, i - 1)) awaitEndWritten(carrel, stopped);
                 carrel.kill9();
                 carrel.startAgain();
@@ -133,14 +135,14 @@ class LedgerRunTest {
                         .anyMatch(line -> line.contains("\"session ended\"") && line.contains(run.session())));
     }
 
-    private void begin(RunningCarrel carrel, String user, String name) throws Exception {
+    private void startSession(RunningCarrel carrel, String user, String name) throws Exception {
         Instant asked = Instant.now();
         JsonNode session = carrel.start(user, "files", name);
         long pid = session.get("pid").asLong();
         CompletableFuture<Instant> lastSeen = new CompletableFuture<>();
         Thread.ofVirtual().start(() -> {
             Instant seen = asked;
-            for (Instant now = Instant.now(); runs(pid); now = Instant.now()) {
+            for (Instant now = Instant.now(); isRunning(pid); now = Instant.now()) {
                 seen = now;
                 LockSupport.parkNanos(10_000_000);
             }
@@ -153,8 +155,8 @@ class LedgerRunTest {
         carrel.send("admin", "DELETE", "/api/v1/sessions/" + run.session(), "");
     }
 
-    /// A zombie doesn't.
-    private static boolean runs(long pid) {
+    /// Returns whether the process exists and is not a zombie.
+    private static boolean isRunning(long pid) {
         try {
             String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
             return stat.charAt(stat.lastIndexOf(')') + 2) != 'Z';
@@ -163,7 +165,7 @@ class LedgerRunTest {
         }
     }
 
-    /// Of the log, by session.
+    /// Returns the log entries with the given message, by session ID.
     private static Map<String, JsonNode> lines(RunningCarrel carrel, String message) throws IOException {
         Map<String, JsonNode> lines = new HashMap<>();
         for (String text : Files.readAllLines(carrel.output())) {

@@ -25,11 +25,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What limits look like to those who meet them, on the whole program.
+/// Tests end to end what users see in the browser when they reach a limit.
 @Tag("browser")
 @Needs({Thing.PERL, Thing.CHROMIUM})
 class LimitsInBrowserTest {
-    private static final double SLOW = 60_000;
+    private static final double TIMEOUT_MILLIS = 60_000;
 
     private static Playwright playwright;
     private static Browser browser;
@@ -42,8 +42,8 @@ class LimitsInBrowserTest {
         playwright = Chromium.playwright();
         browser = Chromium.launchShell(playwright);
         carrel = RunningCarrel.prepared("groups: {admin: {per-user: 1}}\nnode: {capacity: {gpus: 1}}\n");
-        offer("desk", "title: Desk, sessions: 2");
-        offer("lab", "title: Lab, choices: {size: {options: {small: , large: {title: With a GPU, gpus: 1}}}}");
+        installApp("desk", "title: Desk, sessions: 2");
+        installApp("lab", "title: Lab, choices: {size: {options: {small: , large: {title: With a GPU, gpus: 1}}}}");
         carrel.startAgain();
     }
 
@@ -60,32 +60,33 @@ class LimitsInBrowserTest {
     }
 
     @Test
-    void one_ends_an_own_session_instead_and_others_stand_in_line() throws Exception {
+    void a_user_at_the_limit_can_stop_a_session_and_other_users_are_queued() throws Exception {
         String first = carrel.start("admin", "desk", "default").get("id").asText();
         carrel.start("ada", "desk", "default");
 
         Page admin = signedIn(browser, carrel, "admin");
         admin.navigate(carrel.portal() + "/app/desk/second");
         assertThat(admin.locator("h1")).hasText("You have reached your limit");
-        Assertions.assertThat(Chromium.barriers(admin.mainFrame())).isEmpty();
+        Assertions.assertThat(Chromium.accessibilityViolations(admin.mainFrame()))
+                .isEmpty();
         admin.getByText("Stop and continue").click();
         button(admin, "Stop session").click();
-        awaitDesk(admin);
+        awaitAppPage(admin);
         Assertions.assertThat(admin.url()).doesNotContain(first);
 
         Page ben = signedIn(browser, carrel, "ben");
         ben.navigate(carrel.portal() + "/app/desk");
         Locator place = ben.locator("h1");
-        assertThat(place).hasText("You are next in line", new HasTextOptions().setTimeout(SLOW));
+        assertThat(place).hasText("You are next in line", new HasTextOptions().setTimeout(TIMEOUT_MILLIS));
         ben.reload();
-        assertThat(place).hasText("You are next in line", new HasTextOptions().setTimeout(SLOW));
-        // whoever looks at something else meanwhile keeps the place
+        assertThat(place).hasText("You are next in line", new HasTextOptions().setTimeout(TIMEOUT_MILLIS));
+        // A user who switches to another tab keeps the position in the queue.
         ben.context().newPage().navigate("about:blank");
         String running = carrel.get("admin", "/api/v1/sessions?state=ready")
                 .at("/items/0/id")
                 .asText();
         carrel.send("admin", "DELETE", "/api/v1/sessions/" + running, "");
-        awaitDesk(ben);
+        awaitAppPage(ben);
     }
 
     @Test
@@ -98,21 +99,21 @@ class LimitsInBrowserTest {
                 .click();
         Locator large = ben.getByLabel("With a GPU");
         assertThat(ben.getByText("you would be number 1 in line")).isVisible();
-        Assertions.assertThat(Chromium.barriers(ben.mainFrame())).isEmpty();
+        Assertions.assertThat(Chromium.accessibilityViolations(ben.mainFrame())).isEmpty();
         large.check();
         button(ben, "Start").click();
-        assertThat(ben.locator("h1")).hasText("You are next in line", new HasTextOptions().setTimeout(SLOW));
+        assertThat(ben.locator("h1")).hasText("You are next in line", new HasTextOptions().setTimeout(TIMEOUT_MILLIS));
         String taken =
                 carrel.get("ada", "/api/v1/sessions?app=lab").at("/items/0/id").asText();
         carrel.send("ada", "DELETE", "/api/v1/sessions/" + taken, "");
-        awaitDesk(ben);
+        awaitAppPage(ben);
         Assertions.assertThat(ben.url()).endsWith("?size=large");
         JsonNode own = carrel.get("ben", "/api/v1/sessions?app=lab").at("/items/0");
         Assertions.assertThat(own.at("/choices/size").asText()).isEqualTo("large");
         Assertions.assertThat(own.at("/gpus/0").asText()).isEqualTo("0");
     }
 
-    private static void offer(String name, String settings) throws Exception {
+    private static void installApp(String name, String settings) throws Exception {
         Path app = Files.createDirectory(carrel.apps().resolve(name));
         Files.setPosixFilePermissions(app, PosixFilePermissions.fromString("rwxr-xr-x"));
         Path program = Files.copy(Path.of("src/test/resources/apps/desk/serve.pl"), app.resolve("serve.pl"));
@@ -124,13 +125,13 @@ class LimitsInBrowserTest {
 
     private Page signedIn(Browser browser, RunningCarrel carrel, String user) {
         BrowserContext context = browser.newContext(new Browser.NewContextOptions().setLocale("en"));
-        context.setDefaultTimeout(SLOW);
+        context.setDefaultTimeout(TIMEOUT_MILLIS);
         Page page = console.watch(context).newPage();
-        Visit.signIn(page, carrel, user);
+        PortalSignInSteps.signIn(page, carrel, user);
         return page;
     }
 
-    private static void awaitDesk(Page page) {
+    private static void awaitAppPage(Page page) {
         page.waitForURL(Pattern.compile("http://[a-z2-7]{16}\\.localhost.*"));
         page.getByText(Pattern.compile("desk \\d+ of")).first().waitFor();
     }

@@ -26,17 +26,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A live Shiny page in a real browser, while the program between it and R is killed with -9 again and again: one Shiny
-/// session by R's own count, each click counted once, each output shown once, each upload there once.
+/// Tests a live Shiny page in a real browser while Carrel is repeatedly killed with SIGKILL. R must see a single Shiny
+/// session, and each click, output and upload must be delivered exactly once.
 ///
-/// Rounds: `-Dcarrel.rounds=120` for the long form; each third in a burst of outputs, each third in an upload.
+/// A third of the kills happen during a burst of outputs, and another third during an upload. Use `-Dcarrel.rounds=120`
+/// for the long run.
 @Tag("browser")
 @Tag("slow")
 @Needs({Thing.R, Thing.CHROMIUM})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LinkTest {
     private static final int ROUNDS = Integer.getInteger("carrel.rounds", 3);
-    private static final double SLOW = 120_000;
+    private static final double TIMEOUT_MILLIS = 120_000;
     private static final int BURST = 1000;
     private static final int UPLOAD = 20 << 20;
 
@@ -50,7 +51,7 @@ class LinkTest {
     void open() throws Exception {
         demo = new DemoInBrowser();
         carrel = demo.carrel;
-        TestApp.drop(carrel, "link/desk");
+        TestApp.install(carrel, "link/desk");
     }
 
     @AfterAll
@@ -60,7 +61,7 @@ class LinkTest {
 
     @Test
     @DefaultTier
-    void a_page_survives_every_death_of_the_front() throws Exception {
+    void a_page_survives_every_crash_of_the_gateway() throws Exception {
         long seed = Long.getLong("carrel.seed", System.nanoTime());
         Random random = new Random(seed);
         Path file = directory.resolve("upload");
@@ -73,7 +74,7 @@ class LinkTest {
         int clicks = 0;
         int ticks = 0;
         int uploads = 0;
-        try (Page page = desk("ada")) {
+        try (Page page = openApp("ada")) {
             slowUploads(page);
             for (int round = 0; round < ROUNDS; round++) {
                 String what = "seed " + seed + ", round " + round;
@@ -86,7 +87,8 @@ class LinkTest {
                 }
                 page.locator("#count").click();
                 clicks++;
-                TimeUnit.MILLISECONDS.sleep(random.nextInt(1200)); // no wait: the moment of the kill is what varies
+                // This sleep only randomizes the time of the kill.
+                TimeUnit.MILLISECONDS.sleep(random.nextInt(1200));
                 int before = resumes(page);
                 carrel.kill9();
                 for (int i = random.nextInt(4); i > 0; i--) {
@@ -119,10 +121,10 @@ class LinkTest {
                 resumed.size(), ROUNDS, resumed.get(resumed.size() / 2), resumed.getLast());
     }
 
-    /// Another salt in the users file signs everybody out while the front is away.
+    /// The users file is recreated with new salts during the outage, which signs out all users.
     @Test
-    void a_page_whose_user_was_signed_out_in_a_cut_says_so_and_goes_on_after_signing_in_again() throws Exception {
-        try (Page page = desk("ben")) {
+    void a_page_reports_a_sign_out_during_an_outage_and_resumes_after_a_new_sign_in() throws Exception {
+        try (Page page = openApp("ben")) {
             page.locator("#count").click();
             assertThat(page.locator("#page")).hasText("1", within());
             int before = resumes(page);
@@ -130,12 +132,12 @@ class LinkTest {
             Files.delete(carrel.state().resolve("demo/n1/users"));
             page.locator("#count").click();
             carrel.startAgain();
-            page.waitForFunction("() => window.links.at(-1).state === 'signed-out'", null, patience());
+            page.waitForFunction("() => window.links.at(-1).state === 'signed-out'", null, waitOptions());
             page.waitForFunction(
                     "() => document.elementFromPoint(innerWidth / 2, innerHeight / 2)?.localName === 'carrel-bar'",
                     null,
-                    patience());
-            // the card has the keyboard: its first way out is a sign-in beside this page
+                    waitOptions());
+            // The dialog has the keyboard focus, and its first action opens the sign-in page in another tab.
             Page beside = page.context().waitForPage(() -> {
                 page.keyboard().press("Tab");
                 page.keyboard().press("Enter");
@@ -148,20 +150,20 @@ class LinkTest {
             page.waitForFunction(
                     "() => document.elementFromPoint(innerWidth / 2, innerHeight / 2)?.localName !== 'carrel-bar'",
                     null,
-                    patience());
+                    waitOptions());
             beside.close();
         }
     }
 
-    private Page desk(String user) {
+    private Page openApp(String user) {
         Page page = demo.newVisitor().newPage();
-        Visit.signIn(page, carrel, user);
+        PortalSignInSteps.signIn(page, carrel, user);
         page.navigate(carrel.portal() + "/app/desk");
         assertThat(page.locator("#page")).hasText("0", within());
         return page;
     }
 
-    /// On loopback an upload would be over before anybody could cut it.
+    /// Throttles uploads, because on the loopback interface they would finish before they could be interrupted.
     private static void slowUploads(Page page) {
         var protocol = page.context().newCDPSession(page);
         protocol.send("Network.enable");
@@ -178,7 +180,7 @@ class LinkTest {
             page.waitForFunction(
                     "(before) => window.links.filter((l) => l.state === 'resumed').length > before",
                     before,
-                    patience());
+                    waitOptions());
         } catch (TimeoutError never) {
             throw new AssertionError(
                     what + ": " + page.evaluate("() => JSON.stringify(window.links)") + "\n" + carrel.outputText(),
@@ -198,14 +200,14 @@ class LinkTest {
     /// The timeout applies to each step, because the time for a whole burst depends on the CPU share that R gets.
     private static void awaitTicks(Page page, int ticks) {
         for (int count = Math.max(0, ticks - BURST); count <= ticks; count += BURST / 20)
-            page.waitForFunction("count => window.ticks.length > count", count, patience());
+            page.waitForFunction("count => window.ticks.length > count", count, waitOptions());
     }
 
-    private static Page.WaitForFunctionOptions patience() {
-        return new Page.WaitForFunctionOptions().setTimeout(SLOW);
+    private static Page.WaitForFunctionOptions waitOptions() {
+        return new Page.WaitForFunctionOptions().setTimeout(TIMEOUT_MILLIS);
     }
 
     private static LocatorAssertions.HasTextOptions within() {
-        return new LocatorAssertions.HasTextOptions().setTimeout(SLOW);
+        return new LocatorAssertions.HasTextOptions().setTimeout(TIMEOUT_MILLIS);
     }
 }

@@ -14,46 +14,50 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.carrel.support.FreePort;
-import org.carrel.support.ProgramJar;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
+import org.carrel.support.FreePort;
+import org.carrel.support.ProgramJar;
 
-/// Programs with one cluster key, each at an address of this machine: `n1`, `n2` and so on, with the app `hello` and
-/// the same users.
+/// Runs a cluster of Carrel processes named `n1`, `n2` and so on, each on its own loopback address. All nodes have the
+/// same cluster key, the same users and the app `hello`.
 final class LocalCluster implements AutoCloseable {
-    private final Path above;
+    private final Path directory;
     private final UnaryOperator<String> signIn;
-    private final String more;
+    private final String extraSettings;
     private final List<RunningCarrel> nodes = new ArrayList<>();
 
-    /// @param network three numbers and a dot, of one test alone: another one may run beside it
+    /// Starts a cluster.
+    /// @param network the first three octets and a dot; must be unique to the test, because tests may run
+    ///     concurrently
     LocalCluster(String network, int count) throws Exception {
         this(network, count, portal -> "");
     }
 
-    /// @param signIn more settings of that section, for all nodes, by the first one's portal
+    /// Starts a cluster with additional sign-in settings.
+    /// @param signIn returns those settings for all nodes, given the first node's portal URL
     LocalCluster(String network, int count, UnaryOperator<String> signIn) throws Exception {
         this(network, count, signIn, "");
     }
 
-    /// @param more lines of the settings of all nodes; they may go on with `apps`, by two blanks
-    LocalCluster(String network, int count, UnaryOperator<String> signIn, String more) throws Exception {
+    /// Starts a cluster with additional settings.
+    /// @param extraSettings YAML lines for all nodes; lines indented by two spaces continue the `apps` section
+    LocalCluster(String network, int count, UnaryOperator<String> signIn, String extraSettings) throws Exception {
         this.signIn = signIn;
-        this.more = more;
-        above = Files.createTempDirectory(Path.of("/tmp"), "ck");
-        // as /etc/carrel is: that there is a key anybody may see
-        Files.setPosixFilePermissions(above, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Path hello = Files.copy(Path.of(ProgramJar.classPath().split(":")[0]), above.resolve("hello.jar"));
+        this.extraSettings = extraSettings;
+        directory = Files.createTempDirectory(Path.of("/tmp"), "ck");
+        // Use the permissions of /etc/carrel, where any user can see that a key exists.
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Path hello = Files.copy(Path.of(ProgramJar.classPath().split(":")[0]), directory.resolve("hello.jar"));
         Files.setPosixFilePermissions(hello, PosixFilePermissions.fromString("rw-r--r--"));
-        ClusterKey.make(above.resolve("key"), new ClusterName("lab"), Instant.now());
-        List<String> doors = new ArrayList<>();
-        for (int i = 1; i <= count; i++) doors.add(network + i + ":" + FreePort.next());
+        ClusterKey.create(directory.resolve("key"), new ClusterName("lab"), Instant.now());
+        List<String> peerAddresses = new ArrayList<>();
+        for (int i = 1; i <= count; i++) peerAddresses.add(network + i + ":" + FreePort.next());
         try {
-            for (int i = 0; i < count; i++) open(i + 1, doors, hello);
+            for (int i = 0; i < count; i++) open(i + 1, peerAddresses, hello);
             awaitUp();
         } catch (Exception | Error failed) {
-            // the next test would find its addresses taken
+            // Otherwise the next test would find the addresses in use.
             for (RunningCarrel node : nodes.reversed()) node.kill9();
             throw failed;
         }
@@ -70,10 +74,10 @@ final class LocalCluster implements AutoCloseable {
             });
     }
 
-    private void open(int number, List<String> doors, Path hello) throws Exception {
-        String door = doors.get(number - 1);
-        String peers = doors.stream()
-                .filter(other -> !other.equals(door))
+    private void open(int number, List<String> peerAddresses, Path hello) throws Exception {
+        String peerAddress = peerAddresses.get(number - 1);
+        String peers = peerAddresses.stream()
+                .filter(other -> !other.equals(peerAddress))
                 .map(other -> '"' + other + '"')
                 .collect(Collectors.joining(", "));
         RunningCarrel node = RunningCarrel.prepared("""
@@ -83,15 +87,16 @@ final class LocalCluster implements AutoCloseable {
                   hello: {kind: web, command: [%s, -Xmx64m, -cp, %s, org.carrel.tools.hello.Hello, --socket, "{socket}"]}
                 """.formatted(
                                 number,
-                                above.resolve("key"),
-                                door.substring(0, door.indexOf(':')),
-                                door.substring(door.indexOf(':') + 1),
+                                directory.resolve("key"),
+                                peerAddress.substring(0, peerAddress.indexOf(':')),
+                                peerAddress.substring(peerAddress.indexOf(':') + 1),
                                 peers,
                                 Path.of(System.getProperty("java.home"), "bin", "java"),
                                 hello)
-                + more);
+                + extraSettings);
         if (!nodes.isEmpty()) {
-            // so that a sign-in at one is one at the others: its cookie names the account's password
+            // Copy the users file so that a sign-in is valid on all nodes, because the cookie is bound to the password
+            // hash.
             Path users = node.state().resolve("users");
             Files.copy(nodes.getFirst().state().resolve("users"), users, StandardCopyOption.REPLACE_EXISTING);
             Files.setPosixFilePermissions(users, PosixFilePermissions.fromString("rw-r--r--"));
@@ -114,7 +119,7 @@ final class LocalCluster implements AutoCloseable {
     @Override
     public void close() throws Exception {
         for (RunningCarrel node : nodes.reversed()) node.close();
-        try (Stream<Path> all = Files.walk(above)) {
+        try (Stream<Path> all = Files.walk(directory)) {
             for (Path path : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(path);
         }
     }

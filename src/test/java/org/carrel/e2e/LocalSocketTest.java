@@ -10,13 +10,13 @@ import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.Test;
 
-/// Whoever runs a Carrel looks after it from a shell of its machine, without a password or a token.
+/// Tests that an operator can administer Carrel from a shell on its machine without a password or token.
 @Needs(Thing.PERL)
 class LocalSocketTest {
     @Test
-    void commands_on_the_machine_need_no_token_and_stand_in_the_audit_log() throws Exception {
+    void local_commands_need_no_token_and_are_recorded_in_the_audit_log() throws Exception {
         try (RunningCarrel carrel = RunningCarrel.up("")) {
-            TestApp.drop(carrel, "apps/traffic");
+            TestApp.install(carrel, "apps/traffic");
             String id = carrel.start("ada", "traffic", "default").get("id").asText();
             assertListed(carrel, id);
             carrel.upgrade();
@@ -24,11 +24,11 @@ class LocalSocketTest {
             carrel.kill9();
             carrel.startAgain();
             assertListed(carrel, id);
-            RunningCarrel.Said refused = carrel.command("start", "traffic");
-            assertThat(refused.status()).as(refused.said()).isEqualTo(3);
-            assertThat(refused.said()).contains("send a token");
-            RunningCarrel.Said stopped = carrel.command("stop", "traffic", "--yes");
-            assertThat(stopped.status()).as(stopped.said()).isZero();
+            RunningCarrel.CommandResult refused = carrel.command("start", "traffic");
+            assertThat(refused.status()).as(refused.output()).isEqualTo(3);
+            assertThat(refused.output()).contains("send a token");
+            RunningCarrel.CommandResult stopped = carrel.command("stop", "traffic", "--yes");
+            assertThat(stopped.status()).as(stopped.output()).isZero();
             assertThat(carrel.get("ada", "/api/v1/sessions/" + id).path("state").asText())
                     .isEqualTo("ended");
             Path audit = carrel.state().resolve("n/audit/audit.jsonl");
@@ -38,10 +38,10 @@ class LocalSocketTest {
     }
 
     private static void assertListed(RunningCarrel carrel, String id) throws Exception {
-        RunningCarrel.Said said = carrel.command("sessions", "--json");
-        assertThat(said.status()).as(said.said()).isZero();
+        RunningCarrel.CommandResult result = carrel.command("sessions", "--json");
+        assertThat(result.status()).as(result.output()).isZero();
         JsonNode session =
-                new ObjectMapper().readTree(said.said()).path("items").path(0);
+                new ObjectMapper().readTree(result.output()).path("items").path(0);
         assertThat(session.path("id").asText()).isEqualTo(id);
         assertThat(session.path("owner").asText()).isEqualTo("ada");
         assertThat(session.path("url").asText()).contains(id + ".localhost:" + carrel.port);

@@ -11,16 +11,16 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.carrel.cluster.membership.Members;
-import org.carrel.e2e.RunningCarrel.Said;
+import org.carrel.cluster.membership.MemberProcesses;
+import org.carrel.e2e.RunningCarrel.CommandResult;
 import org.carrel.support.Needs;
 import org.carrel.support.ProgramJar;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Two whole programs are backed up and lose power. Only n1 comes back, and is then restored with the files of both.
-/// Finally, n2 returns with a wrong clock.
+/// Tests recovery after two nodes are backed up and then lose power. Only n1 comes back, and is restored with the files
+/// of both. Finally, n2 returns with a wrong clock.
 @Tag("slow")
 @Needs({Needs.Thing.ROOT, Needs.Thing.FAKETIME})
 class LostNodeTest {
@@ -29,7 +29,7 @@ class LostNodeTest {
 
     @Test
     void the_remaining_node_says_what_is_missing_and_a_restore_brings_the_homes_back() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(Members.freeNet(), 2, _ -> "", appWithFiles())) {
+        try (LocalCluster cluster = new LocalCluster(MemberProcesses.loopbackPrefix(), 2, _ -> "", appWithFiles())) {
             RunningCarrel n1 = cluster.nodes().getFirst();
             RunningCarrel n2 = cluster.nodes().getLast();
             // Each user gets a home on one node, and an empty directory on the other.
@@ -37,11 +37,11 @@ class LostNodeTest {
             use(n1, "ada", "hello", "n2");
             use(n1, "ben", "desk", "n2");
             use(n1, "ben", "hello", "n1");
-            assertThat(troubles(n1)).doesNotContain("\"clock\"", "\"cluster\"");
+            assertThat(alerts(n1)).doesNotContain("\"clock\"", "\"cluster\"");
 
-            Said backup = withBackup(n1, "backup");
-            assertThat(backup.status()).as(backup.said()).isEqualTo(5);
-            assertThat(backup.said().lines().filter(line -> line.startsWith("missing: ")))
+            CommandResult backup = withBackup(n1, "backup");
+            assertThat(backup.status()).as(backup.output()).isEqualTo(5);
+            assertThat(backup.output().lines().filter(line -> line.startsWith("missing: ")))
                     .containsExactly(
                             "missing: n1: could not read a file in the home directory of ada: locked: Cannot open: Permission denied",
                             "missing: n2: could not read a file in the home directory of ben: locked: Cannot open: Permission denied");
@@ -59,10 +59,11 @@ class LostNodeTest {
             Files.move(n1.state().resolve("n"), n1.state().resolve("lost"));
             Path settings = n1.state().resolve("carrel.yaml");
             Files.writeString(settings, read(settings).replace("lisen: 80", "# corrected"));
-            Said restored = withBackup(n1, "restore", "--yes", "--node", "n1", "--also", "n2", "--keep-settings");
+            CommandResult restored =
+                    withBackup(n1, "restore", "--yes", "--node", "n1", "--also", "n2", "--keep-settings");
             assertThat(settings).content().contains("# corrected");
-            assertThat(restored.status()).as(restored.said()).isZero();
-            assertThat(restored.said()).contains("the files of 2 users").doesNotContain("Set aside");
+            assertThat(restored.status()).as(restored.output()).isZero();
+            assertThat(restored.output()).contains("the files of 2 users").doesNotContain("Set aside");
             for (String user : List.of("ada", "ben"))
                 assertThat(n1.state().resolve("n/homes/" + user + "/thesis")).hasContent("text");
             n1.startAgain();
@@ -74,11 +75,11 @@ class LostNodeTest {
     }
 
     private static void reportsThatN2IsMissing(RunningCarrel n1) throws Exception {
-        assertThat(n1.command("ledger", "--csv").said()).contains("the report is incomplete", "n2");
+        assertThat(n1.command("ledger", "--csv").output()).contains("the report is incomplete", "n2");
         RunningCarrel.await(
                 "n1 has formed a cluster of its own", () -> metrics(n1).contains("\ncarrel_cluster_member 1"));
-        assertThat(n1.command("nodes", "--ansible").said()).contains("the list is incomplete", "n2");
-        assertThat(troubles(n1)).contains("carrel forget n2");
+        assertThat(n1.command("nodes", "--ansible").output()).contains("the list is incomplete", "n2");
+        assertThat(alerts(n1)).contains("carrel forget n2");
         assertThat(n1.command("forget", "n2", "--yes").status()).isZero();
         assertThat(n1.get("admin", "/api/v1/nodes").get("missing")).isEmpty();
     }
@@ -99,8 +100,8 @@ class LostNodeTest {
                 "FAKETIME_DONT_FAKE_MONOTONIC", "1",
                 "FAKETIME_FORCE_MONOTONIC_FIX", "0"));
         n2.startAgain();
-        RunningCarrel.await("n1 reports the clock", () -> troubles(n1).contains("the clock of n2 is"));
-        assertThat(troubles(n1)).containsPattern("(59\\d|600) seconds ahead");
+        RunningCarrel.await("n1 reports the clock", () -> alerts(n1).contains("the clock of n2 is"));
+        assertThat(alerts(n1)).containsPattern("(59\\d|600) seconds ahead");
     }
 
     private String appWithFiles() throws IOException {
@@ -123,15 +124,15 @@ class LostNodeTest {
         gateway.awaitState(user, id, "ended");
     }
 
-    private Said withBackup(RunningCarrel node, String... command) throws Exception {
+    private CommandResult withBackup(RunningCarrel node, String... command) throws Exception {
         Path passphrase = Files.writeString(directory.resolve("passphrase"), "three quiet desks\n");
         Files.setPosixFilePermissions(passphrase, PosixFilePermissions.fromString("rw-------"));
-        List<String> words = new ArrayList<>(List.of(command));
-        words.addAll(List.of(directory.resolve("lab.age").toString(), "--passphrase-file", passphrase.toString()));
-        return node.command(words.toArray(String[]::new));
+        List<String> arguments = new ArrayList<>(List.of(command));
+        arguments.addAll(List.of(directory.resolve("lab.age").toString(), "--passphrase-file", passphrase.toString()));
+        return node.command(arguments.toArray(String[]::new));
     }
 
-    private static String troubles(RunningCarrel node) {
+    private static String alerts(RunningCarrel node) {
         return body(node, "/api/v1/troubles");
     }
 

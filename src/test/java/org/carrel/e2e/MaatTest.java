@@ -24,8 +24,8 @@ import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A balancer of Maât and its words, against the whole program started by root, and a real process named `rsession` of
-/// another user of the machine.
+/// Tests the Maât balancer protocol end to end, with Carrel started as root and a real process named `rsession` that
+/// belongs to another system user.
 @Needs(Thing.ROOT)
 class MaatTest {
     private static final String USER = "games";
@@ -33,7 +33,8 @@ class MaatTest {
     @TempDir
     Path directory;
 
-    /// As the old balancer asks: a `GET`, then the body as JSON where it is, else as text; no answer when it isn't 2xx.
+    /// Imitates the legacy balancer. It sends a `GET` request and parses the body as JSON, falling back to text.
+    /// Any status other than 2xx gives an empty result.
     private record Balancer(HttpClient http, int port) {
         Optional<JsonNode> ask(String path) throws Exception {
             HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
@@ -100,7 +101,8 @@ class MaatTest {
                 assertThat(process.path("create_time").asDouble())
                         .isGreaterThan(asked.path("requests").path(USER).path(0).asDouble() - 0.02)
                         .isLessThan(data.path("timestamp").asDouble());
-                // another user's, and root was given up
+                // These fields are unreadable, because the process belongs to another user and Carrel has dropped root
+                // privileges.
                 assertThat(process.path("cwd").isNull()).isTrue();
                 assertThat(process.path("exe").isNull()).isTrue();
                 assertThat(balancer.addRequest(USER, nb + 1, false)).isFalse();
@@ -110,11 +112,11 @@ class MaatTest {
             }
             Await.until("its end", () -> !balancer.data().path("processes").has(USER));
             assertThat(balancer.data().path("requests").path(USER)).hasSize(1);
-            assertStrangersGetNothing(carrel, port);
+            assertInvalidRequestsAreRejected(carrel, port);
         }
     }
 
-    private static void assertStrangersGetNothing(RunningCarrel carrel, int port) throws Exception {
+    private static void assertInvalidRequestsAreRejected(RunningCarrel carrel, int port) throws Exception {
         String home = "127.0.0.1:" + port;
         for (List<String> refused : List.of(
                 List.of("GET", "/v1/new_requests/ada/0/1", "evil.example", "421"),
@@ -130,7 +132,7 @@ class MaatTest {
                     .as(refused.get(1).substring(0, Math.min(40, refused.get(1).length())))
                     .contains(" " + refused.get(3) + " ");
         }
-        // and the first port knows nothing of it
+        // The portal's port does not serve the Maât API.
         assertThat(RawHttp.send(carrel.port, "localhost:" + carrel.port, "GET", "/v1/data", "")
                         .statusLine())
                 .doesNotContain(" 200 ");

@@ -31,18 +31,18 @@ import org.junit.jupiter.api.Test;
 @LongScenario("machine-faults")
 @Needs({Thing.NAMESPACES, Thing.IPTABLES, Thing.FAKETIME, Thing.PERL, Thing.RSYNC})
 class MachineFaultsTest {
-    /// of `u0`, `u1` and so on
+    /// The node numbers for the sessions of the users `u0`, `u1` and so on.
     private static final List<Integer> MACHINES = List.of(1, 2, 3, 2, 2, 2, 2, 2, 2, 2, 2, 2);
 
     /// Shortens the faults that would last longer.
     private static final int MAX_FAULT_SECONDS = Integer.getInteger("carrel.seconds", Integer.MAX_VALUE);
 
-    private final List<Desk> desks = new ArrayList<>();
+    private final List<UserSession> userSessions = new ArrayList<>();
     private final Random random = new Random(Long.getLong("carrel.seed", 1));
     private ThreeMachines lab;
     private List<Integer> running;
 
-    private record Desk(String user, int machine, String id, long pid) {}
+    private record UserSession(String user, int machine, String id, long pid) {}
 
     @BeforeEach
     void open() throws Exception {
@@ -56,39 +56,39 @@ class MachineFaultsTest {
 
     @Test
     void packets_are_lost_between_two_machines() throws Exception {
-        workOn(NUMBERS);
-        lab.lan.lose(2, 3, 1);
-        endure("all from n2 to n3 lost", 75, NUMBERS);
-        mend();
-        lab.lan.lose(2, 3, 1);
-        lab.lan.lose(3, 2, 1);
-        endure("n2 and n3 cut off from each other", 90, NUMBERS);
-        mend();
-        lab.lan.lose(2, 3, 0.4);
-        endure("40 % from n2 to n3 lost", 75, NUMBERS);
-        mend();
+        startNodesAndSessions(NUMBERS);
+        lab.lan.dropPackets(2, 3, 1);
+        probeDuringFault("all from n2 to n3 lost", 75, NUMBERS);
+        repairNetwork();
+        lab.lan.dropPackets(2, 3, 1);
+        lab.lan.dropPackets(3, 2, 1);
+        probeDuringFault("n2 and n3 cut off from each other", 90, NUMBERS);
+        repairNetwork();
+        lab.lan.dropPackets(2, 3, 0.4);
+        probeDuringFault("40 % from n2 to n3 lost", 75, NUMBERS);
+        repairNetwork();
     }
 
     @Test
-    void a_program_stands_still_and_who_began_anew_meanwhile_is_told_of_both_sessions() throws Exception {
-        workOn(NUMBERS);
+    void a_user_who_replaced_a_session_while_its_node_was_frozen_is_notified_of_both() throws Exception {
+        startNodesAndSessions(NUMBERS);
         RunningCarrel first = lab.node(1);
         String old = first.startAt("n2", "ada", "stub", "default").get("id").asText();
         ThreeMachines.run("kill", "-STOP", lab.node(2).pid());
-        endure("n2 stands still", 180, List.of(1, 3));
-        String anew = first.send("ada", "POST", "/api/v1/sessions", "{\"app\":\"stub\",\"elsewhere\":true}")
+        probeDuringFault("n2 stands still", 180, List.of(1, 3));
+        String replacement = first.send("ada", "POST", "/api/v1/sessions", "{\"app\":\"stub\",\"elsewhere\":true}")
                 .body();
         ThreeMachines.run("kill", "-CONT", lab.node(2).pid());
-        mend();
+        repairNetwork();
         assertThat(first.raw("ada", old, "GET", "/", "")).isEqualTo("ok");
-        assertThat(first.command("sessions").said())
+        assertThat(first.command("sessions").output())
                 .contains(old + ": this session is reachable again on server n2. Its replacement, session "
-                        + first.json(anew).get("id").asText());
+                        + first.json(replacement).get("id").asText());
     }
 
     @Test
     void a_clock_jumps() throws Exception {
-        workOn(NUMBERS);
+        startNodesAndSessions(NUMBERS);
         RunningCarrel second = lab.node(2);
         Path clock = Files.writeString(second.state().resolve("clock"), "+0");
         second.environment.putAll(Map.of(
@@ -100,44 +100,45 @@ class MachineFaultsTest {
                 "CARREL_HOMES_REPLICAS_EVERY", "15s"));
         second.kill9();
         second.startAgain();
-        mend();
+        repairNetwork();
         SignedInBrowser browser = SignedInBrowser.at(second.port, "ada");
         for (int hours : List.of(3, 0, -48, 0)) {
             Files.writeString(clock, "%+dh".formatted(hours));
             Await.until("libfaketime sets the clock", () -> hoursAhead(second) == hours);
-            endure("the clock of n2 is off by " + hours + " h", 30, NUMBERS);
+            probeDuringFault("the clock of n2 is off by " + hours + " h", 30, NUMBERS);
             assertThat(browser.me(second.port).statusLine()).contains(" 200 ");
-            JsonNode copy = copyOf("u1");
+            JsonNode copy = replicasOf("u1");
             Await.until(
                     "files are copied still",
                     Duration.ofMinutes(1),
-                    () -> !copyOf("u1").equals(copy));
-            nothingIsLost();
+                    () -> !replicasOf("u1").equals(copy));
+            assertNothingIsLost();
         }
     }
 
     @Test
     void records_are_damaged() throws Exception {
-        workOn(List.of(2));
+        startNodesAndSessions(List.of(2));
         RunningCarrel second = lab.node(2);
         for (int round = 0; round < Integer.getInteger("carrel.rounds", 27); round++) {
             second.kill9();
-            for (Desk desk : desks) if (desk.machine == 2) damage(desk, random.nextBoolean() ? "record" : "record.bak");
+            for (UserSession userSession : userSessions)
+                if (userSession.machine == 2) damage(userSession, random.nextBoolean() ? "record" : "record.bak");
             second.startAgain();
-            nothingIsLost();
+            assertNothingIsLost();
         }
         second.kill9();
-        Desk orphan = desks.removeLast();
+        UserSession orphan = userSessions.removeLast();
         for (String copy : List.of("record", "record.bak")) damage(orphan, copy);
         second.startAgain();
         assertThat(second.get("admin", "/api/v1/troubles").toString()).contains(orphan.id, "pid " + orphan.pid);
-        desks.add(begin(orphan.user, 2));
-        nothingIsLost();
+        userSessions.add(startSession(orphan.user, 2));
+        assertNothingIsLost();
     }
 
     @Test
-    void a_program_and_its_starter_are_killed_while_sessions_begin_and_end() throws Exception {
-        workOn(List.of(2));
+    void carrel_and_its_starter_are_killed_while_sessions_start_and_stop() throws Exception {
+        startNodesAndSessions(List.of(2));
         RunningCarrel second = lab.node(2);
         for (int round = 0; round < Integer.getInteger("carrel.rounds", 60); round++) {
             for (JsonNode session : lab.sessions(2))
@@ -157,7 +158,7 @@ class MachineFaultsTest {
                 killSecondWithin(2000);
             }
             second.startAgain();
-            nothingIsLost();
+            assertNothingIsLost();
             Await.until(
                     "each process is one session's",
                     () -> lab.sessions(2).stream()
@@ -173,7 +174,7 @@ class MachineFaultsTest {
     }
 
     private void killSecondWithin(int millis) throws Exception {
-        TimeUnit.MILLISECONDS.sleep(random.nextInt(millis)); // the moment of the kill is what varies
+        TimeUnit.MILLISECONDS.sleep(random.nextInt(millis)); // This sleep only randomizes the time of the kill.
         Await.until("Carrel is gone", () -> {
             onSecond("java").forEach(ProcessHandle::destroyForcibly);
             return onSecond("java").isEmpty();
@@ -186,41 +187,42 @@ class MachineFaultsTest {
                 .toList();
     }
 
-    /// @param numbers of all machines, or of one that is no cluster's and starts quickly
-    private void workOn(List<Integer> numbers) throws Exception {
+    /// Starts the nodes and the users' sessions.
+    /// @param numbers either all node numbers, or a single one for a standalone node, which starts faster
+    private void startNodesAndSessions(List<Integer> numbers) throws Exception {
         running = numbers;
         if (numbers.equals(NUMBERS)) lab.start();
         else lab.startAlone(numbers.getFirst());
         for (int machine : MACHINES) {
             if (!numbers.contains(machine)) continue;
-            String user = lab.users.get(desks.size());
-            desks.add(begin(user, machine));
+            String user = lab.users.get(userSessions.size());
+            userSessions.add(startSession(user, machine));
             Files.writeString(lab.home(machine, user).resolve("thesis"), user);
         }
-        nothingIsLost();
+        assertNothingIsLost();
     }
 
-    private Desk begin(String user, int machine) throws Exception {
+    private UserSession startSession(String user, int machine) throws Exception {
         JsonNode session = lab.node(machine).startAt("n" + machine, user, "desk", "default");
-        return new Desk(
+        return new UserSession(
                 user, machine, session.get("id").asText(), session.get("pid").asLong());
     }
 
-    /// Asks each of these gateways for a session of each machine, again and again. A machine's own sessions answer all
-    /// the time, none is said to be gone, and new ones begin.
-    private void endure(String fault, int seconds, List<Integer> gateways) throws Exception {
+    /// Repeatedly requests one session of each node through each of the gateways. Asserts that a node's own
+    /// sessions always respond, that no session is reported as gone, and that new sessions can start.
+    private void probeDuringFault(String fault, int seconds, List<Integer> gateways) throws Exception {
         Map<String, Integer> answers = new TreeMap<>();
         long changes = changesOfState();
         Instant end = Instant.now().plusSeconds(Math.min(seconds, MAX_FAULT_SECONDS));
         while (Instant.now().isBefore(end)) {
             for (int gateway : gateways)
-                for (Desk desk : desks.subList(0, NUMBERS.size())) {
-                    int status = ask(gateway, desk);
+                for (UserSession userSession : userSessions.subList(0, NUMBERS.size())) {
+                    int status = ask(gateway, userSession);
                     assertThat(status)
-                            .as("%s: %s by n%d", fault, desk, gateway)
-                            .isIn(gateway == desk.machine ? List.of(200) : List.of(200, 502, 503));
+                            .as("%s: %s by n%d", fault, userSession, gateway)
+                            .isIn(gateway == userSession.machine ? List.of(200) : List.of(200, 502, 503));
                     answers.merge(
-                            status == 200 ? "200" : status + " by n" + gateway + " for n" + desk.machine,
+                            status == 200 ? "200" : status + " by n" + gateway + " for n" + userSession.machine,
                             1,
                             Integer::sum);
                 }
@@ -237,28 +239,30 @@ class MachineFaultsTest {
                 fault, answers, changesOfState() - changes, startMillis);
     }
 
-    private void mend() throws Exception {
-        Instant mended = Instant.now();
-        for (int number : NUMBERS) lab.lan.mend(number);
+    private void repairNetwork() throws Exception {
+        Instant repairedAt = Instant.now();
+        for (int number : NUMBERS) lab.lan.reconnect(number);
         lab.awaitUp();
-        nothingIsLost();
+        assertNothingIsLost();
         System.out.println(
-                "whole after " + Duration.between(mended, Instant.now()).toMillis() + " ms");
+                "whole after " + Duration.between(repairedAt, Instant.now()).toMillis() + " ms");
     }
 
-    private void nothingIsLost() throws Exception {
-        for (Desk desk : desks) {
-            for (int gateway : running) Await.until(desk + " by n" + gateway, () -> ask(gateway, desk) == 200);
-            assertThat(lab.sessions(desk.machine))
-                    .filteredOn(session -> session.get("owner").asText().equals(desk.user))
+    private void assertNothingIsLost() throws Exception {
+        for (UserSession userSession : userSessions) {
+            for (int gateway : running)
+                Await.until(userSession + " by n" + gateway, () -> ask(gateway, userSession) == 200);
+            assertThat(lab.sessions(userSession.machine))
+                    .filteredOn(session -> session.get("owner").asText().equals(userSession.user))
                     .map(session -> session.path("pid").asLong())
-                    .containsExactly(desk.pid);
-            assertThat(lab.home(desk.machine, desk.user).resolve("thesis")).hasContent(desk.user);
+                    .containsExactly(userSession.pid);
+            assertThat(lab.home(userSession.machine, userSession.user).resolve("thesis"))
+                    .hasContent(userSession.user);
         }
     }
 
-    private int ask(int gateway, Desk desk) throws Exception {
-        return lab.ask(gateway, desk.user, desk.id);
+    private int ask(int gateway, UserSession userSession) throws Exception {
+        return lab.requestStatus(gateway, userSession.user, userSession.id);
     }
 
     private long changesOfState() {
@@ -268,7 +272,7 @@ class MachineFaultsTest {
                 .count();
     }
 
-    private JsonNode copyOf(String user) throws Exception {
+    private JsonNode replicasOf(String user) throws Exception {
         return lab.node(1).get(user, "/api/v1/homes/" + user).path("replicas");
     }
 
@@ -281,9 +285,10 @@ class MachineFaultsTest {
         return Math.round(Duration.between(Instant.now(), there).toMinutes() / 60.0);
     }
 
-    /// A flipped bit, cut, torn, zeros, empty, or with a tail.
-    private void damage(Desk desk, String copy) throws Exception {
-        Path file = lab.node(desk.machine).state().resolve("n/agent/journal", desk.id, copy);
+    /// Corrupts a session record at random by flipping a bit, truncating it, zeroing part or all of it, emptying it
+    /// or appending bytes.
+    private void damage(UserSession userSession, String copy) throws Exception {
+        Path file = lab.node(userSession.machine).state().resolve("n/agent/journal", userSession.id, copy);
         byte[] bytes = Files.readAllBytes(file);
         int at = random.nextInt(bytes.length);
         switch (random.nextInt(6)) {

@@ -12,24 +12,25 @@ import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Somebody uses Carrel with an account of the machine. Their password is checked after Carrel has given up root.
+/// Tests sign-in with a system account, whose password is checked after Carrel has dropped root privileges.
 @Needs({Thing.ROOT, Thing.PERL, Thing.PYTHON})
 class MachineUserTest {
     private static final String NAME = "carrel-t-cleo";
 
-    /// One program for all of it, since each takes its time to start.
+    /// All checks share one Carrel process, because starting one is slow.
     @Test
-    void a_group_of_the_machine_opens_an_app_and_pam_has_a_session_for_as_long_as_it_runs(@TempDir Path directory)
+    void a_system_group_grants_access_and_a_pam_session_lasts_as_long_as_the_app_session(@TempDir Path directory)
             throws Exception {
-        Path heard = directory.resolve("heard");
-        Path tell = Files.writeString(directory.resolve("tell"), "echo $PAM_TYPE >>" + heard);
+        Path pamLog = directory.resolve("heard");
+        Path pamHook = Files.writeString(directory.resolve("tell"), "echo $PAM_TYPE >>" + pamLog);
         Path service = Files.writeString(Path.of("/etc/pam.d", NAME), """
                 auth required pam_unix.so
                 account required pam_unix.so
                 session required pam_exec.so /bin/sh %s
-                """.formatted(tell));
+                """.formatted(pamHook));
         try (MachineAccount cleo = MachineAccount.open(NAME, RunningCarrel.PASSWORD, directory);
-                RunningCarrel carrel = RunningCarrel.upBy((place, port) -> write(place, port, cleo.group()))) {
+                RunningCarrel carrel =
+                        RunningCarrel.upWithSettings((place, port) -> write(place, port, cleo.group()))) {
             var session = carrel.start(NAME, "lab", "default");
             assertThat(session.get("owner").asText()).isEqualTo(NAME);
 
@@ -37,10 +38,10 @@ class MachineUserTest {
             carrel.kill9();
             carrel.startAgain();
             carrel.awaitState(NAME, id, "ready");
-            assertThat(heard).hasContent("open_session");
+            assertThat(pamLog).hasContent("open_session");
             carrel.send(NAME, "DELETE", "/api/v1/sessions/" + id, "");
             carrel.awaitState(NAME, id, "ended");
-            RunningCarrel.await("the end for PAM", () -> text(heard).endsWith("close_session\n"));
+            RunningCarrel.await("the end for PAM", () -> text(pamLog).endsWith("close_session\n"));
         } finally {
             Files.delete(service);
         }

@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Promise 3: capacity and "one session for a key" are decided in one place, whoever asks and however often at once.
+/// Tests promise 3: capacity and the limit of one session per session key are enforced in one place, regardless of how
+/// many requests arrive concurrently.
 @Tag("real")
 class ManyStartsTest {
     private static final int CAPACITY = 8;
@@ -27,7 +28,7 @@ class ManyStartsTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @Test
-    void a_hundred_starts_at_once_give_never_more_than_there_is_room_for_and_never_two_for_a_key() throws Exception {
+    void a_hundred_concurrent_starts_never_exceed_capacity_or_duplicate_a_session_key() throws Exception {
         try (RunningCarrel carrel = RunningCarrel.demo("--sessions", Integer.toString(CAPACITY));
                 ExecutorService users = Executors.newVirtualThreadPerTaskExecutor()) {
             addUsers(carrel);
@@ -38,8 +39,9 @@ class ManyStartsTest {
             List<Future<HttpResponse<String>>> asked = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
                 String user = USERS.get(i % USERS.size());
-                String name = "n" + i / USERS.size() % 4; // 32 keys, each asked about three times
-                asked.add(users.submit(() -> begin(carrel, user, name)));
+                // There are 32 session keys, and each is requested about three times.
+                String name = "n" + i / USERS.size() % 4;
+                asked.add(users.submit(() -> requestSession(carrel, user, name)));
             }
             Map<String, String> idOfKey = new HashMap<>();
             List<String> refusals = new ArrayList<>();
@@ -67,8 +69,9 @@ class ManyStartsTest {
             assertThat(refusals)
                     .as("a refusal says why")
                     .isNotEmpty()
-                    .allMatch(why -> isFull(why) || isUnanswered(why));
-            // a busy machine may answer later than somebody is kept waiting; their place is there for the next
+                    .allMatch(reason -> isFull(reason) || isUnanswered(reason));
+            // A busy node may respond after the request has timed out. The reserved capacity is then released for the
+            // next request.
             long calledOff =
                     refusals.stream().filter(ManyStartsTest::isUnanswered).count();
             assertThat(idOfKey.size())
@@ -78,15 +81,16 @@ class ManyStartsTest {
                 String name = "late" + taken;
                 RunningCarrel.await(
                         "a place that was called off",
-                        () -> begin(carrel, "ada", name).statusCode() == 201);
+                        () -> requestSession(carrel, "ada", name).statusCode() == 201);
             }
-            assertThat(begin(carrel, "ada", "one-too-many").statusCode()).isEqualTo(503);
+            assertThat(requestSession(carrel, "ada", "one-too-many").statusCode())
+                    .isEqualTo(503);
             List<JsonNode> live = live(carrel);
             assertThat(live)
                     .as("sessions of users")
                     .filteredOn(session -> !session.path("owner").asText().startsWith(WARM))
                     .hasSize(CAPACITY);
-            // what gives way still runs, and who got its place waits until it is gone
+            // An evicted session may still be running, and the session that replaces it waits until it has ended.
             assertThat(live)
                     .as("sessions that run")
                     .filteredOn(session -> !session.path("state").asText().equals("reserved"))
@@ -96,7 +100,7 @@ class ManyStartsTest {
         }
     }
 
-    private static HttpResponse<String> begin(RunningCarrel carrel, String user, String name) {
+    private static HttpResponse<String> requestSession(RunningCarrel carrel, String user, String name) {
         try {
             return carrel.send(user, "POST", "/api/v1/sessions", "{\"app\":\"hello\",\"name\":\"" + name + "\"}");
         } catch (Exception e) {
@@ -131,7 +135,7 @@ class ManyStartsTest {
                 .collect(Collectors.joining("\n"));
     }
 
-    /// Six more beside ada and ben, in the file of a running program, with ada's password.
+    /// Adds six users with ada's password to the users file while Carrel is running.
     private static void addUsers(RunningCarrel carrel) throws Exception {
         Path file;
         try (var all = Files.walk(carrel.state())) {

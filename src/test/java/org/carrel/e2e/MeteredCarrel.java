@@ -9,29 +9,30 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.carrel.main.MeteredMain;
 import org.carrel.cluster.rpc.SimulatedNeighbours;
+import org.carrel.main.MeteredMain;
 import org.carrel.support.FreePort;
 import org.carrel.support.ProgramJar;
 
-/// A whole Carrel in a process of its own, among simulated neighbours, and what work costs it. Its users are `u0`,
-/// `u1` and so on, its apps `a0`, `a1` and so on.
+/// Runs Carrel in a separate process with simulated peer nodes, and measures the cost of a workload. The users are
+/// named `u0`, `u1` and so on, and the apps `a0`, `a1` and so on.
 final class MeteredCarrel implements AutoCloseable {
-    /// Code is compiled early and once, so that the small and the large run execute the same.
-    private static final String STEADY_CODE = "-XX:TieredStopAtLevel=1";
+    /// Makes the JIT compile code early and only once, so that small and large runs execute the same machine code.
+    private static final String JIT_FLAG = "-XX:TieredStopAtLevel=1";
 
-    private static final int SESSIONS_MOST = 250;
+    private static final int MAX_SESSIONS = 250;
 
     final SimulatedNeighbours neighbours;
     final RunningCarrel carrel;
-    /// by its users
+    /// The number of bytes that users have received.
     final LongAdder received = new LongAdder();
 
     private final int meter = FreePort.next();
 
     record Size(int users, int apps, int neighbours) {}
 
-    /// @param sentBytes to users, and to and from other nodes
+    /// The resources that a workload used.
+    /// @param sentBytes the bytes sent to users plus the bytes exchanged with other nodes
     record Cost(double cpuNanos, double allocatedBytes, double sentBytes) {}
 
     interface Work {
@@ -56,15 +57,15 @@ final class MeteredCarrel implements AutoCloseable {
     }
 
     private String settings(Size size) throws IOException {
-        String peers = neighbours.doors().stream()
-                .map(door -> "\"127.0.0.1:" + door.getPort() + '"')
+        String peers = neighbours.peers().stream()
+                .map(peer -> "\"127.0.0.1:" + peer.getPort() + '"')
                 .collect(Collectors.joining(", "));
         String apps = IntStream.range(0, size.apps())
                 .mapToObj(i -> "  a" + i + ": " + StubApp.settings(""))
                 .collect(Collectors.joining());
         String cluster = "cluster: {key: %s, address: 127.0.0.1, door: %d, port: %d, peers: [%s], mdns: off}\n"
                 .formatted(neighbours.key(), FreePort.next(), FreePort.next(), peers);
-        return "node: {name: n1, capacity: {sessions: " + SESSIONS_MOST + ", memory: 4G, cpu: 64}}\n"
+        return "node: {name: n1, capacity: {sessions: " + MAX_SESSIONS + ", memory: 4G, cpu: 64}}\n"
                 + (size.neighbours() > 0 ? cluster : "") + "apps:\n" + apps;
     }
 
@@ -73,7 +74,7 @@ final class MeteredCarrel implements AutoCloseable {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ProgramJar.flags("COMMON"));
         command.addAll(ProgramJar.flags("SERVER"));
-        command.add(STEADY_CODE);
+        command.add(JIT_FLAG);
         command.add("-D" + MeteredMain.PORT + "=" + meter);
         command.addAll(List.of(
                 "-cp",
@@ -83,16 +84,16 @@ final class MeteredCarrel implements AutoCloseable {
     }
 
     Cost costOf(Work work) throws Exception {
-        Cost before = soFar();
+        Cost before = totalCost();
         work.run();
-        Cost after = soFar();
+        Cost after = totalCost();
         return new Cost(
                 after.cpuNanos - before.cpuNanos,
                 after.allocatedBytes - before.allocatedBytes,
                 after.sentBytes - before.sentBytes);
     }
 
-    private Cost soFar() throws IOException {
+    private Cost totalCost() throws IOException {
         long[] read = MeteredMain.read(meter);
         return new Cost(read[0], read[1], received.sum() + neighbours.bytes());
     }

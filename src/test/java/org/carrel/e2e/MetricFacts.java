@@ -3,7 +3,7 @@ package org.carrel.e2e;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.carrel.compatibility.Facts;
+import org.carrel.compatibility.InterfaceFacts;
 
 /// The names, types and labels of Carrel's own metrics, as `/metrics` shows them.
 final class MetricFacts {
@@ -13,7 +13,7 @@ final class MetricFacts {
 
     private MetricFacts() {}
 
-    static Facts collect(ServerWithEveryFeature server) throws Exception {
+    static InterfaceFacts collect(ServerWithEveryFeature server) throws Exception {
         // Some metrics appear only after a session has started, ended or failed.
         Map<String, String> ben = server.token("ben", "use");
         server.startSession(ben, "broken", "ended");
@@ -21,7 +21,7 @@ final class MetricFacts {
         // Sessions are counted in order, a moment after their state has changed.
         String metrics = server.portal().await("/metrics", server.token("admin", "metrics"), "app=\"stub\",reason=");
 
-        Facts facts = new Facts();
+        InterfaceFacts facts = new InterfaceFacts();
         TYPE.matcher(metrics).results().forEach(type -> facts.add(type.group(1), type.group(2)));
         for (Matcher sample = SAMPLE.matcher(metrics); sample.find(); )
             for (Matcher label = LABEL.matcher(sample.group(2)); label.find(); )

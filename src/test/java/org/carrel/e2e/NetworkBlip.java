@@ -12,14 +12,16 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.carrel.support.Chromium;
 
-/// What `NetworkBlipTest` runs in a network namespace of its own, where nothing but this is cut off when the network
-/// is taken away: a live page, packets that vanish without a FIN for some seconds, the page again.
+/// The program that `NetworkBlipTest` runs in a separate network namespace, so that the outage affects nothing else. It
+/// opens a live page, drops all packets for some seconds without sending a FIN, and checks that the page resumes.
 final class NetworkBlip {
-    private static final double SLOW = 90_000;
+    private static final double TIMEOUT_MILLIS = 90_000;
 
     private NetworkBlip() {}
 
-    /// @param arguments seconds without a network; the name of the namespace that must stay as it is
+    /// Runs the check.
+    /// @param arguments the length of the outage in seconds, and the name of the network namespace that must not be
+    ///     modified
     public static void main(String[] arguments) throws Exception {
         if (namespace().equals(arguments[1]))
             throw new IllegalStateException("this would take the whole machine's network away");
@@ -28,19 +30,19 @@ final class NetworkBlip {
                 Playwright playwright = Chromium.playwright();
                 Browser browser = Chromium.launchShell(playwright);
                 Page page = browser.newPage()) {
-            page.setDefaultTimeout(SLOW);
-            TestApp.drop(carrel, "link/desk");
-            Visit.signIn(page, carrel, "ada");
+            page.setDefaultTimeout(TIMEOUT_MILLIS);
+            TestApp.install(carrel, "link/desk");
+            PortalSignInSteps.signIn(page, carrel, "ada");
             page.navigate(carrel.portal() + "/app/desk");
             assertThat(page.locator("#page")).hasText("0", within());
             page.locator("#count").click();
             assertThat(page.locator("#page")).hasText("1", within());
 
-            network("down");
+            setLoopbackState("down");
             page.locator("#count").click();
-            TimeUnit.SECONDS.sleep(seconds); // the length of the blip is what is tried
+            TimeUnit.SECONDS.sleep(seconds); // This sleep is the outage under test.
             page.locator("#count").click();
-            network("up");
+            setLoopbackState("up");
             long back = System.nanoTime();
 
             assertThat(page.locator("#page")).hasText("3", within());
@@ -58,13 +60,13 @@ final class NetworkBlip {
         return Files.readSymbolicLink(Path.of("/proc/self/ns/net")).toString();
     }
 
-    private static void network(String way) throws IOException, InterruptedException {
+    private static void setLoopbackState(String way) throws IOException, InterruptedException {
         Process ip =
                 new ProcessBuilder("ip", "link", "set", "lo", way).inheritIO().start();
         if (ip.waitFor() != 0) throw new IOException("ip link set lo " + way + " failed");
     }
 
     private static LocatorAssertions.HasTextOptions within() {
-        return new LocatorAssertions.HasTextOptions().setTimeout(SLOW);
+        return new LocatorAssertions.HasTextOptions().setTimeout(TIMEOUT_MILLIS);
     }
 }

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A live Shiny page through seconds in which all packets vanish and nobody says good-bye, as when a laptop changes its
-/// network. `-Dcarrel.blip=60` for the long form.
+/// Tests a live Shiny page during an outage in which all packets are lost and no connection is closed, as when a laptop
+/// switches networks. Use `-Dcarrel.blip=60` for the long run.
 @Tag("browser")
 @Tag("slow")
 @Needs({Thing.R, Thing.CHROMIUM, Thing.ROOT})
@@ -25,8 +25,8 @@ class NetworkBlipTest {
     Path directory;
 
     @Test
-    void a_page_goes_on_where_it_was() throws Exception {
-        Path said = directory.resolve("said");
+    void a_page_resumes_with_its_state_after_a_network_outage() throws Exception {
+        Path output = directory.resolve("said");
         List<String> command = new ArrayList<>(
                 List.of("unshare", "--net", "sh", "-c", "ip link set lo up && exec \"$@\"", "namespace"));
         command.addAll(List.of(
@@ -38,12 +38,12 @@ class NetworkBlipTest {
                 NetworkBlip.namespace()));
         Process blip = new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(said.toFile())
+                .redirectOutput(output.toFile())
                 .start();
         boolean ended = blip.waitFor(SECONDS + 300L, TimeUnit.SECONDS);
         if (!ended) blip.destroy();
-        assertThat(ended).as(Files.readString(said)).isTrue();
-        assertThat(blip.exitValue()).as(Files.readString(said)).isZero();
-        System.out.println(Files.readString(said));
+        assertThat(ended).as(Files.readString(output)).isTrue();
+        assertThat(blip.exitValue()).as(Files.readString(output)).isZero();
+        System.out.println(Files.readString(output));
     }
 }

@@ -19,15 +19,16 @@ import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A real notebook page through the death of Carrel: the page's own reconnecting brings what R said meanwhile, because
-/// the notebook server keeps it for the page's session of the kernel (jupyter_server, "buffer_offline_messages").
+/// Tests a real notebook page across a crash of Carrel. The page reconnects by itself and receives the output that it
+/// missed, because the notebook server buffers it (jupyter_server, "buffer_offline_messages").
 @Tag("browser")
 @Tag("slow")
 @Needs({Thing.JUPYTER, Thing.CHROMIUM})
 class NotebookPageTest {
-    private static final double SLOW = 90_000;
+    private static final double TIMEOUT_MILLIS = 90_000;
     private static final int LINES = 12;
-    /// After its second line it waits for a file: a line that is on its way in the moment of the kill is lost.
+    /// The cell waits for a file after printing its second line, because a line that is in transit during the kill
+    /// would be lost.
     private static final String CELL = "for (i in 1:" + LINES + ") { Sys.sleep(1); cat(i, '\\\\n'); flush.console();"
             + " while (i == 2 && !file.exists('%s')) Sys.sleep(0.1) }";
 
@@ -37,12 +38,12 @@ class NotebookPageTest {
                 Playwright playwright = Chromium.playwright();
                 Browser browser = Chromium.launchShell(playwright);
                 Page page = browser.newPage()) {
-            page.setDefaultTimeout(SLOW);
+            page.setDefaultTimeout(TIMEOUT_MILLIS);
             JsonNode session = carrel.start("ada", "notebook", "default");
             String id = session.get("id").asText();
             Path missed = carrel.state().resolve("missed");
             carrel.raw("ada", id, "PUT", "/s/" + id + "/api/contents/long.ipynb", notebook(CELL.formatted(missed)));
-            Visit.signIn(page, carrel, "ada");
+            PortalSignInSteps.signIn(page, carrel, "ada");
             page.navigate(session.get("url").asText());
             page.waitForURL(Pattern.compile(".*/tree.*"));
             page.navigate(page.url().replaceFirst("/tree.*", "/notebooks/long.ipynb"));
@@ -80,10 +81,10 @@ class NotebookPageTest {
     }
 
     private static LocatorAssertions.ContainsTextOptions within() {
-        return new LocatorAssertions.ContainsTextOptions().setTimeout(SLOW);
+        return new LocatorAssertions.ContainsTextOptions().setTimeout(TIMEOUT_MILLIS);
     }
 
     private static LocatorAssertions.HasTextOptions inAll() {
-        return new LocatorAssertions.HasTextOptions().setTimeout(SLOW);
+        return new LocatorAssertions.HasTextOptions().setTimeout(TIMEOUT_MILLIS);
     }
 }

@@ -12,21 +12,21 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.carrel.cluster.membership.Members;
-import org.carrel.support.Await;
-import org.carrel.support.Needs;
+import org.carrel.cluster.membership.MemberProcesses;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
+import org.carrel.support.Await;
+import org.carrel.support.Needs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Whole programs on addresses of loopback, with the cluster key copied to each.
+/// Tests cluster formation with Carrel processes on loopback addresses, each of which has a copy of the cluster key.
 @Tag("slow")
 @Needs(Needs.Thing.ROOT)
 class OneClusterTest {
-    private static final String NET = Members.freeNet();
+    private static final String NET = MemberProcesses.loopbackPrefix();
 
     private final List<RunningCarrel> running = new ArrayList<>();
     private Path keys;
@@ -35,7 +35,7 @@ class OneClusterTest {
     void makeKeys() throws IOException {
         keys = Files.createTempDirectory("ck");
         for (String name : List.of("ours", "theirs"))
-            ClusterKey.make(keys.resolve(name), new ClusterName("lab"), Instant.now());
+            ClusterKey.create(keys.resolve(name), new ClusterName("lab"), Instant.now());
     }
 
     @AfterEach
@@ -47,13 +47,13 @@ class OneClusterTest {
     }
 
     @Test
-    void nodes_with_one_key_see_each_other_and_a_stranger_stays_outside() throws Exception {
+    void nodes_with_the_same_key_form_a_cluster_and_a_node_with_another_key_is_excluded() throws Exception {
         RunningCarrel first = start(1, "ours");
         RunningCarrel second = start(2, "ours");
         RunningCarrel stranger = start(3, "theirs");
         RunningCarrel.await("n1 sees n2", () -> first.nodeStates().equals(Map.of("n1", "up", "n2", "up")));
         RunningCarrel.await("n2 sees n1", () -> second.nodeStates().equals(Map.of("n1", "up", "n2", "up")));
-        // its members, their hearts and what they say of themselves are heard of one after the other
+        // A node learns of a peer's membership, heartbeats and status at different times.
         Await.until("n1 hears n2's heart", () -> node(first, "n2").has("phiThreshold"));
         Await.until(
                 "n1 hears what n2 has",

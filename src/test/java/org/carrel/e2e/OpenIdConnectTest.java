@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/// In a browser, with a provider of somebody else's making. The second gateway begins each sign-in, and the first one,
-/// to which the provider sends browsers back, finishes it.
+/// Tests OpenID Connect in a browser against a third-party provider. Each sign-in starts on the second gateway and
+/// completes on the first, to which the provider redirects.
 @Tag("browser")
 @Needs({Thing.ROOT, Thing.CHROMIUM, Thing.NPM})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -54,7 +54,7 @@ class OpenIdConnectTest {
     void open() throws Exception {
         int port = FreePort.next();
         String issuer = "http://localhost:" + port;
-        // the program gives up root
+        // The directory must stay readable after Carrel drops root privileges.
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         Path secret = Files.writeString(directory.resolve("secret"), "s3cret");
         cluster = new LocalCluster("127.0.24.", 2, portal -> """
@@ -89,7 +89,7 @@ class OpenIdConnectTest {
         page.locator("input[name=login]").fill(user);
         page.locator("input[name=password]").fill("any");
         page.locator("button[type=submit]").click();
-        // may this application know who you are?
+        // Confirm the provider's consent page.
         page.locator("button[type=submit]").click();
     }
 
@@ -98,12 +98,12 @@ class OpenIdConnectTest {
     }
 
     @Test
-    void a_user_signs_in_there_and_lands_in_the_app_whose_link_was_clicked() {
+    void signing_in_at_the_provider_opens_the_requested_app() {
         signIn("Ada-M", "/app/hello");
         page.waitForURL(Pattern.compile("http://[a-z0-9]{16}\\.localhost:.*"));
         page.navigate(cluster.nodes().getFirst().portal());
         assertThat(named("ada-m")).isVisible();
-        // known at the gateway where nobody signed in
+        // The sign-in is also valid on the other gateway.
         page.navigate(cluster.nodes().getLast().portal());
         assertThat(named("ada-m")).isVisible();
         assertThat(page.evaluate("fetch('/api/v1/me').then(answer => answer.text())")
@@ -132,7 +132,7 @@ class OpenIdConnectTest {
     }
 
     @Test
-    void who_signs_out_here_is_signed_out_there() {
+    void signing_out_of_carrel_also_signs_out_at_the_provider() {
         signIn("ben-m", "/");
         page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("Sign out"))
                 .click();

@@ -34,13 +34,13 @@ class PowerCutTest {
     /// The worst moment for a power cut is just before the next copy, which is made after three minutes.
     /// The test polls once a second, so it needs a few seconds in which to see that moment.
     private static final Duration COPY_DUE = Duration.ofMinutes(3).minusSeconds(3);
-    /// the session bar keeps to itself
-    private static final String OPEN_BAR = """
+    /// A script that forces shadow roots open, because the toolbar uses a closed one.
+    private static final String OPEN_SHADOW_ROOTS = """
             const attach = Element.prototype.attachShadow;
             Element.prototype.attachShadow = function () { return attach.call(this, { mode: "open" }); };
             """;
 
-    /// an hour's run tells all that is wrong
+    /// Assertions are soft, so that an hour-long run reports all of its failures.
     private final AutoCloseableSoftAssertions softly = new AutoCloseableSoftAssertions();
     private final List<User> users = new ArrayList<>();
     private ThreeMachines lab;
@@ -52,14 +52,14 @@ class PowerCutTest {
     }
 
     @Test
-    void its_users_go_on_with_their_files_and_get_the_rest_when_it_returns() throws Exception {
+    void users_continue_from_replicas_and_get_their_remaining_files_when_the_node_returns() throws Exception {
         try (softly;
                 ThreeMachines machines = new ThreeMachines(Integer.getInteger("carrel.users", 20));
                 Playwright playwright = Chromium.playwright();
                 Browser browser = Chromium.launch(playwright)) {
             lab = machines;
             lab.start();
-            for (String name : lab.users) users.add(atWork(browser, name, lab.node(1 + users.size() % 2)));
+            for (String name : lab.users) users.add(openDiary(browser, name, lab.node(1 + users.size() % 2)));
             Page portal = users.getFirst().page.context().newPage();
             portal.navigate(lab.node(1).portal());
             assertThat(portal.locator(".session .chip")).hasText("Running");
@@ -70,24 +70,25 @@ class PowerCutTest {
             Map<User, String> written = new HashMap<>();
             for (User user : users)
                 written.put(user, Files.readString(lab.home(3, user.name).resolve("diary")));
-            nothingSaysRunning(portal, cut);
-            allGoOn(cut);
+            assertNotShownAsRunning(portal, cut);
+            failOverAllUsers(cut);
             for (User user : users) user.page.navigate("about:blank");
 
             Instant back = cut.plus(Duration.ofMinutes(Integer.getInteger("carrel.away")));
             TimeUnit.SECONDS.sleep(
-                    Duration.between(Instant.now(), back).toSeconds() + 1); // its length is what is tried
-            returns(written);
+                    // This sleep is the outage under test.
+                    Duration.between(Instant.now(), back).toSeconds() + 1);
+            restartFailedNode(written);
         }
     }
 
-    private User atWork(Browser browser, String name, RunningCarrel gateway) throws Exception {
+    private User openDiary(Browser browser, String name, RunningCarrel gateway) throws Exception {
         gateway.startAt("n3", name, "diary", "default");
         BrowserContext context = browser.newContext(new Browser.NewContextOptions().setLocale("en"));
         context.setDefaultTimeout(120_000);
-        context.addInitScript(OPEN_BAR);
+        context.addInitScript(OPEN_SHADOW_ROOTS);
         Page page = context.newPage();
-        Visit.signIn(page, gateway, name);
+        PortalSignInSteps.signIn(page, gateway, name);
         page.navigate(gateway.portal() + "/app/diary");
         page.locator("#found:text-is('nothing')").waitFor();
         return new User(name, gateway, page);
@@ -107,7 +108,7 @@ class PowerCutTest {
         return isDue;
     }
 
-    private void nothingSaysRunning(Page portal, Instant cut) throws Exception {
+    private void assertNotShownAsRunning(Page portal, Instant cut) throws Exception {
         assertThat(portal.locator(".session .chip")).hasText("Not responding");
         System.out.println("cut at " + cut + "; the open portal says so after " + millisSince(cut) + " ms");
         softly.assertThat(portal.innerText("main")).doesNotContain("Running", "Resume", "1 active");
@@ -116,14 +117,15 @@ class PowerCutTest {
         System.out.println("all open pages say so after " + millisSince(cut) + " ms");
         for (int number : List.of(1, 2)) {
             softly.assertThat(lab.sessions(number)).hasSameSizeAs(users).allMatch(it -> it.has("silentSince"));
-            softly.assertThat(lab.node(number).command("sessions").said())
+            softly.assertThat(lab.node(number).command("sessions").output())
                     .contains("silent")
                     .doesNotContain("ready");
         }
     }
 
-    /// From the first click, in the bar of the dead page or in the portal, until R has answered a click in the new one.
-    private void allGoOn(Instant cut) {
+    /// Makes all users continue from their replicas. The time is measured from the first click, in the old page's
+    /// toolbar or in the portal, until R responds to a click in the new page.
+    private void failOverAllUsers(Instant cut) {
         LongSummaryStatistics waitMillis = new LongSummaryStatistics();
         LongSummaryStatistics ageSeconds = new LongSummaryStatistics();
         for (User user : users.subList(0, users.size() / 2)) user.page.navigate(user.gateway.portal());
@@ -147,12 +149,13 @@ class PowerCutTest {
         softly.assertThat(ageSeconds.getMax()).isLessThanOrEqualTo(300);
     }
 
-    /// @param written the diaries as they were at the cut
-    private void returns(Map<User, String> written) throws Exception {
+    /// Restarts the failed node and checks that all files are returned.
+    /// @param written the content of each user's diary at the time of the power failure
+    private void restartFailedNode(Map<User, String> written) throws Exception {
         Map<User, String> since = new HashMap<>();
         for (User user : users) since.put(user, Files.readString(home(user).resolve("diary")));
         Instant back = Instant.now();
-        lab.lan.mend(3);
+        lab.lan.reconnect(3);
         lab.node(3).startAgain();
         lab.awaitUp();
         System.out.println("back at " + back + "; up for all after " + millisSince(back) + " ms");

@@ -20,26 +20,29 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.carrel.base.json.Json;
 
-/// Publishes as the clients of Posit Connect do, at one gateway. What is refused fails the test, except by `send`.
-/// @param key a token of the scope `publish`
+/// Publishes through one gateway in the same way as Posit Connect clients. A rejected request fails the test, except in
+/// methods that return the raw response, such as `send`.
+/// @param key an API token with the publish scope
 public record PublishClient(String portal, String key) {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-    /// @param error empty when it succeeded
-    public record Ended(String error, List<String> lines) {
+    /// The result of a deployment task.
+    /// @param error empty if the task succeeded
+    public record TaskResult(String error, List<String> lines) {
         public boolean succeeded() {
             return error.isEmpty();
         }
     }
 
-    /// @param user `admin`, or somebody whom the settings name: `publishing: {users: [ada]}`
+    /// Creates a client with a new key.
+    /// @param user `admin`, or a user whom the settings allow to publish, as in `publishing: {users: [ada]}`
     static PublishClient of(RunningCarrel carrel, String user) throws Exception {
         return new PublishClient(carrel.portal(), carrel.tokenOf(user, "publish"));
     }
 
-    /// The same key at another gateway.
+    /// Returns a client that uses the same key on another gateway.
     PublishClient at(RunningCarrel carrel) throws Exception {
         PublishClient there = new PublishClient(carrel.portal(), key);
         RunningCarrel.await("the key to be known at " + carrel.portal(), there::isKnown);
@@ -54,12 +57,14 @@ public record PublishClient(String portal, String key) {
         }
     }
 
-    /// @param mode `shiny`, `static`, …; without packages
+    /// Returns a manifest without packages.
+    /// @param mode the app mode, such as `shiny` or `static`
     public static String manifest(String mode) {
         return Json.text(Map.of("version", 1, "metadata", Map.of("appmode", mode)));
     }
 
-    /// @param files their texts by name; one of them is `manifest.json`
+    /// Packs the files into a bundle.
+    /// @param files the file contents by file name, including `manifest.json`
     static byte[] bundle(Map<String, String> files) throws IOException {
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
         try (TarArchiveOutputStream tar = new TarArchiveOutputStream(new GZIPOutputStream(packed), "UTF-8")) {
@@ -75,7 +80,7 @@ public record PublishClient(String portal, String key) {
         return packed.toByteArray();
     }
 
-    /// @return its GUID
+    /// Creates an app and returns its GUID.
     public String create(String name) throws Exception {
         return call("POST", "/v1/content", Map.of("name", name)).get("guid").asText();
     }
@@ -89,6 +94,7 @@ public record PublishClient(String portal, String key) {
                         .toList());
     }
 
+    /// Gives a user a role for the app.
     /// @param role `viewer` or `owner`
     void permit(String guid, String user, String role) throws Exception {
         call(
@@ -97,7 +103,7 @@ public record PublishClient(String portal, String key) {
                 Map.of("principal_guid", user, "principal_type", "user", "role", role));
     }
 
-    /// @return the bundle's id
+    /// Uploads a bundle and returns its ID.
     String upload(String guid, Map<String, String> files) throws Exception {
         return accepted(tryUpload(guid, BodyPublishers.ofByteArray(bundle(files))))
                 .get("id")
@@ -108,56 +114,59 @@ public record PublishClient(String portal, String key) {
         return send("POST", "/__api__/v1/content/" + guid + "/bundles", archive);
     }
 
-    /// @param activates else for a preview only
-    /// @return the task's id
+    /// Starts a deployment.
+    /// @param activates true to make the version live, false for a preview
+    /// @return the task ID
     String deploy(String guid, String bundle, boolean activates) throws Exception {
         return call("POST", "/v1/content/" + guid + "/deploy", Map.of("bundle_id", bundle, "activate", activates))
                 .get("task_id")
                 .asText();
     }
 
-    /// One look, held for up to a second.
+    /// Polls the task once. The server may hold the request for up to a second.
     JsonNode poll(String task, int first) throws Exception {
         return get("/v1/tasks/" + task + "?wait=1&first=" + first);
     }
 
-    Ended follow(String task) throws Exception {
+    TaskResult awaitTask(String task) throws Exception {
         List<String> lines = new ArrayList<>();
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         for (int first = 0; System.nanoTime() < deadline; ) {
             JsonNode now = poll(task, first);
             now.get("output").forEach(line -> lines.add(line.asText()));
             if (now.get("finished").asBoolean())
-                return new Ended(now.get("error").asText(), lines);
+                return new TaskResult(now.get("error").asText(), lines);
             first = now.get("last").asInt();
         }
         throw new AssertionError("the task hasn't ended: " + lines);
     }
 
-    /// Uploads, deploys and follows.
-    public Ended publish(String guid, Map<String, String> files) throws Exception {
-        return follow(deploy(guid, upload(guid, files), true));
+    /// Uploads and deploys the files, and waits for the result.
+    public TaskResult publish(String guid, Map<String, String> files) throws Exception {
+        return awaitTask(deploy(guid, upload(guid, files), true));
     }
 
-    /// As clients ask whether it runs.
-    /// @return `version`, the number of the live one, and `start`, its address
-    JsonNode started(String guid) throws Exception {
+    /// Checks whether the app runs, in the same way as real clients.
+    /// @return an object with the live version's number in `version` and its URL in `start`
+    JsonNode liveStatus(String guid) throws Exception {
         return accepted(send("GET", "/content/" + guid + "/", BodyPublishers.noBody()));
     }
 
-    /// @param path below `/__api__`
+    /// Sends a GET request.
+    /// @param path relative to `/__api__`
     JsonNode get(String path) throws Exception {
         return accepted(send("GET", "/__api__" + path, BodyPublishers.noBody()));
     }
 
-    /// @param path below `/__api__`
+    /// Sends a request with a JSON body.
+    /// @param path relative to `/__api__`
     JsonNode call(String method, String path, Object body) throws Exception {
         return accepted(send(method, "/__api__" + path, BodyPublishers.ofByteArray(Json.bytes(body))));
     }
 
     HttpResponse<String> send(String method, String path, BodyPublisher body) throws IOException, InterruptedException {
         var request = HttpRequest.newBuilder(URI.create(portal + path))
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .header("Authorization", "Key " + key)
                 .method(method, body);
         return HTTP.send(request.build(), BodyHandlers.ofString());

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `carrel publish` and `carrel published`, as people type them, at the whole program.
+/// Tests the commands `carrel publish` and `carrel published` against a running Carrel process.
 class PublishCommandTest {
     private static RunningCarrel carrel;
 
@@ -53,7 +53,7 @@ class PublishCommandTest {
         variables.put("CARREL_TOKEN", carrel.tokenOf("ada", "publish"));
     }
 
-    private int run(String... words) {
+    private int run(String... arguments) {
         out.reset();
         err.reset();
         CommandEnvironment environment = new CommandEnvironment(
@@ -66,11 +66,11 @@ class PublishCommandTest {
                 List::of,
                 _ -> typed,
                 _ -> Optional.empty());
-        return CarrelCommand.execute(environment, Map.of(), words);
+        return CarrelCommand.execute(environment, Map.of(), arguments);
     }
 
-    private String done(String... words) {
-        assertThat(run(words)).as(errors()).isZero();
+    private String runSuccessfully(String... arguments) {
+        assertThat(run(arguments)).as(errors()).isZero();
         return out.toString(StandardCharsets.UTF_8);
     }
 
@@ -84,49 +84,52 @@ class PublishCommandTest {
     }
 
     private JsonNode shown(String app) throws IOException {
-        return carrel.json(done("published", "versions", app, "--json"));
+        return carrel.json(runSuccessfully("published", "versions", app, "--json"));
     }
 
     @Test
-    void an_app_is_published_previewed_by_a_colleague_switched_taken_back_and_deleted() throws Exception {
+    void an_app_is_published_previewed_by_a_colleague_switched_rolled_back_and_deleted() throws Exception {
         String app = "q3-umsaetze";
         variables.put("DB", "hush");
-        assertThat(done("publish", page("Q3 Umsätze", "first"), "--env", "DB"))
+        assertThat(runSuccessfully("publish", page("Q3 Umsätze", "first"), "--env", "DB"))
                 .isEqualTo(carrel.portal() + "/app/" + app + "\n");
         assertThat(errors()).contains("the new app \"Q3 Umsätze\"").doesNotContain("hush");
         String session = carrel.start("ada", app, "one").get("id").asText();
         assertThat(carrel.raw("ada", session, "GET", "/", "")).isEqualTo("first");
         assertThat(run("published", "back", app)).isEqualTo(1);
-        assertThat(done("publish", page("Q3 Umsätze", "first"), "--dry-run")).contains("a new version of " + app);
+        assertThat(runSuccessfully("publish", page("Q3 Umsätze", "first"), "--dry-run"))
+                .contains("a new version of " + app);
 
-        done("published", "allow", app, "--owner", "ben", "--group", "lab", "--everybody");
-        assertThat(done("published", "disallow", app, "--everybody")).contains("ada, ben", "Open to: group lab");
+        runSuccessfully("published", "allow", app, "--owner", "ben", "--group", "lab", "--everybody");
+        assertThat(runSuccessfully("published", "disallow", app, "--everybody"))
+                .contains("ada, ben", "Open to: group lab");
         assertThat(run("published", "disallow", app, "--group", "lap")).isEqualTo(4);
         variables.put("CARREL_TOKEN", carrel.tokenOf("ben", "publish"));
-        assertThat(done("publish", page("copy", "second"), "--app", app, "--title", "Q3", "--preview"))
+        assertThat(runSuccessfully("publish", page("copy", "second"), "--app", app, "--title", "Q3", "--preview"))
                 .endsWith("/app/" + app + "/version-2\n");
-        assertThat(done("published", "versions", app)).containsPattern("2 +ready +static +ben.*\n1 +live +static +ada");
+        assertThat(runSuccessfully("published", "versions", app))
+                .containsPattern("2 +ready +static +ben.*\n1 +live +static +ada");
         assertThat(shown(app).get("variables").toString()).isEqualTo("[\"DB\"]");
-        assertThat(done("published", "use", app, "2")).contains("use version 2");
-        assertThat(done("published", "back", app)).contains("use version 1");
-        assertThat(done("published")).containsPattern(app + " +Q3 +1 ");
+        assertThat(runSuccessfully("published", "use", app, "2")).contains("use version 2");
+        assertThat(runSuccessfully("published", "back", app)).contains("use version 1");
+        assertThat(runSuccessfully("published")).containsPattern(app + " +Q3 +1 ");
 
         assertThat(run("published", "delete", app))
                 .as("a script must say --yes")
                 .isEqualTo(1);
         typed = Optional.of("y");
-        done("published", "delete", app);
+        runSuccessfully("published", "delete", app);
         assertThat(run("published", "versions", app)).isEqualTo(4);
     }
 
     @Test
-    void a_dry_run_lists_what_would_go_and_makes_nothing() throws Exception {
+    void a_dry_run_lists_the_files_to_upload_and_creates_nothing() throws Exception {
         String directory = page("dry", "text");
         Files.writeString(Path.of(directory, ".env"), "");
-        assertThat(done("publish", directory, "--dry-run"))
+        assertThat(runSuccessfully("publish", directory, "--dry-run"))
                 .contains(
                         "static (index.html)", "index.html (4 B)", ".env (may contain secrets", "the new app \"dry\"");
-        assertThat(carrel.json(done("publish", directory, "--dry-run", "--json"))
+        assertThat(carrel.json(runSuccessfully("publish", directory, "--dry-run", "--json"))
                         .at("/bundle/files/index.html")
                         .asInt())
                 .isEqualTo(4);
@@ -140,7 +143,7 @@ class PublishCommandTest {
 
     @Test
     @Tag("slow")
-    void what_the_server_refuses_ends_with_its_reason() throws Exception {
+    void a_rejected_upload_fails_with_the_reason_from_the_server() throws Exception {
         String directory = page("refused", "");
         byte[] noise = new byte[32 << 20];
         new Random(1).nextBytes(noise);
@@ -158,7 +161,7 @@ class PublishCommandTest {
     }
 
     @Test
-    void a_value_is_never_taken_from_the_command_line() throws Exception {
+    void rejects_an_environment_variable_value_on_the_command_line() throws Exception {
         assertThat(run("publish", page("values", ""), "--env", "DB=hush")).isEqualTo(2);
         assertThat(errors()).doesNotContain("hush");
         assertThat(run("publish", page("values", ""), "--env", "DB")).isEqualTo(2);
@@ -166,13 +169,13 @@ class PublishCommandTest {
     }
 
     @Test
-    void a_pipelines_key_goes_to_its_own_server_alone() throws Exception {
+    void the_connect_api_key_is_sent_only_to_the_connect_server() throws Exception {
         variables.put("CONNECT_API_KEY", variables.remove("CARREL_TOKEN"));
         variables.put("CONNECT_SERVER", carrel.portal() + "/__api__/");
         assertThat(run("publish", page("piped", ""), "--dry-run")).isEqualTo(3);
         assertThat(errors()).contains("carrel token --save --scope use,publish");
         variables.remove("CARREL_URL");
-        done("publish", page("piped", ""), "--dry-run");
+        runSuccessfully("publish", page("piped", ""), "--dry-run");
         assertThat(run("published", "--url", carrel.portal(), "versions", "none"))
                 .isEqualTo(3);
     }

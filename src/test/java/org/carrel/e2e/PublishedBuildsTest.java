@@ -67,7 +67,7 @@ class PublishedBuildsTest {
     }
 
     @Test
-    void a_wrong_version_of_r_says_which_there_are() throws Exception {
+    void an_unavailable_r_version_reports_the_installed_versions() throws Exception {
         Map<String, Object> more = Map.of("environment", Map.of("r", Map.of("requires", "~=3.1.0")));
         assertThat(publish("shiny", more, Map.of("app.R", "")).error())
                 .contains("requires R ~=3.1.0, but this server only has 4.");
@@ -75,8 +75,8 @@ class PublishedBuildsTest {
 
     @Test
     void a_python_package_of_the_bundle_is_installed() throws Exception {
-        // its own backend, since no index has one here
-        PublishClient.Ended ended = publish(
+        // The package includes its own build backend, because no package index is available.
+        PublishClient.TaskResult ended = publish(
                 "python-api",
                 Map.of(),
                 Map.of(
@@ -102,7 +102,7 @@ class PublishedBuildsTest {
 
     @Test
     void dependencies_come_from_pyproject() throws Exception {
-        PublishClient.Ended ended = publish(
+        PublishClient.TaskResult ended = publish(
                 "python-api",
                 Map.of(),
                 Map.of("app.py", "", "pyproject.toml", "project.dependencies = ['flask', 'ebb', 'flood>1']"));
@@ -113,7 +113,7 @@ class PublishedBuildsTest {
 
     @Test
     void the_build_paths_of_conda_are_ignored() throws Exception {
-        PublishClient.Ended ended = publish(
+        PublishClient.TaskResult ended = publish(
                 "python-api",
                 Map.of(),
                 Map.of(
@@ -126,7 +126,7 @@ class PublishedBuildsTest {
     }
 
     @Test
-    void jobs_are_ended_at_their_bounds_and_leave_nothing() throws Exception {
+    void builds_that_exceed_a_limit_are_stopped_and_leave_no_files() throws Exception {
         assertThat(rendering("writeBin(raw(5e6), 'a')")).contains("publishing.size");
         assertThat(rendering("for (i in 1:6) writeBin(raw(3e6), tempfile()); Sys.sleep(600)"))
                 .contains("publishing.size");
@@ -143,7 +143,7 @@ class PublishedBuildsTest {
                 .error();
     }
 
-    private static PublishClient.Ended withPackage(String version, String file, String text) throws Exception {
+    private static PublishClient.TaskResult withPackage(String version, String file, String text) throws Exception {
         SERVED.put(
                 "/src/contrib/Archive/tides/tides_" + version + ".tar.gz",
                 PublishClient.bundle(Map.of(
@@ -166,7 +166,7 @@ class PublishedBuildsTest {
                 Map.of("app.R", "library(tides)\nshiny::shinyApp('', function(input, output) NULL)\n"));
     }
 
-    private static PublishClient.Ended publish(String mode, Map<String, Object> more, Map<String, String> files)
+    private static PublishClient.TaskResult publish(String mode, Map<String, Object> more, Map<String, String> files)
             throws Exception {
         Map<String, Object> manifest = new HashMap<>(more);
         manifest.put("metadata", Map.of("appmode", mode));

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// What users of published apps can rely on. The full tier uses one node with two open sessions. The scenario
+/// Tests the guarantees for users of published apps. The full tier uses one node with two open sessions. The scenario
 /// `published-in-use` uses three nodes and 20 sessions.
 @Tag("real")
 @Tag("slow")
@@ -46,7 +46,8 @@ class PublishedInUseTest {
     private static final int SESSIONS = Integer.getInteger("carrel.sessions", 2);
     private static final String SECRET = "open sesame " + UUID.randomUUID();
 
-    /// Says its version, counts in its page, and does what a shell is told: as a hostile app would.
+    /// An app that shows its version and counts inputs per page. It also runs shell commands, to simulate a hostile
+    /// app.
     private static final String APP = """
             ui <- function(request) {
               command <- shiny::parseQueryString(request$QUERY_STRING)$sh
@@ -77,50 +78,51 @@ class PublishedInUseTest {
     }
 
     @Test
-    void versions_come_and_go_under_open_pages_and_nobody_is_cut() throws Exception {
+    void switching_versions_does_not_disconnect_open_pages() throws Exception {
         String app = ben.create("tides");
         String first = ben.at(at(1)).upload(app, files("one"));
-        assertThat(ben.follow(ben.at(at(2)).deploy(app, first, true)).error()).isEmpty();
+        assertThat(ben.awaitTask(ben.at(at(2)).deploy(app, first, true)).error())
+                .isEmpty();
         ben.permit(app, "ada", "viewer");
         List<RawWebSocket> pages = new ArrayList<>();
         try {
             for (int i = 0; i < SESSIONS; i++) pages.add(page(i));
 
             String second = ben.upload(app, files("two"));
-            assertThat(ben.follow(ben.deploy(app, second, false)).error()).isEmpty();
+            assertThat(ben.awaitTask(ben.deploy(app, second, false)).error()).isEmpty();
             assertThat(seenBy("ben", "version-2")).containsOnly("two");
             assertThat(seenBy("ada", "beside")).containsOnly("one");
-            allHear(pages, 2);
+            assertAllPagesRespond(pages, 2);
 
-            assertThat(ben.at(at(1)).follow(ben.deploy(app, second, true)).error())
+            assertThat(ben.at(at(1)).awaitTask(ben.deploy(app, second, true)).error())
                     .isEmpty();
             assertThat(seenBy("ada", "after")).containsOnly("two");
-            allHear(pages, 3);
+            assertAllPagesRespond(pages, 3);
 
-            assertThat(ben.at(at(2)).follow(ben.deploy(app, first, true)).error())
+            assertThat(ben.at(at(2)).awaitTask(ben.deploy(app, first, true)).error())
                     .isEmpty();
-            PublishClient.Ended broken = ben.publish(app, shiny("stop('no such table')"));
+            PublishClient.TaskResult broken = ben.publish(app, shiny("stop('no such table')"));
             assertThat(broken.error()).contains("failed to start", "no such table");
             assertThat(seenBy("ada", "back")).containsOnly("one");
-            allHear(pages, 4);
+            assertAllPagesRespond(pages, 4);
         } finally {
             for (RawWebSocket page : pages) page.close();
         }
     }
 
     @Test
-    void an_app_gets_nothing_of_its_visitor_and_she_nothing_of_it() throws Exception {
+    void an_app_and_its_user_cannot_read_each_others_files_or_secrets() throws Exception {
         String app = ben.create("curious");
         ben.setVariables(app, Map.of("DB_PASSWORD", SECRET));
         assertThat(ben.publish(app, files("curious")).error()).isEmpty();
         ben.permit(app, "ada", "viewer");
-        Notebook desk = new Notebook(at(0), "ada");
+        Notebook notebook = new Notebook(at(0), "ada");
         String visit =
                 at(0).startAt("n1", "ada", "curious", "default").get("id").asText();
-        String diary = desk.sh("echo dear diary > ~/diary; chmod 666 ~/diary; ls ~/diary");
+        String diary = notebook.sh("echo dear diary > ~/diary; chmod 666 ~/diary; ls ~/diary");
         Path state = at(0).state();
 
-        assertThat(sh(visit, "id -u")).isNotEqualTo(desk.sh("id -u"));
+        assertThat(sh(visit, "id -u")).isNotEqualTo(notebook.sh("id -u"));
         assertThat(sh(visit, "cat " + diary)).contains("Permission denied");
         assertThat(sh(visit, "touch written && echo $R_CONFIG_ACTIVE")).contains("rsconnect");
         // The path of a working copy ends with the path of its original.
@@ -133,9 +135,9 @@ class PublishedInUseTest {
         assertThat(sh(visit, everything.formatted(visit)))
                 .as("who may, finds it so")
                 .contains(SECRET);
-        assertThat(desk.sh(everything.formatted(visit))).isEqualTo("looked");
-        assertThat(desk.sh("ls " + state + "/n/published/trees")).contains("Permission denied");
-        assertThat(desk.sh("cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' '\\n' | grep -c '" + state
+        assertThat(notebook.sh(everything.formatted(visit))).isEqualTo("looked");
+        assertThat(notebook.sh("ls " + state + "/n/published/trees")).contains("Permission denied");
+        assertThat(notebook.sh("cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' '\\n' | grep -c '" + state
                         + "/n/publishe[d]/releases'"))
                 .isEqualTo("0");
 
@@ -173,14 +175,14 @@ class PublishedInUseTest {
                     .contains(one.getKey());
             String name = HexFormat.of()
                     .formatHex(MessageDigest.getInstance("SHA-256").digest(archive));
-            assertThat(kept(at(0))).noneMatch(it -> it.endsWith(name));
+            assertThat(storedFiles(at(0))).noneMatch(it -> it.endsWith(name));
         }
         assertThat(ben.get("/v1/content/" + app).path("app_mode").asText()).isEqualTo("unknown");
     }
 
     @Test
     @LongScenario("published-in-use")
-    void a_machine_dies_in_a_deploy_and_the_client_is_told_the_truth() throws Exception {
+    void the_client_gets_an_accurate_error_when_a_node_dies_during_a_deployment() throws Exception {
         String app = ben.create("mortal");
         assertThat(ben.at(at(2)).publish(app, files("one")).error()).isEmpty();
         String task = ben.at(at(2)).deploy(app, ben.upload(app, shiny("repeat Sys.sleep(1)")), true);
@@ -188,10 +190,10 @@ class PublishedInUseTest {
 
         at(2).kill9();
         long died = System.nanoTime();
-        PublishClient.Ended told = ben.follow(task);
-        System.out.printf("told after %.1f s: %s%n", (System.nanoTime() - died) / 1e9, told.error());
+        PublishClient.TaskResult result = ben.awaitTask(task);
+        System.out.printf("told after %.1f s: %s%n", (System.nanoTime() - died) / 1e9, result.error());
 
-        assertThat(told.error()).contains("n3 stopped responding during the build");
+        assertThat(result.error()).contains("n3 stopped responding during the build");
         String visit = at(1).start("ben", "mortal", "default").get("id").asText();
         assertThat(at(1).raw("ben", visit, "GET", "/", ""))
                 .as("built on the dead one")
@@ -210,7 +212,7 @@ class PublishedInUseTest {
                             .equals(List.of("ready", "failed", "ready")));
             Await.until(
                     "nothing is half there",
-                    () -> kept(node).stream()
+                    () -> storedFiles(node).stream()
                             .map(Path::toString)
                             .noneMatch(it -> it.endsWith(".new") || it.contains("/passing/")));
         }
@@ -246,16 +248,16 @@ class PublishedInUseTest {
                 assertThat(there.publish(app, files).error()).isEmpty();
             }
             assertThat(there.publish(app, files("two")).error()).isEmpty();
-            Path words = Files.writeString(alone.state().resolve("words"), RunningCarrel.PASSWORD);
-            Files.setPosixFilePermissions(words, PosixFilePermissions.fromString("rw-------"));
+            Path passphraseFile = Files.writeString(alone.state().resolve("words"), RunningCarrel.PASSWORD);
+            Files.setPosixFilePermissions(passphraseFile, PosixFilePermissions.fromString("rw-------"));
             String archive = alone.state().resolve("lab.age").toString();
-            assertThat(alone.command("backup", archive, "--passphrase-file", words.toString())
+            assertThat(alone.command("backup", archive, "--passphrase-file", passphraseFile.toString())
                             .status())
                     .isZero();
 
             alone.kill9();
             Files.move(alone.state().resolve("n"), alone.state().resolve("lost"));
-            assertThat(alone.command("restore", archive, "--passphrase-file", words.toString(), "--yes")
+            assertThat(alone.command("restore", archive, "--passphrase-file", passphraseFile.toString(), "--yes")
                             .status())
                     .isZero();
             alone.startAgain();
@@ -286,18 +288,19 @@ class PublishedInUseTest {
                 "ada", gateway.start("ada", "tides", "open" + number).get("id").asText(), "/websocket/");
         page.keepAlive();
         page.sendText("{\"method\":\"init\",\"data\":{\"n\":1,\".clientdata_output_out_hidden\":false}}");
-        assertThat(page.await(said -> said.contains("one heard 1"))).isPresent();
+        assertThat(page.await(message -> message.contains("one heard 1"))).isPresent();
         return page;
     }
 
-    /// By the same R as before, which has counted.
-    private static void allHear(List<RawWebSocket> pages, int times) throws Exception {
+    /// Asserts that each page is still served by its original R process, which has kept its counter.
+    private static void assertAllPagesRespond(List<RawWebSocket> pages, int times) throws Exception {
         for (RawWebSocket page : pages) page.sendText("{\"method\":\"update\",\"data\":{\"n\":" + times + "}}");
         for (RawWebSocket page : pages)
-            assertThat(page.await(said -> said.contains("one heard " + times))).isPresent();
+            assertThat(page.await(message -> message.contains("one heard " + times)))
+                    .isPresent();
     }
 
-    /// In a new session on each machine.
+    /// Returns the version that a new session shows on each node.
     private List<String> seenBy(String user, String name) throws Exception {
         List<String> seen = new ArrayList<>();
         for (int i = 0; i < NODES; i++) {
@@ -328,7 +331,7 @@ class PublishedInUseTest {
                 .toList();
     }
 
-    private static Set<Path> kept(RunningCarrel node) throws IOException {
+    private static Set<Path> storedFiles(RunningCarrel node) throws IOException {
         try (Stream<Path> archives = Files.walk(node.state().resolve("n/publishing"));
                 Stream<Path> unpacked = Files.walk(node.state().resolve("n/published"), 2)) {
             return Stream.concat(archives.filter(Files::isRegularFile), unpacked)
@@ -336,7 +339,7 @@ class PublishedInUseTest {
         }
     }
 
-    /// A user's own Jupyter on the first machine, with a kernel of R.
+    /// A user's Jupyter session with an R kernel on the first node.
     private static final class Notebook {
         private final RunningCarrel carrel;
         private final String user;
@@ -359,7 +362,7 @@ class PublishedInUseTest {
                     + ")', intern = TRUE)), collapse = ' '))";
             String quoted = Json.text(code);
             try (RawWebSocket socket = carrel.webSocket(user, id, channels + UUID.randomUUID())) {
-                socket.sendText(JupyterTest.execute(quoted.substring(1, quoted.length() - 1)));
+                socket.sendText(JupyterTest.executeRequest(quoted.substring(1, quoted.length() - 1)));
                 String result =
                         socket.await(text -> text.contains("\"display_data\"")).orElseThrow();
                 return carrel.json(result).at("/content/data/text~1plain").asText();

@@ -48,7 +48,7 @@ class PublishedKindsTest {
 
     @BeforeAll
     static void start() throws Exception {
-        // no index is asked
+        // These settings prevent requests to any package index.
         carrel =
                 RunningCarrel.up("publishing: {users: [ada], cran: /var/empty, pypi: /var/empty, start-timeout: 5m}\n");
         client = PublishClient.of(carrel, "ada");
@@ -356,7 +356,7 @@ class PublishedKindsTest {
         opens(publish(mode, entry, files), path, "sum 42");
     }
 
-    /// @return the app
+    /// Publishes the files, copies them into the apps directory and returns the app's name.
     private static String publish(String mode, String entry, Map<String, String> files) throws Exception {
         Map<String, Object> manifest = Map.of(
                 "metadata",
@@ -369,12 +369,12 @@ class PublishedKindsTest {
         copyToAppsDirectory(app, entry, files);
         String guid = client.create(app);
         client.setVariables(guid, Map.of("FORTY", "40"));
-        PublishClient.Ended ended = client.publish(guid, all);
+        PublishClient.TaskResult ended = client.publish(guid, all);
         assertThat(ended.error()).as(String.join("\n", ended.lines())).isEmpty();
         return app;
     }
 
-    /// Without the manifest, so that the kind is detected.
+    /// Copies the app without its manifest, so that Carrel must detect its kind.
     private static void copyToAppsDirectory(String app, String entry, Map<String, String> files) throws Exception {
         Path hidden = carrel.apps().resolve("." + app);
         for (var file : files.entrySet()) {
@@ -405,7 +405,7 @@ class PublishedKindsTest {
         for (String host : new String[] {"127.0.0.1", "localhost"})
             try (Page page = browser.newPage()) {
                 page.setDefaultTimeout(90_000);
-                // pages name scripts of the web
+                // Block external requests, because some pages load scripts from the internet.
                 page.route(address -> !address.contains(":" + port + "/"), Route::abort);
                 String portal = "http://" + host + ":" + port;
                 page.request()

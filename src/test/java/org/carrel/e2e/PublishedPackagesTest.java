@@ -72,8 +72,8 @@ class PublishedPackagesTest {
                                 name.equals("here") ? List.of("rprojroot") : List.of())));
         String app = TEN.stream().map(name -> "library(" + name + ")\n").collect(Collectors.joining())
                 + "shiny::shinyApp(paste('" + what + "', bitAnd(12, 10)), function(input, output) NULL)\n";
-        long began = System.nanoTime();
-        PublishClient.Ended ended = client.publish(
+        long startNanos = System.nanoTime();
+        PublishClient.TaskResult ended = client.publish(
                 guid,
                 Map.of(
                         "manifest.json",
@@ -82,7 +82,7 @@ class PublishedPackagesTest {
                         Json.text(Map.of("Packages", packages)),
                         "app.R",
                         app));
-        System.out.printf("%s: %.1f s%n", what, (System.nanoTime() - began) / 1e9);
+        System.out.printf("%s: %.1f s%n", what, (System.nanoTime() - startNanos) / 1e9);
         assertThat(ended.error()).as(String.join("\n", ended.lines())).isEmpty();
         return ended.lines();
     }

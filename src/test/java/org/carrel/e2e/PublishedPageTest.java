@@ -24,15 +24,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// ada publishes from her browser and by keyboard, in path mode; ben uses her app. With `-Dcarrel.pictures=DIRECTORY`
-/// each page is kept as it looks at both widths.
+/// Tests the publishing pages in path mode. The user ada publishes an app using only the keyboard, and ben uses it.
+/// With `-Dcarrel.pictures=DIRECTORY`, the test saves screenshots of each page at both widths.
 @Tag("browser")
 @Tag("real")
 @Tag("slow")
 @Needs({Needs.Thing.R, Needs.Thing.CHROMIUM})
 @DefaultTier
 class PublishedPageTest {
-    /// longer than the header of a tar holds
+    /// A file path that is too long for a standard tar header.
     private static final String DATA = "Umsätze " + "x".repeat(60) + "/" + "y".repeat(60) + ".txt";
     private static final String APP = """
             if (Sys.getenv("KEY") == "wrong") stop("refused: KEY=", Sys.getenv("KEY"))
@@ -43,7 +43,7 @@ class PublishedPageTest {
             })
             """;
 
-    /// Most steps wait for a start of R, to which the program itself gives a minute.
+    /// The timeout for each step. Most steps wait for R to start, for which Carrel allows one minute.
     private static final int START_MS = 90_000;
 
     private final ConsoleErrors console = new ConsoleErrors();
@@ -53,7 +53,8 @@ class PublishedPageTest {
     private Page ada;
 
     @Test
-    void an_app_is_uploaded_previewed_switched_taken_back_shared_and_deleted(@TempDir Path directory) throws Exception {
+    void an_app_is_uploaded_previewed_switched_rolled_back_shared_and_deleted(@TempDir Path directory)
+            throws Exception {
         folder = directory.resolve("Q3 <b>1");
         try (RunningCarrel started = RunningCarrel.up(
                         "sessions: {domain: none}\npublishing: {users: [ada], memory: 400M}\n", "--end-sessions");
@@ -77,7 +78,7 @@ class PublishedPageTest {
     private void makeKey() {
         ada.navigate(carrel.portal() + "/account");
         press(ada, "Create a publishing key (1 year)");
-        prove(ada);
+        reauthenticate(ada);
         assertThat(ada.locator("[aria-labelledby=tokens-title] li"))
                 .containsText(Pattern.compile("expires .* \\d{4} "));
         ada.navigate(carrel.portal());
@@ -88,7 +89,7 @@ class PublishedPageTest {
         assertThat(ada.locator(".clients")).containsText(carrel.portal() + "/__api__");
         assertUsable(ada, "empty");
         press(ada, "Upload an app");
-        prove(ada);
+        reauthenticate(ada);
         ada.locator("#upload-files").setInputFiles(Files.writeString(folder.resolveSibling("torn.tar.gz"), "half"));
         assertThat(ada.locator("#upload-name")).hasValue("torn");
         submit();
@@ -110,7 +111,7 @@ class PublishedPageTest {
 
     private void previewSwitchAndGoBack() throws IOException {
         press(ada, "Upload a version");
-        prove(ada);
+        reauthenticate(ada);
         choose("two");
         submit();
         Page preview = ada.context()
@@ -179,7 +180,7 @@ class PublishedPageTest {
         assertUsable(admin, "admin");
         press(admin, "Approuver l’application");
         admin.locator("dialog .danger").press("Enter");
-        prove(admin);
+        reauthenticate(admin);
         assertThat(admin.getByText("Retirer l’approbation")).isVisible();
         admin.navigate(carrel.portal() + "/audit");
         assertThat(admin.locator("tbody")).containsText("Aperçu de la version : 2");
@@ -191,10 +192,10 @@ class PublishedPageTest {
         assertThat(ben.getByText("My usage")).isVisible();
         assertThat(ben.locator("main")).containsText("Sales by <i>region");
         assertThat(ben.getByText("Published apps")).hasCount(0);
-        console.refused(404, ada.url());
+        console.expectFailure(404, ada.url());
         assertThat(ben.navigate(ada.url()).status()).isEqualTo(404);
         String preview = carrel.portal() + "/app/q3-b-1/version-2";
-        console.refused(503, preview);
+        console.expectFailure(503, preview);
         ben.navigate(preview);
         assertThat(ben.locator("main")).containsText("This link opens a preview");
         ben.navigate(carrel.portal() + "/app/q3-b-1");
@@ -257,7 +258,7 @@ class PublishedPageTest {
         return page;
     }
 
-    private static void prove(Page page) {
+    private static void reauthenticate(Page page) {
         Locator password = page.locator("#confirm-password");
         password.fill(RunningCarrel.PASSWORD);
         password.press("Enter");
@@ -285,7 +286,9 @@ class PublishedPageTest {
                             .setFullPage(true)
                             .setAnimations(ScreenshotAnimations.DISABLED)
                             .setPath(Path.of(pictures, name + "-" + width + "-" + scheme + ".png")));
-                    assertThat(Chromium.barriers(page.mainFrame())).as(name).isEmpty();
+                    assertThat(Chromium.accessibilityViolations(page.mainFrame()))
+                            .as(name)
+                            .isEmpty();
                 }
             assertThat(
                             page.evaluate(
@@ -293,6 +296,6 @@ class PublishedPageTest {
                     .as("%s is wider than %d", name, width)
                     .isEqualTo(false);
         }
-        assertThat(Chromium.barriers(page.mainFrame())).as(name).isEmpty();
+        assertThat(Chromium.accessibilityViolations(page.mainFrame())).as(name).isEmpty();
     }
 }

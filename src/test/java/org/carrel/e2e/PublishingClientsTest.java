@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
-import org.carrel.e2e.RunningCarrel.Said;
+import org.carrel.e2e.RunningCarrel.CommandResult;
 import org.carrel.support.Chromium;
 import org.carrel.support.LocalCran;
 import org.carrel.support.Needs;
@@ -41,21 +41,21 @@ class PublishingClientsTest {
 
     private static LocalCran cran;
     private static LocalCluster cluster;
-    private static RoundRobin balancer;
+    private static RoundRobinBalancer balancer;
     private static PublishClient ada;
     private static PublishClient ben;
 
     @BeforeAll
     static void start() throws Exception {
         cran = new LocalCran("praise");
-        // it is Python's too, and has nothing for it: Flask is the machine's
+        // The repository also acts as an empty Python index, so the Flask that is installed on the host is used.
         cluster = new LocalCluster(
                 "127.0.125.",
                 3,
                 _ -> "",
                 "publishing: {users: [ada, ben], size: %dM, pypi: \"%s\", cran: \"%s\"}\n"
                         .formatted(SIZE_MIB, cran.address(), cran.address()));
-        balancer = new RoundRobin(directory, cluster.nodes());
+        balancer = new RoundRobinBalancer(directory, cluster.nodes());
         ada = publisher("ada");
         ben = publisher("ben");
     }
@@ -70,28 +70,28 @@ class PublishingClientsTest {
     static void stop() throws Exception {
         try (LocalCran _ = cran;
                 LocalCluster _ = cluster;
-                RoundRobin _ = balancer) {}
+                RoundRobinBalancer _ = balancer) {}
     }
 
     @Test
     void debians_rsconnect_publishes_with_a_key() throws Exception {
-        Rsconnect r = rsconnect(Rsconnect.DEBIANS);
+        Rsconnect r = rsconnect(Rsconnect.DEBIAN_RSCRIPT);
         r.connectByKey(balancer.portal(), ada.key());
-        deploysAgainAndIsToldWhatIsWrong(r, "tides");
-        takesNames(r, "Q3 Umsätze", "_old", "d".repeat(64));
+        assertRedeploysAndReportsErrors(r, "tides");
+        assertAcceptsNames(r, "Q3 Umsätze", "_old", "d".repeat(64));
     }
 
     @Test
     void debians_rsconnect_signs_in_through_the_browser() throws Exception {
-        signsInAndPublishesUntilRevoked(rsconnect(Rsconnect.DEBIANS), "waves");
+        signsInAndPublishesUntilRevoked(rsconnect(Rsconnect.DEBIAN_RSCRIPT), "waves");
     }
 
     @Test
     void a_current_rsconnect_publishes_with_a_key() throws Exception {
         Rsconnect r = rsconnect(client("r", "Rscript"));
         r.connectByKey(balancer.portal(), ada.key());
-        deploysAgainAndIsToldWhatIsWrong(r, "currents");
-        takesNames(r, "Q4 Umsätze", "_older", "c".repeat(64));
+        assertRedeploysAndReportsErrors(r, "currents");
+        assertAcceptsNames(r, "Q4 Umsätze", "_older", "c".repeat(64));
     }
 
     @Test
@@ -110,9 +110,9 @@ class PublishingClientsTest {
         assertThat(failed(r.deploy(app, ""))).contains("DEPTH");
     }
 
-    private static void deploysAgainAndIsToldWhatIsWrong(Rsconnect r, String name) throws Exception {
+    private static void assertRedeploysAndReportsErrors(Rsconnect r, String name) throws Exception {
         Path app = r.laptop().write(name, shiny("'one'"));
-        assertThat(succeeded(r.deploy(app, "")).said()).contains("Version 1 is live");
+        assertThat(succeeded(r.deploy(app, "")).output()).contains("Version 1 is live");
         succeeded(r.deploy(r.laptop().write(name, shiny("'two'")), ""));
         assertThat(liveVersion(name)).isEqualTo(2);
 
@@ -129,16 +129,17 @@ class PublishingClientsTest {
         succeeded(bens.deploy(copy, "appId = '" + guid + "'"));
         succeeded(bens.deploy(bens.laptop().write("checkout", shiny("'five'")), "appName = '" + name + "'"));
         assertThat(liveVersion(name)).isEqualTo(5);
-        assertThat(succeeded(bens.run("print(rsconnect::applications()$name)")).said())
+        assertThat(succeeded(bens.run("print(rsconnect::applications()$name)")).output())
                 .contains(name);
     }
 
-    /// @param title of which the client makes a name
-    private static void takesNames(Rsconnect r, String title, String... names) throws Exception {
+    /// Asserts that apps can be deployed with the given title and names.
+    /// @param title a title from which the client derives an app name
+    private static void assertAcceptsNames(Rsconnect r, String title, String... names) throws Exception {
         StringBuilder code =
-                new StringBuilder(Rsconnect.deploying(r.laptop().write("titled", PAGE), "appTitle = '" + title + "'"));
+                new StringBuilder(Rsconnect.deployCode(r.laptop().write("titled", PAGE), "appTitle = '" + title + "'"));
         for (String name : names)
-            code.append(Rsconnect.deploying(r.laptop().write(name, PAGE), "appName = '" + name + "'"));
+            code.append(Rsconnect.deployCode(r.laptop().write(name, PAGE), "appName = '" + name + "'"));
         succeeded(r.run(code.toString()));
         assertThat(ada.get("/v1/content").findValuesAsText("title")).contains(title);
         for (String name : names) assertThat(liveVersion(name)).isEqualTo(1);
@@ -148,7 +149,7 @@ class PublishingClientsTest {
         RunningCarrel node = cluster.nodes().getFirst();
         List<String> before = node.get("ada", "/api/v1/tokens").findValuesAsText("id");
         Path app = r.laptop().write(name, shiny("'one'"));
-        r.connectByBrowser(balancer.portal(), PublishingClientsTest::adaSaysYesAt, Rsconnect.deploying(app, ""));
+        r.connectByBrowser(balancer.portal(), PublishingClientsTest::authorizeAsAda, Rsconnect.deployCode(app, ""));
         succeeded(r.deploy(app, ""));
         assertThat(liveVersion(name)).isEqualTo(2);
 
@@ -158,8 +159,8 @@ class PublishingClientsTest {
         assertThat(failed(r.deploy(app, ""))).contains("was revoked");
     }
 
-    /// In a browser in which she isn't signed in yet.
-    static void adaSaysYesAt(String address) {
+    /// Signs in as ada in a new browser and authorizes the client.
+    static void authorizeAsAda(String address) {
         try (Playwright playwright = Chromium.playwright();
                 Browser browser = Chromium.launch(playwright)) {
             Page page = browser.newPage();
@@ -177,7 +178,7 @@ class PublishingClientsTest {
 
     @Test
     void rsconnect_for_python_publishes() throws Exception {
-        Laptop laptop = laptop();
+        PublisherComputer laptop = laptop();
         succeeded(python(laptop, "add", "--name", "carrel", "--server", balancer.portal(), "--api-key", ada.key()));
         laptop.environment.put("DEPTH", "11 km");
         String app = laptop.write("gauge", flask("os.environ['DEPTH']")).toString();
@@ -193,7 +194,7 @@ class PublishingClientsTest {
 
         String guid = content("gauge").get("guid").asText();
         ada.permit(guid, "ben", "owner");
-        Laptop pipeline = pipeline(ben);
+        PublisherComputer pipeline = pipeline(ben);
         succeeded(python(
                 pipeline,
                 "deploy",
@@ -205,8 +206,8 @@ class PublishingClientsTest {
     }
 
     @Test
-    void rsconnect_for_python_takes_titles_as_people_type_them() throws Exception {
-        Laptop pipeline = pipeline(ada);
+    void rsconnect_for_python_accepts_arbitrary_titles() throws Exception {
+        PublisherComputer pipeline = pipeline(ada);
         for (String title : List.of("Q1 Umsätze", "_oldest", "p".repeat(64))) {
             succeeded(python(
                     pipeline,
@@ -221,7 +222,7 @@ class PublishingClientsTest {
 
     @Test
     void rsconnect_for_python_shows_why_an_upload_is_too_large() throws Exception {
-        Laptop laptop = pipeline(ada);
+        PublisherComputer laptop = pipeline(ada);
         assertThat(failed(python(
                         laptop,
                         "deploy",
@@ -234,14 +235,14 @@ class PublishingClientsTest {
 
     @Test
     void both_rsconnects_show_why_an_upload_is_too_large() throws Exception {
-        for (String rscript : List.of(Rsconnect.DEBIANS, client("r", "Rscript"))) {
+        for (String rscript : List.of(Rsconnect.DEBIAN_RSCRIPT, client("r", "Rscript"))) {
             Rsconnect r = rsconnect(rscript);
             r.connectByKey(balancer.portal(), ada.key());
             assertThat(failed(r.deploy(tooLarge(r.laptop()), ""))).contains("publishing.size");
         }
     }
 
-    private static Path tooLarge(Laptop laptop) throws Exception {
+    private static Path tooLarge(PublisherComputer laptop) throws Exception {
         byte[] noise = new byte[2 * SIZE_MIB << 20];
         new Random(1).nextBytes(noise);
         Path app = laptop.write("heavy", PAGE);
@@ -249,8 +250,9 @@ class PublishingClientsTest {
         return app;
     }
 
-    private static Said python(Laptop laptop, String... words) throws Exception {
-        laptop.environment.put("RSCONNECT_DISABLE_VERSION_CHECK", "1"); // newer ones would ask the internet
+    private static CommandResult python(PublisherComputer laptop, String... arguments) throws Exception {
+        // Newer versions would otherwise check the internet for updates.
+        laptop.environment.put("RSCONNECT_DISABLE_VERSION_CHECK", "1");
         String supplied = System.getProperty("carrel.rsconnect-python");
         String program = supplied != null ? supplied : client("py", "rsconnect");
         // Version 1.28.2 from conda-forge lacks the module rsconnect.subprocesses.
@@ -258,16 +260,18 @@ class PublishingClientsTest {
                 supplied != null || laptop.run(program, "version").status() == 0,
                 "rsconnect-python from conda-forge does not start;"
                         + " install it with pip and supply rsconnect-python=PATH_OF_RSCONNECT");
-        return laptop.run(Stream.concat(Stream.of(program), Stream.of(words)).toArray(String[]::new));
+        return laptop.run(
+                Stream.concat(Stream.of(program), Stream.of(arguments)).toArray(String[]::new));
     }
 
-    private static Laptop pipeline(PublishClient of) throws Exception {
-        Laptop pipeline = laptop();
+    private static PublisherComputer pipeline(PublishClient of) throws Exception {
+        PublisherComputer pipeline = laptop();
         pipeline.environment.putAll(Map.of("CONNECT_SERVER", of.portal(), "CONNECT_API_KEY", of.key()));
         return pipeline;
     }
 
-    /// @param page Python
+    /// Returns the files of a Flask app.
+    /// @param page a Python expression for the page content
     private static Map<String, String> flask(String page) {
         return Map.of("requirements.txt", "flask\n", "app.py", """
                 import os
@@ -278,39 +282,40 @@ class PublishingClientsTest {
                 """.formatted(page));
     }
 
-    /// @param name of a folder that the script has made
+    /// Returns the path of a client program.
+    /// @param name the directory in which the scenario's script installed the client
     static String client(String name, String program) {
         return Path.of(System.getProperty("carrel.clients"), name, "bin", program)
                 .toString();
     }
 
-    private static Laptop laptop() throws Exception {
-        return new Laptop(Files.createTempDirectory(directory, "home"));
+    private static PublisherComputer laptop() throws Exception {
+        return new PublisherComputer(Files.createTempDirectory(directory, "home"));
     }
 
     private static Rsconnect rsconnect(String rscript) throws Exception {
         return new Rsconnect(laptop(), rscript, cran.address());
     }
 
-    /// @param page R
+    /// Returns the files of a Shiny app.
+    /// @param page an R expression for the page content
     private static Map<String, String> shiny(String page) {
         return Map.of("app.R", "library(shiny)\npage <- " + page + "\nshinyApp(fluidPage(page), function(input) {})\n");
     }
 
-    /// ada's only one of this name
+    /// Returns ada's only app with this name.
     private static JsonNode content(String name) throws Exception {
         JsonNode found = ada.get("/v1/content?name=" + URLEncoder.encode(name, StandardCharsets.UTF_8));
         assertThat(found).as("apps named " + name).hasSize(1);
         return found.get(0);
     }
 
-    /// its number
     private static int liveVersion(String name) throws Exception {
-        return ada.started(content(name).get("guid").asText()).get("version").asInt();
+        return ada.liveStatus(content(name).get("guid").asText()).get("version").asInt();
     }
 
-    private static String failed(Said said) {
-        assertThat(said.status()).as(said.said()).isNotZero();
-        return said.said();
+    private static String failed(CommandResult result) {
+        assertThat(result.status()).as(result.output()).isNotZero();
+        return result.output();
     }
 }

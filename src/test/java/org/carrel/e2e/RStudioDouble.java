@@ -16,20 +16,22 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A double of RStudio Server, which can't be installed from where the tests' programs come from: what its page and its
-/// session say to each other, and no R.
+/// A test double for RStudio Server, which is not available from the package sources that the tests use. It implements
+/// the protocol between the page and the session, without running R.
 ///
-/// The contract is read from the source of rstudio/rstudio, and was not tried against the real one:
-/// - `POST /rpc/client_init` makes a client id; requests of another are refused: the newest tab owns the session.
-/// - `POST /events/get_events` is `RStudioEvents` (SessionClientEventService.cpp).
-/// - `POST /rpc/console_input`: its output comes as events only.
-/// - Refusals are JSON-RPC errors in a 200. Header `X-RS-CSRF-Token` must equal the cookie `rs-csrf-token`.
-/// - Each answer closes its connection (AsyncConnectionImpl.hpp).
-/// - The page, `rstudio/index.html`, does with failures what RemoteServer.java, RemoteServerEventListener.java and
-///   RpcRequest.java do.
+/// The contract was derived from the source of rstudio/rstudio and has not been verified against a real server:
+/// - `POST /rpc/client_init` creates a client ID. Requests with any other ID are rejected, so the newest tab owns the
+///   session.
+/// - `POST /events/get_events` is implemented by `RStudioEvents` (SessionClientEventService.cpp).
+/// - `POST /rpc/console_input` delivers its output only as events.
+/// - Rejections are JSON-RPC errors with status 200. The `X-RS-CSRF-Token` header must equal the `rs-csrf-token`
+///   cookie.
+/// - The connection is closed after each response (AsyncConnectionImpl.hpp).
+/// - The page, `rstudio/index.html`, handles failures like RemoteServer.java, RemoteServerEventListener.java and
+///   RpcRequest.java.
 ///
-/// Left out: sign-in (the real one makes the token there), suspend, answers that come later as events, ports,
-/// terminals, uploads, and rserver as a process of its own. Added, for tests to look at: `GET /unacknowledged`.
+/// The double omits sign-in (where the real server creates the token), suspension, asynchronous responses, ports,
+/// terminals, uploads and the separate rserver process. It adds `GET /unacknowledged` for tests.
 final class RStudioDouble {
     private static final int MAX_BODY_BYTES = 1 << 16;
     private static final int UNAUTHORIZED = 3;
@@ -38,26 +40,28 @@ final class RStudioDouble {
     private static final Pattern NUMBER = Pattern.compile("\"params\":\\[(-?\\d+)");
     private static final Pattern TEXT = Pattern.compile("\"params\":\\[\"([^\"]*)\"");
     private static final Pattern TOKEN = Pattern.compile("(?:^|; *)rs-csrf-token=([^;]*)");
-    /// this double's only R: `say LINES AT_ONCE MILLISECONDS` prints numbered lines, so many at once, with a pause
-    /// after. With `LINE FILE` behind it, it goes on after that line only when the file is there.
+    /// The only supported console command. `say LINES AT_ONCE MILLISECONDS` prints numbered lines in batches, with
+    /// a pause after each batch. If `LINE FILE` is appended, the output stops after that line until the file
+    /// exists.
     private static final Pattern SAY = Pattern.compile("say (\\d+) (\\d+) (\\d+)(?: (\\d+) (\\S+))?");
 
     private final RStudioEvents events = new RStudioEvents();
 
     private RStudioDouble() {}
 
-    /// @param args the port on loopback
+    /// Starts the server.
+    /// @param args the loopback port to listen on
     public static void main(String[] args) throws IOException {
         RStudioDouble session = new RStudioDouble();
         HttpServer server = HttpServer.create(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(args[0])), 0);
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
-        server.createContext("/", session::answer);
+        server.createContext("/", session::handle);
         server.start();
         session.events.serve();
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void handle(HttpExchange exchange) throws IOException {
         String path = exchange.getRequestURI().getPath();
         String body = new String(exchange.getRequestBody().readNBytes(MAX_BODY_BYTES), StandardCharsets.UTF_8);
         if (path.equals("/")) {

@@ -10,18 +10,18 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// What a session of RStudio's has to tell its page: numbered, and kept until a later poll says that it was seen
-/// (SessionClientEventService.cpp). Polls are answered one after the other by one thread, which doesn't notice when the
-/// asker has gone: what it said to nobody is said again to the next one that asks.
+/// Simulates the event queue of an RStudio session (SessionClientEventService.cpp). Events are numbered and kept until
+/// a later poll acknowledges them. One thread serves the polls in order and does not detect disconnected clients, so
+/// undelivered events are sent again in response to the next poll.
 final class RStudioEvents {
     static final int INVALID_CLIENT_ID = 4;
-    private static final Duration HELD = Duration.ofSeconds(50);
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(50);
     private static final Duration BATCH = Duration.ofMillis(20);
     private static final Duration LONGEST_BATCH = Duration.ofSeconds(2);
     private static final int MAX_WAITING = 200_000;
     private static final int MAX_POLLS = 1_000;
 
-    private final LinkedBlockingQueue<Said> said = new LinkedBlockingQueue<>(MAX_WAITING);
+    private final LinkedBlockingQueue<Payload> pending = new LinkedBlockingQueue<>(MAX_WAITING);
     private final LinkedBlockingQueue<Poll> polls = new LinkedBlockingQueue<>(MAX_POLLS);
     private final List<Event> unseen = new ArrayList<>();
     private volatile String client = "";
@@ -29,12 +29,13 @@ final class RStudioEvents {
     private volatile int acknowledged;
     private int next;
 
-    /// @param data JSON
-    private record Said(String type, String data) {}
+    /// The content of an event.
+    /// @param data JSON text
+    private record Payload(String type, String data) {}
 
-    private record Event(int id, Said said) {
+    private record Event(int id, Payload payload) {
         String json() {
-            return "{\"id\":" + id + ",\"type\":\"" + said.type + "\",\"data\":" + said.data + "}";
+            return "{\"id\":" + id + ",\"type\":\"" + payload.type + "\",\"data\":" + payload.data + "}";
         }
     }
 
@@ -48,19 +49,21 @@ final class RStudioEvents {
         return client.equals(id);
     }
 
-    /// @param data JSON
+    /// Queues an event.
+    /// @param data JSON text
     void add(String type, String data) {
         added.incrementAndGet();
-        said.add(new Said(type, data));
+        pending.add(new Payload(type, data));
     }
 
     int unacknowledged() {
         return added.get() - acknowledged;
     }
 
-    /// @param lastSeen by the page, -1 when it begins
-    void poll(HttpExchange exchange, String asker, int lastSeen) {
-        polls.add(new Poll(exchange, asker, lastSeen));
+    /// Queues a poll.
+    /// @param lastSeen the ID of the last event that the page received, or -1 for its first poll
+    void poll(HttpExchange exchange, String clientId, int lastSeen) {
+        polls.add(new Poll(exchange, clientId, lastSeen));
     }
 
     void serve() {
@@ -70,7 +73,7 @@ final class RStudioEvents {
                 try {
                     serve(poll);
                 } catch (IOException gone) {
-                    // and the real one doesn't care either
+                    // The real server also ignores a disconnected client.
                 }
             }
         } catch (InterruptedException ended) {
@@ -86,11 +89,11 @@ final class RStudioEvents {
         unseen.removeIf(event -> event.id <= poll.lastSeen);
         acknowledged = next - unseen.size();
         next = Math.max(next, poll.lastSeen + 1);
-        Said one = unseen.isEmpty() ? said.poll(HELD.toSeconds(), TimeUnit.SECONDS) : said.poll();
+        Payload one = unseen.isEmpty() ? pending.poll(POLL_TIMEOUT.toSeconds(), TimeUnit.SECONDS) : pending.poll();
         long end = System.nanoTime() + LONGEST_BATCH.toNanos();
         while (one != null) {
             unseen.add(new Event(next++, one));
-            one = System.nanoTime() < end ? said.poll(BATCH.toMillis(), TimeUnit.MILLISECONDS) : null;
+            one = System.nanoTime() < end ? pending.poll(BATCH.toMillis(), TimeUnit.MILLISECONDS) : null;
         }
         if (isClient(poll.client))
             result(
@@ -99,7 +102,7 @@ final class RStudioEvents {
         else error(poll.exchange, INVALID_CLIENT_ID, "Invalid client id");
     }
 
-    /// @param json the result
+    /// Sends a JSON-RPC response with `json` as its result.
     static void result(HttpExchange exchange, String json) throws IOException {
         send(exchange, "application/json", "{\"result\":" + json + "}");
     }

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
-/// What somebody does in RStudio all day, on one machine beside its RStudio Server: a terminal, an app in the viewer,
-/// uploads.
+/// Tests everyday RStudio features, such as the terminal, the viewer and uploads, on one node with a local RStudio
+/// Server.
 @Tag("slow")
 @Needs({Thing.ROOT, Thing.PERL})
 @Timeout(120)
@@ -36,17 +36,17 @@ class RStudioInUseTest {
     private static final List<String> ACCOUNTS =
             List.of("carrel-u-ada", "carrel-u-ben", "carrel-u-admin", "carrel-u-eve");
 
-    private Path above;
+    private Path directory;
     private RStudioServerDouble server;
     private RunningCarrel carrel;
     private int maat;
 
     @BeforeAll
     void open() throws Exception {
-        above = Files.createTempDirectory(Path.of("/tmp"), "cu");
-        Files.setPosixFilePermissions(above, PosixFilePermissions.fromString("rwxr-xr-x"));
-        for (String account : ACCOUNTS) RStudioServerDouble.makeAccount(account, above);
-        server = RStudioServerDouble.open(above.resolve("r"), above.resolve("key"));
+        directory = Files.createTempDirectory(Path.of("/tmp"), "cu");
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        for (String account : ACCOUNTS) RStudioServerDouble.makeAccount(account, directory);
+        server = RStudioServerDouble.open(directory.resolve("r"), directory.resolve("key"));
         maat = FreePort.next();
         carrel = RunningCarrel.up("""
                 faces: {maat: {listen: %s}}
@@ -62,29 +62,29 @@ class RStudioInUseTest {
         if (carrel != null) carrel.close();
         if (server != null) server.close();
         for (String account : ACCOUNTS) RStudioServerDouble.removeAccount(account);
-        try (Stream<Path> all = Files.walk(above)) {
+        try (Stream<Path> all = Files.walk(directory)) {
             for (Path path : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(path);
         }
     }
 
-    private RStudioDesk begin(String user) throws Exception {
-        return RStudioDesk.of(carrel, user, carrel.start(user, "rstudio", "default"));
+    private RStudioSessionClient startSession(String user) throws Exception {
+        return RStudioSessionClient.of(carrel, user, carrel.start(user, "rstudio", "default"));
     }
 
     @Test
-    void a_terminal_and_an_app_in_the_viewer_are_reached_by_the_names_of_their_ports() throws Exception {
-        RStudioDesk ada = begin("ada");
+    void a_terminal_and_an_app_in_the_viewer_are_reachable_through_their_port_paths() throws Exception {
+        RStudioSessionClient ada = startSession("ada");
         RStudioPage page = ada.page();
-        page.begin();
+        page.initialize();
         String token = page.portToken();
         try (RawWebSocket terminal = ada.webSocket(page.terminal(), token)) {
             assertThat(terminal.statusLine).contains("101");
             terminal.sendText("aecho seen$((40+2))\n");
-            assertThat(terminal.await(said -> said.contains("seen42"))).isPresent();
+            assertThat(terminal.await(message -> message.contains("seen42"))).isPresent();
         }
         try (RStudioServerDouble.App app = new RStudioServerDouble.App("carrel-u-ada", 0)) {
             String port = page.pathOf(app.port());
-            RawHttp seen = ada.ask("GET", port + "/a?b=c", "", "Cookie: " + token);
+            RawHttp seen = ada.send("GET", port + "/a?b=c", "", "Cookie: " + token);
             assertThat(seen.body()).isEqualTo("app at /a?b=c");
             assertThat(seen.head()).contains("Location: " + port + "/there");
         }
@@ -93,37 +93,37 @@ class RStudioInUseTest {
 
     @Test
     void uploads_of_many_megabytes_arrive_whole() throws Exception {
-        RStudioDesk ben = begin("ben");
-        ben.page().begin();
+        RStudioSessionClient ben = startSession("ben");
+        ben.page().initialize();
         String file = "0123456789abcdef".repeat(2 << 20);
         ben.page().upload("data.csv", file);
-        assertThat(Files.readString(above.resolve("carrel-u-ben/data.csv")).equals(file))
+        assertThat(Files.readString(directory.resolve("carrel-u-ben/data.csv")).equals(file))
                 .as("byte for byte")
                 .isTrue();
         ben.stop();
     }
 
     @Test
-    void a_project_is_opened_and_balancers_are_told_where_each_r_works() throws Exception {
-        Path project = above.resolve("carrel-u-ben/thesis");
+    void balancers_see_the_working_directory_of_r_after_a_project_is_opened() throws Exception {
+        Path project = directory.resolve("carrel-u-ben/thesis");
         RStudioServerDouble.makeDirectories("carrel-u-ben", project);
-        RStudioDesk ben = begin("ben");
-        ben.page().begin();
+        RStudioSessionClient ben = startSession("ben");
+        ben.page().initialize();
         assertThat(ben.page().value("getwd()")).endsWith("/carrel-u-ben");
-        Await.until("at home", () -> worksIn("carrel-u-ben").endsWith("/carrel-u-ben"));
+        Await.until("at home", () -> workingDirectory("carrel-u-ben").endsWith("/carrel-u-ben"));
         ben.page().open("~/thesis/thesis.Rproj");
         Await.until(
                 "R has ended",
                 () -> RStudioServerDouble.sessions("carrel-u-ben").isEmpty());
-        assertThat(ben.page().begin().path("active_project_file").asText()).startsWith("~/thesis/");
+        assertThat(ben.page().initialize().path("active_project_file").asText()).startsWith("~/thesis/");
         assertThat(ben.page().value("getwd()")).endsWith("/carrel-u-ben/thesis");
-        Await.until("in the project", () -> worksIn("carrel-u-ben").endsWith("/carrel-u-ben/thesis"));
-        Await.until("shown", () -> ben.shown().path("project").asText().equals("~/thesis"));
+        Await.until("in the project", () -> workingDirectory("carrel-u-ben").endsWith("/carrel-u-ben/thesis"));
+        Await.until("shown", () -> ben.sessionInfo().path("project").asText().equals("~/thesis"));
         ben.stop();
     }
 
-    /// What Maât's balancers are told.
-    private String worksIn(String account) throws Exception {
+    /// Returns the working directory of the account's R process, as reported to Maât balancers.
+    private String workingDirectory(String account) throws Exception {
         RawHttp data = RawHttp.send(maat, "127.0.0.1:" + maat, "GET", "/v1/data", "");
         return carrel.json(data.body())
                 .path("processes")
@@ -134,10 +134,10 @@ class RStudioInUseTest {
     }
 
     @Test
-    void a_request_that_was_on_its_way_wakes_no_r_that_nobody_stops() throws Exception {
-        RStudioServerDouble.needsDouble();
-        RStudioDesk ada = begin("ada");
-        ada.page().begin();
+    void a_request_in_flight_during_a_stop_leaves_no_orphaned_r_process() throws Exception {
+        RStudioServerDouble.assumeDouble();
+        RStudioSessionClient ada = startSession("ada");
+        ada.page().initialize();
         long before = RStudioServerDouble.sessions("carrel-u-ada").getFirst();
         try (Socket upload = new Socket(InetAddress.getLoopbackAddress(), carrel.port)) {
             String host = ada.session() + ".localhost:" + carrel.port;
@@ -145,7 +145,7 @@ class RStudioInUseTest {
                     + "\r\nAuthorization: Bearer " + carrel.token("ada")
                     + "\r\nConnection: close\r\nContent-Length: 4\r\n\r\n";
             upload.getOutputStream().write((head + "abc").getBytes(StandardCharsets.US_ASCII));
-            Await.until("it is under way", server::isAsked);
+            Await.until("it is under way", server::isHandlingRequest);
             carrel.send("ada", "DELETE", "/api/v1/sessions/" + ada.session(), "");
             Await.until(
                     "R is gone",
@@ -162,68 +162,69 @@ class RStudioInUseTest {
     }
 
     @Test
-    void a_renewed_key_holds_after_an_upgrade_and_the_session_has_kept_all() throws Exception {
-        RStudioDesk ada = begin("ada");
-        ada.page().begin();
+    void a_renewed_key_applies_after_an_upgrade_and_the_session_keeps_its_state() throws Exception {
+        RStudioSessionClient ada = startSession("ada");
+        ada.page().initialize();
         ada.page().type("x <- \"kept\"");
         assertThat(ada.page().value("x")).isEqualTo("kept");
         server.renewKey();
         carrel.upgrade();
-        assertThat(ada.page().begin().path("resumed").asBoolean()).isTrue();
+        assertThat(ada.page().initialize().path("resumed").asBoolean()).isTrue();
         assertThat(ada.page().value("x")).isEqualTo("kept");
         ada.stop();
     }
 
     @Test
-    void a_shiny_app_that_runs_in_the_console_is_seen_and_talks() throws Exception {
+    void a_shiny_app_started_in_the_console_serves_its_page_and_websocket() throws Exception {
         assumeTrue(RStudioServerDouble.isReal(), "the double has no Shiny");
-        RStudioDesk ada = begin("ada");
+        RStudioSessionClient ada = startSession("ada");
         RStudioPage page = ada.page();
-        page.begin();
+        page.initialize();
         int port = Integer.parseInt(page.value("httpuv::randomPort()"));
         page.type("shiny::runApp(shiny::shinyApp(shiny::fluidPage(shiny::textOutput('t')), function(input, output)"
                 + " output$t <- shiny::renderText('it talks')), port = " + port + ")");
         String path = page.pathOf(port);
         Await.until(
                 "its page",
-                () -> ada.ask("GET", path + "/", "", "Cookie: " + page.portToken())
+                () -> ada.send("GET", path + "/", "", "Cookie: " + page.portToken())
                         .body()
                         .contains("shiny-text-output"));
         try (RawWebSocket socket = ada.webSocket(path + "/websocket/", page.portToken())) {
             assertThat(socket.statusLine).contains("101");
             socket.sendText("{\"method\":\"init\",\"data\":{\".clientdata_output_t_hidden\":false}}");
-            assertThat(socket.await(said -> said.contains("it talks"))).isPresent();
+            assertThat(socket.await(message -> message.contains("it talks"))).isPresent();
         }
         ada.stop();
     }
 
-    /// With `-Dcarrel.numbers=250000000` R holds 2 GB, and needs a minute or more for them.
+    /// With `-Dcarrel.numbers=250000000`, the workspace is 2 GB and takes a minute or more to save.
     @Test
     @Timeout(1200)
     void an_r_with_a_large_workspace_is_given_the_time_to_save_it() throws Exception {
         assumeTrue(RStudioServerDouble.isReal(), "the double has nothing large");
-        RStudioDesk ben = begin("ben");
-        ben.page().begin();
+        RStudioSessionClient ben = startSession("ben");
+        ben.page().initialize();
         ben.page().type("x <- runif(" + Integer.getInteger("carrel.numbers", 1_000_000) + ")");
         String sum = ben.page().value("format(sum(x), digits = 15)");
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         carrel.send("ben", "DELETE", "/api/v1/sessions/" + ben.session(), "");
         Await.until(
                 "it is saved",
                 Duration.ofMinutes(10),
-                () -> ben.shown().path("state").asText().equals("ended"));
-        System.out.println("R saved itself in " + Duration.ofNanos(System.nanoTime() - began) + ": " + ben.shown());
-        RStudioDesk again = begin("ben");
-        assertThat(again.page().begin().path("resumed").asBoolean()).isTrue();
+                () -> ben.sessionInfo().path("state").asText().equals("ended"));
+        System.out.println(
+                "R saved itself in " + Duration.ofNanos(System.nanoTime() - startNanos) + ": " + ben.sessionInfo());
+        RStudioSessionClient again = startSession("ben");
+        assertThat(again.page().initialize().path("resumed").asBoolean()).isTrue();
         assertThat(again.page().value("format(sum(x), digits = 15)")).isEqualTo(sum);
         again.page().type("rm(x)");
         again.stop();
     }
 
-    /// As a browser does that goes to RStudio itself: with its own cookie, past Carrel.
-    private void signInBeside(String account) throws Exception {
+    /// Signs in directly to RStudio Server with its own cookie, bypassing Carrel.
+    private void signInDirectly(String account) throws Exception {
         String cookie = server.cookie(account);
-        assertThat(server.ask(
+        assertThat(server.send(
                                 "POST",
                                 "/rpc/client_init",
                                 "{\"method\":\"client_init\",\"params\":[]}",
@@ -233,7 +234,7 @@ class RStudioInUseTest {
                 .contains("clientId");
     }
 
-    /// Without those of another test's servers, which run on this machine too.
+    /// Returns the guest accounts, excluding those of other tests' servers on this machine.
     private List<String> guests() throws Exception {
         List<String> all = carrel.get("admin", "/api/v1/guests").get("items").findValuesAsText("account");
         return all.stream().filter(ACCOUNTS::contains).toList();
@@ -246,9 +247,9 @@ class RStudioInUseTest {
     }
 
     @Test
-    void who_signs_in_to_rstudio_itself_is_counted_and_the_same_r_when_they_come_to_us() throws Exception {
-        signInBeside("carrel-u-eve");
-        signInBeside("carrel-u-admin");
+    void a_guest_is_counted_and_keeps_the_same_r_process_when_switching_to_carrel() throws Exception {
+        signInDirectly("carrel-u-eve");
+        signInDirectly("carrel-u-admin");
         Await.until(
                 "both are seen",
                 Duration.ofSeconds(60),
@@ -256,8 +257,8 @@ class RStudioInUseTest {
         long eve = RStudioServerDouble.sessions("carrel-u-eve").getFirst();
         assertThat(committedBytes()).as("what they take").isPositive();
         assertThat(carrel.send("ada", "GET", "/api/v1/guests", "").statusCode()).isEqualTo(403);
-        RStudioDesk admin = begin("admin");
-        admin.page().begin();
+        RStudioSessionClient admin = startSession("admin");
+        admin.page().initialize();
         Await.until("one guest is left", Duration.ofSeconds(60), () -> guests().equals(List.of("carrel-u-eve")));
         admin.stop();
         assertThat(RStudioServerDouble.sessions("carrel-u-admin")).isEmpty();

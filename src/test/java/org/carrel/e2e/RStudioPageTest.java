@@ -25,22 +25,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// A page that polls for events as RStudio's does, through the death of Carrel and through `carrel upgrade`: by its own
-/// trying again it gets what its session printed meanwhile. Its other end is `RStudioDouble`, not RStudio.
+/// Tests a page that polls for events like RStudio's, across a crash of Carrel and across `carrel upgrade`. The page
+/// retries by itself and receives the output that it missed. The server is `RStudioDouble`, not a real RStudio.
 ///
-/// Two things are the real page's own, and no gateway can mend them. It rests after six tries, some 3 s, until its user
-/// does something; so does the user of this test, where Carrel took longer to be back. And it begins at -1 after a
-/// failure, and a second after a call that brought no event, so that what it had heard and not yet acknowledged comes
-/// again. So this test kills when all is acknowledged, and gives the page more patience than that second.
+/// The real page has two limitations that no gateway can fix. First, it stops retrying after six attempts (about 3
+/// seconds) until the user does something. The test therefore simulates input if Carrel takes longer to restart.
+/// Second, it restarts polling at event -1 after a failure, and also one second after a call that produced no event.
+/// Events that it has received but not acknowledged are then repeated. The test therefore kills Carrel only when all
+/// events are acknowledged, and extends the one-second timeout.
 @Tag("browser")
 @Tag("slow")
 @Needs(Thing.CHROMIUM)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @DefaultTier
 class RStudioPageTest {
-    private static final double SLOW = 60_000;
+    private static final double TIMEOUT_MILLIS = 60_000;
     private static final int LINES = 200;
-    private static final String KNOCK = """
+    private static final String PING_SCRIPT = """
             () => {
               window.knocks = {};
               window.knocking = true;
@@ -65,7 +66,7 @@ class RStudioPageTest {
 
     @BeforeAll
     void open() throws Exception {
-        program = doubleForEverybody();
+        program = installDouble();
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         carrel = RunningCarrel.up("apps:\n  rstudio: {kind: web, command: [%s, -Xmx64m, -cp, %s, %s, \"{port}\"]}\n"
                 .formatted(java, program, RStudioDouble.class.getName()));
@@ -84,9 +85,9 @@ class RStudioPageTest {
     }
 
     @Test
-    void what_was_printed_while_carrel_was_dead_arrives_once_and_in_order() throws Exception {
+    void output_printed_while_carrel_was_down_arrives_once_and_in_order() throws Exception {
         JsonNode session = carrel.start("ada", "rstudio", "default");
-        try (Page page = desk("ada", session)) {
+        try (Page page = openIde("ada", session)) {
             Path dead = program.resolve("dead");
             type(page, "say 100000 6 100 40 " + dead);
             await(page, "desk.lines.length >= 40");
@@ -94,7 +95,7 @@ class RStudioPageTest {
                     "the session knows what the page has heard",
                     () -> page.evaluate("async () => (await fetch('unacknowledged')).text()")
                             .equals("0"));
-            page.evaluate(KNOCK);
+            page.evaluate(PING_SCRIPT);
             long killed = System.nanoTime();
             carrel.kill9();
             Files.createFile(dead);
@@ -124,7 +125,7 @@ class RStudioPageTest {
                                 || what.equals("200 application/json")
                                 || what.toString().startsWith("5"));
             } catch (AssertionError failure) {
-                throw carrel.explained(failure);
+                throw carrel.withLogs(failure);
             }
             System.out.printf(
                     "rstudio: carrel was back after %d ms, the page %s; its failures %s; other requests %s%n",
@@ -137,9 +138,9 @@ class RStudioPageTest {
     }
 
     @Test
-    void an_upgrade_is_nothing_the_page_notices() throws Exception {
+    void the_page_does_not_notice_an_upgrade() throws Exception {
         JsonNode session = carrel.start("ben", "rstudio", "default");
-        try (Page page = desk("ben", session)) {
+        try (Page page = openIde("ben", session)) {
             type(page, "say 100000 1 50");
             await(page, "desk.lines.length >= 20");
             carrel.upgrade();
@@ -150,14 +151,14 @@ class RStudioPageTest {
                 assertThat(lines).hasToString(oneTo(lines.size()));
                 assertThat(page.evaluate("() => desk.failures")).isEqualTo(List.of());
             } catch (AssertionError failure) {
-                throw carrel.explained(failure);
+                throw carrel.withLogs(failure);
             }
         }
         assertThat(pid("ben", session)).isEqualTo(session.get("pid").asLong());
     }
 
-    /// Where each session's user may read it.
-    private static Path doubleForEverybody() throws IOException {
+    /// Copies the test double into a directory that all session users can read.
+    private static Path installDouble() throws IOException {
         Path directory = Files.createTempDirectory(Path.of("/tmp"), "cr");
         Path from = Path.of("target", "test-classes");
         try (Stream<Path> all = Stream.concat(
@@ -177,13 +178,13 @@ class RStudioPageTest {
         return directory;
     }
 
-    private Page desk(String user, JsonNode session) {
+    private Page openIde(String user, JsonNode session) {
         Page page = browser.newPage();
-        page.setDefaultTimeout(SLOW);
-        Visit.signIn(page, carrel, user);
+        page.setDefaultTimeout(TIMEOUT_MILLIS);
+        PortalSignInSteps.signIn(page, carrel, user);
         page.navigate(session.get("url").asText());
         await(page, "window.desk && desk.state === 'working'");
-        page.evaluate("millis => desk.patience = millis", SLOW);
+        page.evaluate("millis => desk.patience = millis", TIMEOUT_MILLIS);
         return page;
     }
 
@@ -193,14 +194,14 @@ class RStudioPageTest {
     }
 
     private static void await(Page page, String condition) {
-        page.waitForFunction("() => " + condition, null, new Page.WaitForFunctionOptions().setTimeout(SLOW));
+        page.waitForFunction("() => " + condition, null, new Page.WaitForFunctionOptions().setTimeout(TIMEOUT_MILLIS));
     }
 
     private static List<?> lines(Page page) {
         return (List<?>) page.evaluate("() => desk.lines");
     }
 
-    /// As text, which a failure shows in one line.
+    /// Returns the numbers from 1 to `last` as a string, so that a failure message fits on one line.
     private static String oneTo(int last) {
         return IntStream.rangeClosed(1, last).boxed().toList().toString();
     }

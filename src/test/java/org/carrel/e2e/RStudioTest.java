@@ -18,14 +18,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.cluster.trust.ClusterName;
 import org.carrel.support.Chromium;
 import org.carrel.support.FreePort;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.carrel.support.RStudioPage;
 import org.carrel.support.RStudioServerDouble;
-import org.carrel.cluster.trust.ClusterKey;
-import org.carrel.cluster.trust.ClusterName;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -33,45 +33,47 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
-/// Three programs with one cluster key, each beside an RStudio Server of its own (a double, see `RStudioServerDouble`),
-/// with accounts of the machine. `rstudio` has homes that are the same everywhere; for `desk` each machine has its own,
-/// which here, where all three share one, are accounts of their own.
+/// Tests a three-node cluster in which each node has its own `RStudioServerDouble` and uses system accounts. The app
+/// "rstudio" has shared home directories. The app "desk" has separate homes on each node, which are simulated with
+/// separate accounts because all nodes run on one machine.
 @Tag("browser")
 @Tag("slow")
 @Needs({Thing.ROOT, Thing.PERL, Thing.CHROMIUM})
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RStudioTest {
-    /// of this test alone: another one may run beside it, and members listen at a port of their own
+    /// A loopback subnet reserved for this test. Other tests may run concurrently, and cluster membership listens
+    /// on its own port.
     private static final String NETWORK = "127.0.15.";
 
     private static final List<String> SHARED = List.of("ada", "ben", "admin");
-    private static final double SLOW = 60_000;
-    private static final int POLLS_MOST = 20;
+    private static final double TIMEOUT_MILLIS = 60_000;
+    private static final int MAX_POLLS = 20;
 
     private final List<RunningCarrel> nodes = new ArrayList<>();
     private final List<RStudioServerDouble> servers = new ArrayList<>();
-    private Path above;
-    /// ada's on n1, through the gateway of n3
-    private RStudioDesk first;
+    private Path directory;
+    /// The session of ada on n1, accessed through the gateway of n3.
+    private RStudioSessionClient first;
 
     private CompletableFuture<Integer> poll;
 
     @BeforeAll
     void open() throws Exception {
-        above = Files.createTempDirectory(Path.of("/tmp"), "ck");
-        Files.setPosixFilePermissions(above, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Files.createDirectory(above.resolve("homes"));
-        Files.setPosixFilePermissions(above.resolve("homes"), PosixFilePermissions.fromString("rwxr-xr-x"));
-        ClusterKey.make(above.resolve("cluster"), new ClusterName("lab"), Instant.now());
-        for (String account : accounts()) RStudioServerDouble.makeAccount(account, above);
-        List<Integer> doors = new ArrayList<>();
-        for (int i = 1; i <= 3; i++) doors.add(FreePort.next());
+        directory = Files.createTempDirectory(Path.of("/tmp"), "ck");
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.createDirectory(directory.resolve("homes"));
+        Files.setPosixFilePermissions(directory.resolve("homes"), PosixFilePermissions.fromString("rwxr-xr-x"));
+        ClusterKey.create(directory.resolve("cluster"), new ClusterName("lab"), Instant.now());
+        for (String account : accounts()) RStudioServerDouble.makeAccount(account, directory);
+        List<Integer> peerPorts = new ArrayList<>();
+        for (int i = 1; i <= 3; i++) peerPorts.add(FreePort.next());
         for (int i = 1; i <= 3; i++) {
-            servers.add(RStudioServerDouble.open(above.resolve("r" + i), above.resolve("key")));
-            nodes.add(RunningCarrel.prepared(settings(i, doors)));
+            servers.add(RStudioServerDouble.open(directory.resolve("r" + i), directory.resolve("key")));
+            nodes.add(RunningCarrel.prepared(settings(i, peerPorts)));
         }
-        // so that a sign-in at one is one at the others: its cookie names the account's password
+        // Copy the users file so that a sign-in is valid on all nodes, because the cookie is bound to the password
+        // hash.
         for (RunningCarrel node : nodes.subList(1, 3)) {
             Files.writeString(
                     node.state().resolve("users"),
@@ -82,28 +84,29 @@ class RStudioTest {
         for (RunningCarrel node : nodes)
             RunningCarrel.await("all see all", () -> node.nodeStates().equals(all));
         RunningCarrel gateway = nodes.get(2);
-        first = RStudioDesk.of(gateway, "ada", gateway.startAt("n1", "ada", "desk", "default"));
-        poll = beginPoll(first);
+        first = RStudioSessionClient.of(gateway, "ada", gateway.startAt("n1", "ada", "desk", "default"));
+        poll = startLongPoll(first);
     }
 
-    /// As long as a server holds one that has nothing to tell: not even how much memory there is, if its user wants so.
-    private CompletableFuture<Integer> beginPoll(RStudioDesk desk) throws Exception {
-        Path settings = above.resolve("carrel-t-ada1/.config/rstudio");
+    /// Starts a long poll that lasts for the server's full timeout. Memory usage reports are disabled in the user's
+    /// preferences, so that no event ends the poll early.
+    private CompletableFuture<Integer> startLongPoll(RStudioSessionClient client) throws Exception {
+        Path settings = directory.resolve("carrel-t-ada1/.config/rstudio");
         RStudioServerDouble.makeDirectories("carrel-t-ada1", settings.getParent(), settings);
         Files.writeString(settings.resolve("rstudio-prefs.json"), "{\"show_memory_usage\": false}\n");
-        RStudioPage page = desk.page();
-        page.begin();
+        RStudioPage page = client.page();
+        page.initialize();
         page.value("\"all events so far\"");
-        // the common pool has one thread on two cores
+        // Use a separate thread, because the common pool has only one thread on a two-core machine.
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        // an R that has just begun has much to tell
-                        for (int polls = 0; polls < POLLS_MOST; polls++) {
-                            long began = System.nanoTime();
-                            int told = page.events().size();
-                            long seconds = (System.nanoTime() - began) / 1_000_000_000;
-                            if (seconds >= 48) return told;
+                        // A newly started R session sends many events.
+                        for (int polls = 0; polls < MAX_POLLS; polls++) {
+                            long startNanos = System.nanoTime();
+                            int eventCount = page.events().size();
+                            long seconds = (System.nanoTime() - startNanos) / 1_000_000_000;
+                            if (seconds >= 48) return eventCount;
                         }
                         throw new AssertionError("no poll was as long as RStudio's");
                     } catch (Exception e) {
@@ -119,12 +122,12 @@ class RStudioTest {
                 .toList();
     }
 
-    private String settings(int n, List<Integer> doors) throws Exception {
+    private String settings(int n, List<Integer> peerPorts) throws Exception {
         List<String> peers = new ArrayList<>();
         for (int other = 1; other <= 3; other++)
-            if (other != n) peers.add("\"" + NETWORK + other + ":" + doors.get(other - 1) + "\"");
+            if (other != n) peers.add("\"" + NETWORK + other + ":" + peerPorts.get(other - 1) + "\"");
         String server = "kind: rstudio, rserver: %s, secure-cookie-key: %s, memory: 100M"
-                .formatted(servers.get(n - 1).socket(), above.resolve("key"));
+                .formatted(servers.get(n - 1).socket(), directory.resolve("key"));
         return """
                 node: {name: n%1$d, capacity: {memory: 8G}}
                 cluster: {key: %2$s, address: %7$s%1$d, door: %3$d, peers: [%4$s], mdns: off}
@@ -135,10 +138,10 @@ class RStudioTest {
                   desk: {%6$s, accounts: {ada: carrel-t-ada%1$d, ben: carrel-t-ben%1$d}, files: false, idle: never}
                 """.formatted(
                         n,
-                        above.resolve("cluster"),
-                        doors.get(n - 1),
+                        directory.resolve("cluster"),
+                        peerPorts.get(n - 1),
                         String.join(", ", peers),
-                        above.resolve("homes"),
+                        directory.resolve("homes"),
                         server,
                         NETWORK);
     }
@@ -148,21 +151,19 @@ class RStudioTest {
         for (RunningCarrel node : nodes) node.close();
         for (RStudioServerDouble server : servers) server.close();
         for (String account : accounts()) RStudioServerDouble.removeAccount(account);
-        try (Stream<Path> all = Files.walk(above)) {
+        try (Stream<Path> all = Files.walk(directory)) {
             for (Path path : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(path);
         }
     }
 
-    // ---- what must hold
-
     @Test
-    void one_sign_in_leads_into_the_ide_and_its_own_sign_out_is_ours() throws Exception {
+    void one_sign_in_opens_the_ide_and_its_sign_out_button_signs_out_of_carrel() throws Exception {
         RunningCarrel one = nodes.getFirst();
         try (Playwright playwright = Chromium.playwright();
                 Browser browser = Chromium.launchShell(playwright);
                 Page page = browser.newPage()) {
-            page.setDefaultTimeout(SLOW);
-            Visit.signIn(page, one, "ada");
+            page.setDefaultTimeout(TIMEOUT_MILLIS);
+            PortalSignInSteps.signIn(page, one, "ada");
             page.navigate(one.portal() + "/app/rstudio");
             page.click("#rstudio_console_input");
             page.keyboard().type("cat(\"<<\", getwd(), \">>\", sep = \"\")\n");
@@ -179,13 +180,14 @@ class RStudioTest {
         }
         for (JsonNode session : one.get("ada", "/api/v1/sessions").get("items"))
             if (session.get("app").asText().equals("rstudio"))
-                RStudioDesk.of(one, "ada", session).stop();
+                RStudioSessionClient.of(one, "ada", session).stop();
     }
 
     @Test
-    void whatever_a_browser_sends_as_proof_never_arrives() throws Exception {
-        RStudioServerDouble.needsDouble();
-        RStudioDesk ada = RStudioDesk.of(nodes.get(2), "ada", nodes.getFirst().start("ada", "rstudio", "default"));
+    void credentials_sent_by_the_browser_never_reach_rstudio() throws Exception {
+        RStudioServerDouble.assumeDouble();
+        RStudioSessionClient ada =
+                RStudioSessionClient.of(nodes.get(2), "ada", nodes.getFirst().start("ada", "rstudio", "default"));
         Instant later = Instant.now().plusSeconds(3600);
         String ben = RStudioServerDouble.cookie(RStudioServerDouble.KEY, "carrel-t-ben", later);
         List<String> forged = List.of(
@@ -196,7 +198,7 @@ class RStudioTest {
                 "garbage");
         for (String cookie : forged) {
             JsonNode seen = ada.gateway()
-                    .json(ada.ask(
+                    .json(ada.send(
                                     "GET",
                                     "/session/headers",
                                     "",
@@ -217,10 +219,10 @@ class RStudioTest {
             assertThat(seen.toString()).doesNotContain("evil", "root\"", "Bearer");
             assertThat(seen.get("x-rstudio-root-path").asText()).isEqualTo("/");
         }
-        ada.page().begin();
-        int node = Integer.parseInt(ada.shown().get("node").asText().substring(1));
+        ada.page().initialize();
+        int node = Integer.parseInt(ada.sessionInfo().get("node").asText().substring(1));
         servers.get(node - 1).halfAMinuteLater("carrel-t-ada");
-        RawHttp used = ada.ask("POST", "/rpc/console_input", ada.page().body("console_input", "1", "", 0));
+        RawHttp used = ada.send("POST", "/rpc/console_input", ada.page().body("console_input", "1", "", 0));
         assertThat(used.head())
                 .as("made anew by the server, and kept from the browser")
                 .doesNotContain("user-id");
@@ -229,10 +231,11 @@ class RStudioTest {
     }
 
     @Test
-    void a_second_session_on_another_machine_has_a_name_and_a_poll_lasts_as_long_as_rstudios() throws Exception {
+    void a_second_named_session_runs_on_another_node_and_long_polls_are_not_cut_short() throws Exception {
         RunningCarrel gateway = nodes.get(2);
-        RStudioDesk second = RStudioDesk.of(gateway, "ada", gateway.startAt("n2", "ada", "desk", "big"));
-        second.page().begin();
+        RStudioSessionClient second =
+                RStudioSessionClient.of(gateway, "ada", gateway.startAt("n2", "ada", "desk", "big"));
+        second.page().initialize();
         assertThat(second.page().value("getwd()")).endsWith("/carrel-t-ada2");
         assertThat(RStudioServerDouble.sessions("carrel-t-ada1")).hasSize(1);
         var third = gateway.send(
@@ -245,54 +248,58 @@ class RStudioTest {
     }
 
     @Test
-    void who_computes_is_kept_and_a_tab_that_only_polls_is_suspended_with_the_reason() throws Exception {
+    void a_busy_session_is_kept_and_one_that_only_polls_is_suspended_with_a_reason() throws Exception {
         RunningCarrel gateway = nodes.get(1);
-        RStudioDesk busy = RStudioDesk.of(gateway, "ada", gateway.start("ada", "rstudio", "default"));
-        RStudioDesk polling = RStudioDesk.of(gateway, "ben", gateway.start("ben", "rstudio", "default"));
-        busy.page().begin();
+        RStudioSessionClient busy = RStudioSessionClient.of(gateway, "ada", gateway.start("ada", "rstudio", "default"));
+        RStudioSessionClient polling =
+                RStudioSessionClient.of(gateway, "ben", gateway.start("ben", "rstudio", "default"));
+        busy.page().initialize();
         busy.page().value("\"it listens\"");
         busy.page().compute(40);
         long busyPid = RStudioServerDouble.sessions("carrel-t-ada").getFirst();
-        polling.page().begin();
+        polling.page().initialize();
         polling.page().value("\"x\"");
         CompletableFuture<Integer> tab =
-                CompletableFuture.supplyAsync(() -> polls(polling), Thread::startVirtualThread);
+                CompletableFuture.supplyAsync(() -> pollUntilEnded(polling), Thread::startVirtualThread);
         try {
-            // the machine may have much else to do
+            // The threshold is low because the machine may be under heavy load.
             RunningCarrel.await(
-                    "it is shown", () -> uncheckedShown(busy).path("cpuPercent").asDouble() > 1);
+                    "it is shown",
+                    () -> uncheckedSessionInfo(busy).path("cpuPercent").asDouble() > 1);
         } catch (TimeoutException late) {
             throw new AssertionError(
-                    "not shown: " + busy.shown() + ", of " + RStudioServerDouble.sessions("carrel-t-ada") + ", begun "
-                            + busyPid,
+                    "not shown: " + busy.sessionInfo() + ", of " + RStudioServerDouble.sessions("carrel-t-ada")
+                            + ", begun " + busyPid,
                     late);
         }
         gateway.awaitState("ben", polling.session(), "ended");
-        assertThat(polling.shown().get("reason").asText()).contains("has been idle for", "will restore your R objects");
+        assertThat(polling.sessionInfo().get("reason").asText())
+                .contains("has been idle for", "will restore your R objects");
         assertThat(RStudioServerDouble.sessions("carrel-t-ben")).as("suspended").isEmpty();
         assertThat(tab.get()).isPositive();
-        assertThat(busy.shown().get("state").asText()).as("R computes").isEqualTo("ready");
+        assertThat(busy.sessionInfo().get("state").asText()).as("R computes").isEqualTo("ready");
         assertThat(RStudioServerDouble.sessions("carrel-t-ada")).containsExactly(busyPid);
         gateway.awaitState("ada", busy.session(), "ended");
-        assertThat(busy.shown().get("reason").asText()).contains("has been idle for");
+        assertThat(busy.sessionInfo().get("reason").asText()).contains("has been idle for");
     }
 
-    private static JsonNode uncheckedShown(RStudioDesk desk) {
+    private static JsonNode uncheckedSessionInfo(RStudioSessionClient client) {
         try {
-            return desk.shown();
+            return client.sessionInfo();
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
     }
 
-    /// As an open tab does, until its session is gone; each poll ends at once by an event that it hasn't heard.
-    private static int polls(RStudioDesk desk) {
+    /// Polls like an open tab until the session ends. Each poll returns immediately, because there is an
+    /// unacknowledged event.
+    private static int pollUntilEnded(RStudioSessionClient client) {
         int polls = 0;
         try {
-            while (desk.ask(
+            while (client.send(
                             "POST",
                             "/events/get_events",
-                            desk.page().body("get_events", -1),
+                            client.page().body("get_events", -1),
                             "X-RStudio-Refresh-Auth-Creds: 0")
                     .statusLine()
                     .contains(" 200 ")) {
@@ -306,11 +313,12 @@ class RStudioTest {
     }
 
     @Test
-    void a_machine_that_is_drained_suspends_and_the_next_visit_resumes_elsewhere() throws Exception {
+    void draining_a_node_suspends_the_session_and_the_next_visit_resumes_it_elsewhere() throws Exception {
         RunningCarrel gateway = nodes.getFirst();
-        RStudioDesk before = RStudioDesk.of(gateway, "admin", gateway.start("admin", "rstudio", "default"));
-        String here = before.shown().get("node").asText();
-        before.page().begin();
+        RStudioSessionClient before =
+                RStudioSessionClient.of(gateway, "admin", gateway.start("admin", "rstudio", "default"));
+        String here = before.sessionInfo().get("node").asText();
+        before.page().initialize();
         before.page().type("x <- \"kept\"");
         before.page().value("x");
         before.page().compute(3);
@@ -320,11 +328,12 @@ class RStudioTest {
                 .isEqualTo(2);
         try {
             gateway.awaitState("admin", before.session(), "ended");
-            assertThat(before.shown().get("reason").asText()).contains("drained", "suspended");
+            assertThat(before.sessionInfo().get("reason").asText()).contains("drained", "suspended");
             assertThat(RStudioServerDouble.sessions("carrel-t-admin")).isEmpty();
-            RStudioDesk after = RStudioDesk.of(gateway, "admin", gateway.start("admin", "rstudio", "default"));
-            assertThat(after.shown().get("node").asText()).isNotEqualTo(here);
-            assertThat(after.page().begin().path("resumed").asBoolean()).isTrue();
+            RStudioSessionClient after =
+                    RStudioSessionClient.of(gateway, "admin", gateway.start("admin", "rstudio", "default"));
+            assertThat(after.sessionInfo().get("node").asText()).isNotEqualTo(here);
+            assertThat(after.page().initialize().path("resumed").asBoolean()).isTrue();
             assertThat(after.page().value("x")).isEqualTo("kept");
             assertThat(RStudioServerDouble.sessions("carrel-t-admin"))
                     .as("never two at once")

@@ -6,15 +6,16 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/// One request on a connection of its own to 127.0.0.1, whose every header is the test's choice: `Host` too.
-/// @param statusLine as received
-/// @param head       status line and header lines
-/// @param body       as received; chunked framing, if any, still in it
+/// The response to a request sent to 127.0.0.1 on a new connection. The test controls every request header, including
+/// `SimulatedHost`.
+/// @param statusLine the status line as received
+/// @param head the status line and the header lines
+/// @param body the body as received, including any chunked framing
 public record RawHttp(String statusLine, String head, String body) {
     public static RawHttp send(int port, String host, String method, String path, String body, String... headers)
             throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            // a poll of RStudio lasts 50 s
+            // The timeout must exceed RStudio's long poll of 50 seconds.
             socket.setSoTimeout(70_000);
             byte[] content = body.getBytes(StandardCharsets.UTF_8);
             StringBuilder request = new StringBuilder(method + " " + path + " HTTP/1.1\r\nHost: " + host

@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/// A WebSocket whose every header is the test's choice: `Host` too, which the JDK's client keeps for itself.
+/// A WebSocket client that lets the test control every header, including `SimulatedHost`, which the JDK's client
+/// restricts.
 final class RawWebSocket implements AutoCloseable {
     private static final String KEY = "dGhlIHNhbXBsZSBub25jZQ==";
 
@@ -23,7 +24,7 @@ final class RawWebSocket implements AutoCloseable {
     private final Socket socket;
     private final DataInputStream in;
 
-    /// Dials 127.0.0.1. Look at `statusLine` before using it.
+    /// Connects to 127.0.0.1. Check `statusLine` before using the connection.
     RawWebSocket(int port, String host, String path, String... headers) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(60_000);
@@ -42,7 +43,8 @@ final class RawWebSocket implements AutoCloseable {
         return statusLine.contains(" 101 ");
     }
 
-    /// For one that nobody reads for long: a gateway closes what answers no ping. Source: RFC 6455, 5.5.3.
+    /// Sends unsolicited pongs periodically (RFC 6455, 5.5.3). This is needed if the socket is not read for a long
+    /// time, because the gateway closes connections that do not respond to pings.
     void keepAlive() {
         Thread.ofVirtual().start(() -> {
             try {
@@ -51,7 +53,7 @@ final class RawWebSocket implements AutoCloseable {
                     write(new byte[] {(byte) 0x8a, (byte) 0x80, 0, 0, 0, 0});
                 }
             } catch (IOException | InterruptedException closed) {
-                // whoever reads it is told
+                // The next read reports that the connection is closed.
             }
         });
     }
@@ -70,12 +72,13 @@ final class RawWebSocket implements AutoCloseable {
             frame.write(payload.length >> 8);
             frame.write(payload.length);
         }
-        frame.writeBytes(new byte[4]); // the mask 0 changes nothing and is a legal mask
+        frame.writeBytes(new byte[4]); // An all-zero mask is valid and leaves the payload unchanged.
         frame.writeBytes(payload);
         write(frame.toByteArray());
     }
 
-    /// @return the first text message that is wanted; empty when none came in 60 s or the other side closed
+    /// Returns the first matching text message, or empty if the server closes the connection or sends nothing for
+    /// 60 seconds.
     Optional<String> await(Predicate<String> wanted) throws IOException {
         try {
             while (true) {
@@ -93,8 +96,9 @@ final class RawWebSocket implements AutoCloseable {
         }
     }
 
-    /// Reads until the other side closes, for at most 25 s: less than a ping, or the recheck of each minute, take.
-    /// @return the code it gave; 1006 when it closed without one
+    /// Reads until the server closes the connection. The timeout of 25 seconds expires before a ping or the
+    /// once-a-minute access check could cause the close.
+    /// @return the close code, or 1006 if the server sent none
     int awaitClose() throws IOException {
         socket.setSoTimeout(25_000);
         while (true) {

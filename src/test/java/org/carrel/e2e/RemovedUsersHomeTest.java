@@ -16,7 +16,7 @@ import org.carrel.support.Needs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A whole program as root with the real user registry, where a newcomer gets the removed user's name and uid.
+/// Tests a new user who gets the name and UID of a removed user. Carrel runs as root with the real user registry.
 @Tag("slow")
 @Needs(Needs.Thing.ROOT)
 class RemovedUsersHomeTest {
@@ -51,7 +51,8 @@ class RemovedUsersHomeTest {
         }
     }
 
-    /// Changes to users need the administrator's password. The others get a new token, because the name passes on.
+    /// Sends an API request. The administrator uses a password, which changes to users require. Other users get a
+    /// new token each time, because the user name is reassigned.
     private void send(String user, String method, String path, String body) throws Exception {
         byte[] password = (user + ":" + RunningCarrel.PASSWORD).getBytes(StandardCharsets.UTF_8);
         String authorization = user.equals("admin")

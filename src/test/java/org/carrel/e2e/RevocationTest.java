@@ -9,14 +9,14 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Through the whole program: a sign-out, a revoked token, a removed user and a stopped session each close what
-/// was open, and leave others' alone. How quickly is told, not asserted.
+/// Tests end to end that signing out, revoking a token, removing a user and stopping a session each close only the
+/// affected connections. The delays are printed but not asserted.
 @Tag("real")
 class RevocationTest {
-    private static final int POLICY = 1008;
+    private static final int POLICY_VIOLATION = 1008;
 
     @Test
-    void what_is_revoked_loses_its_sockets_within_seconds() throws Exception {
+    void revoking_access_closes_its_websockets_within_seconds() throws Exception {
         try (RunningCarrel carrel = RunningCarrel.demo()) {
             String adas = carrel.start("ada", "hello", "one").get("id").asText();
             String second = carrel.start("ada", "hello", "two").get("id").asText();
@@ -32,12 +32,12 @@ class RevocationTest {
                     assertThat(socket.isOpen()).as(socket.statusLine).isTrue();
 
                 browser.signOut(carrel.port);
-                closes(signedOut, "sign-out");
-                answers(elsewhere);
-                answers(byToken);
+                assertCloses(signedOut, "sign-out");
+                assertResponds(elsewhere);
+                assertResponds(byToken);
 
                 carrel.send("ada", "DELETE", "/api/v1/sessions/" + second, "");
-                assertThat(stopped.awaitClose()).isIn(POLICY, 1000, 1001, 1006);
+                assertThat(stopped.awaitClose()).isIn(POLICY_VIOLATION, 1000, 1001, 1006);
 
                 String id = carrel.get("ada", "/api/v1/tokens")
                         .path("items")
@@ -47,19 +47,19 @@ class RevocationTest {
                 assertThat(carrel.send("ada", "DELETE", "/api/v1/tokens/" + id, "")
                                 .statusCode())
                         .isEqualTo(204);
-                closes(byToken, "revoked token");
-                answers(elsewhere);
+                assertCloses(byToken, "revoked token");
+                assertResponds(elsewhere);
 
                 remove(carrel, "ada");
-                closes(elsewhere, "removed user");
-                answers(other);
-                noted(carrel, second);
+                assertCloses(elsewhere, "removed user");
+                assertResponds(other);
+                assertAudited(carrel, second);
             }
         }
     }
 
-    /// All of it is in the audit log, and no secret.
-    private static void noted(RunningCarrel carrel, String stopped) throws Exception {
+    /// Asserts that the audit log contains all events and no secrets.
+    private static void assertAudited(RunningCarrel carrel, String stopped) throws Exception {
         Path file;
         try (var all = Files.walk(carrel.state())) {
             file = all.filter(it -> it.getFileName().toString().equals("audit.jsonl"))
@@ -84,13 +84,13 @@ class RevocationTest {
         System.out.println(text);
     }
 
-    private static void closes(RawWebSocket socket, String after) throws IOException {
-        long began = System.nanoTime();
-        assertThat(socket.awaitClose()).as(after).isEqualTo(POLICY);
-        System.out.println("closed after " + after + ": " + (System.nanoTime() - began) / 1_000_000 + " ms");
+    private static void assertCloses(RawWebSocket socket, String after) throws IOException {
+        long startNanos = System.nanoTime();
+        assertThat(socket.awaitClose()).as(after).isEqualTo(POLICY_VIOLATION);
+        System.out.println("closed after " + after + ": " + (System.nanoTime() - startNanos) / 1_000_000 + " ms");
     }
 
-    private static void answers(RawWebSocket socket) throws IOException {
+    private static void assertResponds(RawWebSocket socket) throws IOException {
         socket.sendText("still here");
         assertThat(socket.await(text -> text.contains("still here"))).isPresent();
     }

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// One machine after the other gets a new program, while sessions of each are used through every gateway: nobody
-/// notices more than a pause. `-Dcarrel.nodes=3 -Dcarrel.rounds=5` runs the long form.
+/// Upgrades the nodes one at a time while their sessions are used through every gateway. Clients must notice nothing
+/// but a pause. Use `-Dcarrel.nodes=3 -Dcarrel.rounds=5` for the long run.
 @Tag("slow")
 @Needs(Thing.ROOT)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -38,20 +38,20 @@ class RollingUpgradeTest {
 
     @Test
     void sessions_are_used_through_all_gateways_while_each_node_is_upgraded() throws Exception {
-        List<SteadyUse> uses = new ArrayList<>();
+        List<ContinuousClient> uses = new ArrayList<>();
         for (int i = 1; i <= NODES; i++) {
             String id = started(i, "upgraded" + i);
             for (RunningCarrel gateway : cluster.nodes()) {
                 uses.addAll(requests(gateway, id));
-                uses.add(SteadyUse.echo(gateway.webSocket("ada", id, "/echo"), over));
+                uses.add(ContinuousClient.echo(gateway.webSocket("ada", id, "/echo"), over));
             }
         }
-        uses.forEach(SteadyUse::start);
+        uses.forEach(ContinuousClient::start);
         for (int round = 0; round < ROUNDS; round++)
             for (RunningCarrel node : cluster.nodes()) {
-                for (SteadyUse use : uses) use.awaitMore();
+                for (ContinuousClient use : uses) use.awaitProgress();
                 node.upgrade();
-                for (SteadyUse use : uses) use.awaitMore();
+                for (ContinuousClient use : uses) use.awaitProgress();
                 cluster.awaitUp();
             }
         assertNobodyNoticed(uses);
@@ -59,13 +59,13 @@ class RollingUpgradeTest {
 
     @Test
     void requests_through_another_gateway_wait_while_a_node_is_restarted() throws Exception {
-        List<SteadyUse> uses = requests(cluster.nodes().getFirst(), started(NODES, "restarted"));
-        uses.forEach(SteadyUse::start);
-        for (SteadyUse use : uses) use.awaitMore();
+        List<ContinuousClient> uses = requests(cluster.nodes().getFirst(), started(NODES, "restarted"));
+        uses.forEach(ContinuousClient::start);
+        for (ContinuousClient use : uses) use.awaitProgress();
         RunningCarrel last = cluster.nodes().getLast();
         last.stop();
         last.startAgain();
-        for (SteadyUse use : uses) use.awaitMore();
+        for (ContinuousClient use : uses) use.awaitProgress();
         assertNobodyNoticed(uses);
     }
 
@@ -78,15 +78,16 @@ class RollingUpgradeTest {
                 .asText();
     }
 
-    private List<SteadyUse> requests(RunningCarrel gateway, String id) throws Exception {
+    private List<ContinuousClient> requests(RunningCarrel gateway, String id) throws Exception {
         RunningCarrel.await("the gateway knows of the session", () -> isKnown(gateway, id));
         String token = "Authorization: Bearer " + gateway.token("ada");
         String host = id + ".localhost:" + gateway.port;
         String portal = "localhost:" + gateway.port;
         return List.of(
-                SteadyUse.asks(gateway.port, "GET", host, "/who", over, token),
-                SteadyUse.asks(gateway.port, "POST", host, "/count", over, token, "Origin: http://" + host),
-                SteadyUse.asks(gateway.port, "GET", portal, "/api/v1/sessions/" + id, over, token));
+                ContinuousClient.periodicRequests(gateway.port, "GET", host, "/who", over, token),
+                ContinuousClient.periodicRequests(
+                        gateway.port, "POST", host, "/count", over, token, "Origin: http://" + host),
+                ContinuousClient.periodicRequests(gateway.port, "GET", portal, "/api/v1/sessions/" + id, over, token));
     }
 
     private static boolean isKnown(RunningCarrel gateway, String id) {
@@ -97,13 +98,13 @@ class RollingUpgradeTest {
         }
     }
 
-    private void assertNobodyNoticed(List<SteadyUse> uses) throws InterruptedException {
+    private void assertNobodyNoticed(List<ContinuousClient> uses) throws InterruptedException {
         over.set(true);
-        for (SteadyUse use : uses) use.join();
+        for (ContinuousClient use : uses) use.join();
         over.set(false);
         System.out.println("requests="
-                + uses.stream().mapToLong(SteadyUse::done).sum() + " longest_wait_ms="
-                + uses.stream().mapToLong(SteadyUse::longestMillis).max().orElse(0));
-        assertThat(uses).allSatisfy(use -> assertThat(use.troubles()).isEmpty());
+                + uses.stream().mapToLong(ContinuousClient::done).sum() + " longest_wait_ms="
+                + uses.stream().mapToLong(ContinuousClient::longestMillis).max().orElse(0));
+        assertThat(uses).allSatisfy(use -> assertThat(use.failures()).isEmpty());
     }
 }

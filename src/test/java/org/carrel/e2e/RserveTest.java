@@ -15,38 +15,40 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.carrel.session.kind.Qap;
+import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.cluster.trust.ClusterName;
+import org.carrel.session.kind.RawRserveClient;
 import org.carrel.support.FreePort;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
-import org.carrel.cluster.trust.ClusterKey;
-import org.carrel.cluster.trust.ClusterName;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Rserves on two programs with one cluster key, behind the fronts of both, with users of their own.
+/// Tests Rserve replicas on a two-node cluster through the TCP fronts of both nodes. The replicas run as their own
+/// system users.
 @Tag("real")
 @Needs({Thing.ROOT, Thing.RSERVE})
 @Timeout(120)
 class RserveTest {
-    /// of this test alone: another one may run beside it, and members listen at a port of their own
+    /// A loopback subnet reserved for this test. Other tests may run concurrently, and cluster membership listens
+    /// on its own port.
     private static final String NETWORK = "127.0.13.";
 
-    static final String PARENT = "as.numeric(strsplit(readLines('/proc/self/stat'), ' ')[[1]][4])";
+    static final String PARENT_PID_CODE = "as.numeric(strsplit(readLines('/proc/self/stat'), ' ')[[1]][4])";
 
-    private Path above;
+    private Path keyDirectory;
     private RunningCarrel one;
     private RunningCarrel two;
     private final Map<RunningCarrel, Integer> fronts = new HashMap<>();
 
     @BeforeEach
     void open() throws Exception {
-        above = Files.createTempDirectory(Path.of("/tmp"), "ck");
-        Files.setPosixFilePermissions(above, PosixFilePermissions.fromString("rwxr-xr-x"));
-        ClusterKey.make(above.resolve("key"), new ClusterName("lab"), Instant.now());
+        keyDirectory = Files.createTempDirectory(Path.of("/tmp"), "ck");
+        Files.setPosixFilePermissions(keyDirectory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        ClusterKey.create(keyDirectory.resolve("key"), new ClusterName("lab"), Instant.now());
         int first = FreePort.next();
         int second = FreePort.next();
         one = up("n1", NETWORK + 1, first, NETWORK + "2:" + second);
@@ -57,14 +59,15 @@ class RserveTest {
         }
     }
 
-    private RunningCarrel up(String name, String address, int door, String peer) throws Exception {
+    private RunningCarrel up(String name, String address, int peerPort, String peer) throws Exception {
         int front = FreePort.next();
-        RunningCarrel node = RunningCarrel.up("""
+        RunningCarrel node =
+                RunningCarrel.up("""
                 node: {name: %s}
                 cluster: {key: %s, address: %s, door: %d, peers: ["%s"], mdns: off}
                 apps:
                   engine: {kind: rserve, per-node: 1, port: %d, memory: 200M, users: [ada], grace: 1s}
-                """.formatted(name, above.resolve("key"), address, door, peer, front));
+                """.formatted(name, keyDirectory.resolve("key"), address, peerPort, peer, front));
         fronts.put(node, front);
         return node;
     }
@@ -76,37 +79,37 @@ class RserveTest {
             each.command("meta", each == one ? "n1" : "n2", "service.engine=off");
             each.close();
         }
-        try (Stream<Path> all = Files.walk(above)) {
+        try (Stream<Path> all = Files.walk(keyDirectory)) {
             for (Path path : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(path);
         }
     }
 
     @Test
-    void each_front_leads_to_all_rserves_and_the_death_of_one_is_that_of_its_own_connections() throws Exception {
+    void each_front_reaches_all_replicas_and_a_replica_crash_closes_only_its_own_connections() throws Exception {
         for (RunningCarrel gateway : List.of(one, two)) {
-            try (Qap first = connect(gateway);
-                    Qap second = connect(gateway)) {
-                assertThat(first.number("6 * 7")).isEqualTo(42);
-                assertThat(first.number(PARENT)).isNotEqualTo(second.number(PARENT));
-                assertThat(first.number("as.numeric(system('id -u', intern = TRUE))"))
+            try (RawRserveClient first = connect(gateway);
+                    RawRserveClient second = connect(gateway)) {
+                assertThat(first.evalNumber("6 * 7")).isEqualTo(42);
+                assertThat(first.evalNumber(PARENT_PID_CODE)).isNotEqualTo(second.evalNumber(PARENT_PID_CODE));
+                assertThat(first.evalNumber("as.numeric(system('id -u', intern = TRUE))"))
                         .as("a user of its own")
                         .isGreaterThan(0);
             }
         }
-        try (Qap first = connect(one);
-                Qap second = connect(one)) {
-            long victim = (long) first.number(PARENT);
-            second.number("1");
+        try (RawRserveClient first = connect(one);
+                RawRserveClient second = connect(one)) {
+            long victim = (long) first.evalNumber(PARENT_PID_CODE);
+            second.evalNumber("1");
             ProcessHandle.of(victim).orElseThrow().destroyForcibly();
             RunningCarrel.await("its connection ends", () -> !answers(first));
-            assertThat(second.number("2")).isEqualTo(2);
+            assertThat(second.evalNumber("2")).isEqualTo(2);
             for (int i = 0; i < 4; i++)
-                try (Qap fresh = connect(one)) {
-                    assertThat(fresh.number("3")).isEqualTo(3);
+                try (RawRserveClient fresh = connect(one)) {
+                    assertThat(fresh.evalNumber("3")).isEqualTo(3);
                 }
         }
         var launched = one.command("launch", "2", "engine");
-        assertThat(launched.said()).contains("To change the number, edit per-node in the settings file");
+        assertThat(launched.output()).contains("To change the number, edit per-node in the settings file");
         assertThat(launched.status()).isNotZero();
         assertThat(RawHttp.send(one.port, "localhost:" + one.port, "GET", "/service/engine/", "")
                         .statusLine())
@@ -115,23 +118,24 @@ class RserveTest {
         assertThat(two.send("admin", "POST", "/service/engine/", "evil").statusCode())
                 .isIn(403, 404, 503);
         RunningCarrel.await("it is back", () -> ready(one).size() == 2);
-        whatRComputesForNobodyIsEnded();
+        assertAbandonedComputationsStop();
     }
 
-    /// On the other node, and on this one after the crash by which its client was lost.
-    private void whatRComputesForNobodyIsEnded() throws Exception {
-        try (Qap first = connect(one);
-                Qap second = connect(one)) {
-            for (Qap each : List.of(first, second)) {
-                each.number("1");
-                each.send(Qap.EVAL, Qap.string("while (TRUE) {}"));
+    /// Asserts that R processes whose clients were lost in a gateway crash are stopped, both on the crashed node
+    /// and on the other node.
+    private void assertAbandonedComputationsStop() throws Exception {
+        try (RawRserveClient first = connect(one);
+                RawRserveClient second = connect(one)) {
+            for (RawRserveClient each : List.of(first, second)) {
+                each.evalNumber("1");
+                each.send(RawRserveClient.EVAL, RawRserveClient.string("while (TRUE) {}"));
             }
             RunningCarrel.await(
                     "the other gateway tells of both", () -> busy(two).size() == 2);
             List<JsonNode> all = busy(two);
             assertThat(all).extracting(it -> it.get("gateway").asText()).containsOnly("n1");
             assertThat(all).extracting(it -> it.get("node").asText()).containsExactlyInAnyOrder("n1", "n2");
-            assertThat(two.command("rserve").said()).contains("127.0.0.1:", "busy");
+            assertThat(two.command("rserve").output()).contains("127.0.0.1:", "busy");
             one.kill9();
             one.startAgain();
             for (JsonNode each : all)
@@ -143,13 +147,13 @@ class RserveTest {
         }
     }
 
-    private Qap connect(RunningCarrel gateway) throws IOException {
-        return Qap.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), fronts.get(gateway)));
+    private RawRserveClient connect(RunningCarrel gateway) throws IOException {
+        return RawRserveClient.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), fronts.get(gateway)));
     }
 
-    private static boolean answers(Qap qap) {
+    private static boolean answers(RawRserveClient qap) {
         try {
-            return qap.number("1") == 1;
+            return qap.evalNumber("1") == 1;
         } catch (IOException ended) {
             return false;
         }

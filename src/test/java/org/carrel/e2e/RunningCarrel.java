@@ -35,96 +35,99 @@ import org.carrel.support.Await;
 import org.carrel.support.FreePort;
 import org.carrel.support.PemFiles;
 import org.carrel.support.ProgramJar;
-import org.carrel.support.Trusting;
+import org.carrel.support.TrustAllTls;
 
-/// The whole program as a process of its own, started as a user starts it: `carrel demo` or `carrel up` on a directory
-/// of its own. Closing it stops it and its sessions.
+/// Runs Carrel in a separate process, with `carrel demo` or `carrel up` and a temporary directory. Closing this object
+/// stops Carrel and its sessions.
 public final class RunningCarrel implements AutoCloseable {
     public static final String PASSWORD = "three-quiet-desks";
-    /// The same as a stored one, which takes nobody any time to check.
+    /// A hash of `PASSWORD` with minimal cost parameters, so that verifying it is fast.
     private static final String HASH =
             "$argon2id$v=19$m=8,t=1,p=1" + "$YS1zYWx0LWZvci10ZXN0cw$CG+BBDbbgWu2/UPAtmXkjXHzxWI9N77lbMMadFoJOK8";
-    /// a users file
+    /// The content of the users file.
     static final String USERS = "ada:%1$s:\nben:%1$s:\nadmin:%1$s:admin\n".formatted(HASH);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern TOOK_OVER = Pattern.compile("(\\d+) took over from (\\d+)");
     private static final ObjectMapper JSON = new ObjectMapper();
-    /// what they said stands in the failure of who waited in vain
+    /// All open instances, whose output is included in timeout messages.
     private static final Set<RunningCarrel> OPEN = ConcurrentHashMap.newKeySet();
 
     private static final int LAST_LINES = 60;
 
     public final int port;
     private final Path state;
-    private final List<String> words;
+    private final List<String> arguments;
     private final boolean demo;
     private HttpClient client = HttpClient.newHttpClient();
     private String scheme = "http";
     private final Map<String, String> tokens = new ConcurrentHashMap<>();
-    /// of the program, beside this process's own
+    /// Environment variables for Carrel, in addition to those of the test process.
     public final Map<String, String> environment = new HashMap<>();
-    /// what it is started with, before its own words; empty: as the script does it
+    /// The command that starts Carrel, without Carrel's arguments. If the list is empty, Carrel is started as by
+    /// its launch script.
     public List<String> program = List.of();
-    /// words before it and before its upgrade, which lead into its network
-    List<String> within = List.of();
+    /// A prefix for the start and upgrade commands, used to enter a network namespace.
+    List<String> commandPrefix = List.of();
 
     private ProcessHandle process;
-    private boolean sharesProgram;
+    private boolean sharesJvm;
 
-    private RunningCarrel(Path state, int port, boolean demo, List<String> words) {
+    private RunningCarrel(Path state, int port, boolean demo, List<String> arguments) {
         this.state = state;
         this.port = port;
         this.demo = demo;
-        this.words = words;
+        this.arguments = arguments;
         OPEN.add(this);
     }
 
-    /// @param more words after `demo`
-    static RunningCarrel demo(String... more) throws Exception {
-        return demoAt(FreePort.next(), more);
+    /// Starts the demo.
+    /// @param extraArguments additional command-line arguments
+    static RunningCarrel demo(String... extraArguments) throws Exception {
+        return demoAt(FreePort.next(), extraArguments);
     }
 
-    static RunningCarrel demoAt(int port, String... more) throws Exception {
-        RunningCarrel carrel = preparedDemo(port, more);
-        carrel.words.add("--verbose");
+    static RunningCarrel demoAt(int port, String... extraArguments) throws Exception {
+        RunningCarrel carrel = preparedDemo(port, extraArguments);
+        carrel.arguments.add("--verbose");
         carrel.startAgain();
         return carrel;
     }
 
-    /// Without `--verbose`: the log goes to files, and the output is what a newcomer sees.
-    /// @param more words after `demo`
-    static RunningCarrel quietDemo(String... more) throws Exception {
-        return quietDemoAt(FreePort.next(), more);
+    /// Starts the demo without `--verbose`, so that the log goes to files and the output is what a new user sees.
+    /// @param extraArguments additional command-line arguments
+    static RunningCarrel quietDemo(String... extraArguments) throws Exception {
+        return quietDemoAt(FreePort.next(), extraArguments);
     }
 
-    static RunningCarrel quietDemoAt(int port, String... more) throws Exception {
-        RunningCarrel carrel = preparedDemo(port, more);
+    static RunningCarrel quietDemoAt(int port, String... extraArguments) throws Exception {
+        RunningCarrel carrel = preparedDemo(port, extraArguments);
         carrel.startAgain();
         return carrel;
     }
 
-    private static RunningCarrel preparedDemo(int port, String... more) throws Exception {
+    private static RunningCarrel preparedDemo(int port, String... extraArguments) throws Exception {
         Path directory = newDirectory();
-        List<String> words = new ArrayList<>(List.of("demo", "--port", Integer.toString(port), "--password", PASSWORD));
-        words.addAll(List.of("--state", directory.toString(), "--no-install"));
-        words.addAll(List.of(more));
-        if (!words.contains("--nodes")) words.addAll(List.of("--nodes", "1"));
-        if (!words.contains("--rserve-port")) words.addAll(List.of("--rserve-port", "0"));
-        return new RunningCarrel(directory, port, true, words);
+        List<String> arguments =
+                new ArrayList<>(List.of("demo", "--port", Integer.toString(port), "--password", PASSWORD));
+        arguments.addAll(List.of("--state", directory.toString(), "--no-install"));
+        arguments.addAll(List.of(extraArguments));
+        if (!arguments.contains("--nodes")) arguments.addAll(List.of("--nodes", "1"));
+        if (!arguments.contains("--rserve-port")) arguments.addAll(List.of("--rserve-port", "0"));
+        return new RunningCarrel(directory, port, true, arguments);
     }
 
-    /// With the users ada, ben and admin, and an empty `apps` directory.
-    /// @param settings more lines of `carrel.yaml`
-    /// @param more words after `up`
-    static RunningCarrel up(String settings, String... more) throws Exception {
-        RunningCarrel carrel = prepared(settings, more);
+    /// Starts `carrel up` with the users ada, ben and admin, and an empty `apps` directory.
+    /// @param settings additional lines for `carrel.yaml`
+    /// @param extraArguments additional command-line arguments
+    static RunningCarrel up(String settings, String... extraArguments) throws Exception {
+        RunningCarrel carrel = prepared(settings, extraArguments);
         carrel.startAgain();
         return carrel;
     }
 
-    /// The same before it is started the first time.
-    static RunningCarrel prepared(String settings, String... more) throws Exception {
+    /// Sets up an instance in the same way as `up`, but does not start it.
+    static RunningCarrel prepared(String settings, String... extraArguments) throws Exception {
         Path directory = newDirectory();
         int port = FreePort.next();
         Path users = Files.writeString(directory.resolve("users"), USERS);
@@ -134,33 +137,33 @@ public final class RunningCarrel implements AutoCloseable {
                 directory.resolve("carrel.yaml"),
                 "listen: 127.0.0.1:" + port + "\nstate-directory: n\nrun-directory: r\nsign-in: {file: users}\n"
                         + settings);
-        List<String> words = new ArrayList<>(List.of("up", "--config", file.toString()));
-        words.addAll(List.of(more));
-        return new RunningCarrel(directory, port, false, words);
+        List<String> arguments = new ArrayList<>(List.of("up", "--config", file.toString()));
+        arguments.addAll(List.of(extraArguments));
+        return new RunningCarrel(directory, port, false, arguments);
     }
 
-    /// What a test does instead of a user who writes the settings.
-    interface Writer {
-        /// Leaves a `carrel.yaml` with its users file in the directory, where its state will lie too.
+    /// Writes a custom configuration for a test.
+    interface SettingsWriter {
+        /// Writes `carrel.yaml` and a users file into the directory, which will also contain Carrel's state.
         void write(Path directory, int port) throws Exception;
     }
 
-    /// By settings of somebody else's making. A stop ends the sessions too.
-    static RunningCarrel upBy(Writer writer) throws Exception {
+    /// Starts Carrel with the settings that `writer` creates. Stopping Carrel also stops its sessions.
+    static RunningCarrel upWithSettings(SettingsWriter writer) throws Exception {
         Path directory = newDirectory();
         int port = FreePort.next();
         writer.write(directory, port);
-        List<String> words =
+        List<String> arguments =
                 List.of("up", "--config", directory.resolve("carrel.yaml").toString(), "--end-sessions");
-        RunningCarrel carrel = new RunningCarrel(directory, port, false, words);
+        RunningCarrel carrel = new RunningCarrel(directory, port, false, arguments);
         carrel.startAgain();
         return carrel;
     }
 
-    /// With a short name: sockets lie in it, and the path of a socket has few bytes.
+    /// Creates a directory with a short path, because it will contain Unix sockets, whose path length is limited.
     private static Path newDirectory() throws IOException {
         Path directory = Files.createTempDirectory(Path.of("/tmp"), "c");
-        // the program and its sessions are users of their own
+        // Carrel and its sessions run as separate system users.
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         return directory;
     }
@@ -169,7 +172,7 @@ public final class RunningCarrel implements AutoCloseable {
         return state;
     }
 
-    /// a directory dropped there becomes an app
+    /// Returns the apps directory, in which each subdirectory becomes an app.
     Path apps() {
         return demo ? state.resolve("demo/n1/apps") : state.resolve("apps");
     }
@@ -178,17 +181,17 @@ public final class RunningCarrel implements AutoCloseable {
         return scheme + "://localhost:" + port;
     }
 
-    /// Before it is started.
-    void encrypt(PemFiles files) throws Exception {
+    /// Enables TLS. This method must be called before Carrel is started.
+    void enableTls(PemFiles files) throws Exception {
         PemFiles own = files.copy(state);
-        for (Path file : List.of(own.certificate(), own.key())) // the program gives up root
+        for (Path file : List.of(own.certificate(), own.key())) // Carrel drops root privileges.
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         Files.writeString(
                 state.resolve("carrel.yaml"),
                 "tls: {certificate: %s, key: %s}\n".formatted(own.certificate(), own.key()),
                 StandardOpenOption.APPEND);
         client.close();
-        client = HttpClient.newBuilder().sslContext(Trusting.context()).build();
+        client = HttpClient.newBuilder().sslContext(TrustAllTls.context()).build();
         scheme = "https";
     }
 
@@ -200,43 +203,46 @@ public final class RunningCarrel implements AutoCloseable {
         return process.pid();
     }
 
-    /// As a power cut would for the program alone: no hook runs.
+    /// Kills only the Carrel process with SIGKILL, so that no shutdown hook runs.
     public void kill9() throws InterruptedException {
         process.destroyForcibly();
         process.onExit().join();
     }
 
-    /// Another program takes the place of this one, as `carrel upgrade` does it.
-    /// @return what the command said; its last line names the new program
+    /// Replaces the process by running `carrel upgrade`.
+    /// @return the command's output, whose last line contains the PID of the new process
     public String upgrade() throws Exception {
-        Said done = tryUpgrade();
-        if (done.status() != 0) throw new AssertionError("not upgraded: " + done.said() + outputText());
-        isNow(done.said());
-        return done.said();
+        CommandResult done = tryUpgrade();
+        if (done.status() != 0) throw new AssertionError("not upgraded: " + done.output() + outputText());
+        trackSuccessor(done.output());
+        return done.output();
     }
 
-    /// @param said by an upgrade: names the program that took over
-    void isNow(String said) {
-        Matcher took = TOOK_OVER.matcher(said);
-        if (!took.find()) throw new AssertionError("nobody took over: " + said);
+    /// Switches to the process that took over in an upgrade.
+    /// @param output the output of the upgrade command
+    void trackSuccessor(String output) {
+        Matcher took = TOOK_OVER.matcher(output);
+        if (!took.find()) throw new AssertionError("nobody took over: " + output);
         process = ProcessHandle.of(Long.parseLong(took.group(1))).orElseThrow();
     }
 
-    /// @param said by the command, both outputs
-    public record Said(int status, String said) {}
+    /// The result of a command.
+    /// @param output the combined standard output and standard error
+    public record CommandResult(int status, String output) {}
 
-    Said tryUpgrade() throws Exception {
+    CommandResult tryUpgrade() throws Exception {
         return resultOf(startUpgrade());
     }
 
-    /// @param version how another version of the program is called
-    Said tryUpgradeTo(List<String> version) throws Exception {
+    /// Tries to upgrade to another version.
+    /// @param version the command that runs that version
+    CommandResult tryUpgradeTo(List<String> version) throws Exception {
         return resultOf(startUpgrade(version));
     }
 
-    private static Said resultOf(Process command) throws Exception {
-        String said = new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Said(command.waitFor(), said);
+    private static CommandResult resultOf(Process command) throws Exception {
+        String output = new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new CommandResult(command.waitFor(), output);
     }
 
     Process startUpgrade() throws IOException {
@@ -245,28 +251,27 @@ public final class RunningCarrel implements AutoCloseable {
 
     private Process startUpgrade(List<String> version) throws IOException {
         List<String> command = new ArrayList<>(version);
-        command.addAll(0, within);
+        command.addAll(0, commandPrefix);
         command.addAll(List.of("upgrade", "--state", (demo ? state : state.resolve("n")).toString()));
         return new ProcessBuilder(command).redirectErrorStream(true).start();
     }
 
-    /// A command on this machine with the settings of this program, and without a token.
-    /// @return the exit code, and both outputs
-    public Said command(String... words) throws Exception {
+    /// Runs a local Carrel command with this instance's settings and without a token.
+    public CommandResult command(String... arguments) throws Exception {
         List<String> command = new ArrayList<>(ProgramJar.command());
-        command.addAll(List.of(words));
+        command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.startsWith("CARREL_"));
         builder.environment().put("CARREL_CONFIG", state.resolve("carrel.yaml").toString());
         builder.environment().put("XDG_CONFIG_HOME", state.toString());
         Process process = builder.start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Said(process.waitFor(), said);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new CommandResult(process.waitFor(), output);
     }
 
-    /// Several of them in one JVM; they end together.
+    /// Starts several nodes in one JVM. Stopping any of them stops all.
     static void startTogether(List<RunningCarrel> nodes) throws Exception {
-        List<String> command = ProgramJar.beside(SeveralNodes.class, "-XX:+UseParallelGC", "-Xmx2g");
+        List<String> command = ProgramJar.testMainCommand(SeveralNodes.class, "-XX:+UseParallelGC", "-Xmx2g");
         for (RunningCarrel node : nodes)
             command.add(node.state.resolve("carrel.yaml").toString());
         ProcessHandle together = new ProcessBuilder(command)
@@ -276,7 +281,7 @@ public final class RunningCarrel implements AutoCloseable {
                 .toHandle();
         for (RunningCarrel node : nodes) {
             node.process = together;
-            node.sharesProgram = true;
+            node.sharesJvm = true;
             node.awaitReady();
         }
     }
@@ -290,30 +295,31 @@ public final class RunningCarrel implements AutoCloseable {
         return JSON.readTree(send(user, "GET", path, "").body());
     }
 
-    /// @param body JSON; empty for none
+    /// Sends an API request as the given user.
+    /// @param body JSON text, or an empty string for no body
     HttpResponse<String> send(String user, String method, String path, String body) throws Exception {
         var request = HttpRequest.newBuilder(URI.create(portal() + path))
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .header("Authorization", "Bearer " + token(user))
                 .method(method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
         if (!body.isEmpty()) request.header("Content-Type", "application/json");
         return client.send(request.build(), BodyHandlers.ofString());
     }
 
-    /// The lines of a stream of events, as they come; to be closed.
+    /// Returns the lines of an event stream as they arrive. The caller must close the stream.
     Stream<String> follow(String user, String path) throws Exception {
         var request = HttpRequest.newBuilder(URI.create(portal() + path))
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .header("Authorization", "Bearer " + token(user));
         return client.send(request.build(), BodyHandlers.ofLines()).body();
     }
 
-    /// Asks for a session and waits until it is ready.
+    /// Starts a session and waits until it is ready.
     JsonNode start(String user, String app, String name) throws Exception {
-        return ready(user, begin(user, "{\"app\":\"" + app + "\",\"name\":\"" + name + "\"}"));
+        return ready(user, requestSession(user, "{\"app\":\"" + app + "\",\"name\":\"" + name + "\"}"));
     }
 
-    /// Machines by name, as this program sees them.
+    /// Returns the state of each node by name, as this node sees it.
     Map<String, String> nodeStates() {
         Map<String, String> states = new HashMap<>();
         try {
@@ -325,30 +331,32 @@ public final class RunningCarrel implements AutoCloseable {
         return states;
     }
 
-    /// On a certain machine of its cluster. One that has just joined is up before it has told which apps it has.
+    /// Starts a session on the given node. The request is retried, because a node that has just joined is up before
+    /// it has announced its apps.
     JsonNode startAt(String node, String user, String app, String name) throws Exception {
         String body = "{\"app\":\"" + app + "\",\"name\":\"" + name + "\",\"node\":\"" + node + "\"}";
-        return ready(user, begin(user, body, answer -> answer.body().contains("no server can run")));
+        return ready(user, requestSession(user, body, answer -> answer.body().contains("no server can run")));
     }
 
-    /// Asks for a session; again when it is told to, as by a machine that is busy.
-    HttpResponse<String> begin(String user, String body) throws Exception {
-        return begin(user, body, _ -> false);
+    /// Requests a session, and retries while a busy node asks the client to try again.
+    HttpResponse<String> requestSession(String user, String body) throws Exception {
+        return requestSession(user, body, _ -> false);
     }
 
-    private HttpResponse<String> begin(String user, String body, Predicate<HttpResponse<String>> early)
+    private HttpResponse<String> requestSession(String user, String body, Predicate<HttpResponse<String>> shouldRetry)
             throws Exception {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             HttpResponse<String> answer = send(user, "POST", "/api/v1/sessions", body);
             boolean later = answer.statusCode() == 503 && answer.body().contains("try again in a moment");
-            if (!later && !early.test(answer) || System.nanoTime() > deadline) return answer;
+            if (!later && !shouldRetry.test(answer) || System.nanoTime() > deadline) return answer;
             TimeUnit.MILLISECONDS.sleep(200);
         }
     }
 
-    /// A session is shown as ready a moment before its journal says so.
-    void awaitWrittenDown(String id) throws Exception {
+    /// Waits until the journal records the session as ready, which happens shortly after the API reports that
+    /// state.
+    void awaitJournaled(String id) throws Exception {
         Path records = state.resolve(demo ? "demo/n1" : "n").resolve("agent/journal/" + id);
         for (String record : List.of("record", "record.bak"))
             Await.until(
@@ -357,18 +365,18 @@ public final class RunningCarrel implements AutoCloseable {
                             .contains("\"readyAt\""));
     }
 
-    private JsonNode ready(String user, HttpResponse<String> begun) throws Exception {
-        if (begun.statusCode() / 100 != 2) throw new AssertionError("start refused: " + begun.body());
-        return awaitState(user, JSON.readTree(begun.body()).get("id").asText(), "ready");
+    private JsonNode ready(String user, HttpResponse<String> response) throws Exception {
+        if (response.statusCode() / 100 != 2) throw new AssertionError("start refused: " + response.body());
+        return awaitState(user, JSON.readTree(response.body()).get("id").asText(), "ready");
     }
 
-    /// A WebSocket to a session on its own origin, with the user's bearer token.
+    /// Opens a WebSocket to the session's origin with the user's bearer token.
     RawWebSocket webSocket(String user, String session, String path) throws Exception {
         String host = session + ".localhost:" + port;
         return new RawWebSocket(port, host, path, "Authorization: Bearer " + token(user), "Origin: http://" + host);
     }
 
-    /// A request to a session's workload on the session's own origin. @return the body
+    /// Sends a request to the app on the session's origin, and returns the response body.
     String raw(String user, String session, String method, String path, String body) throws Exception {
         String host = session + ".localhost:" + port;
         return RawHttp.send(
@@ -402,20 +410,20 @@ public final class RunningCarrel implements AutoCloseable {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
             Duration waited = Duration.ofNanos(System.nanoTime() - start);
-            if (waited.compareTo(PATIENCE) > 0)
-                throw new TimeoutException("waited " + PATIENCE + " for: " + what + lastWords());
+            if (waited.compareTo(TIMEOUT) > 0)
+                throw new TimeoutException("waited " + TIMEOUT + " for: " + what + recentOutput());
             Thread.sleep(Await.pauseAfter(waited).plusMillis(40));
         }
     }
 
-    static String lastWords() {
-        StringBuilder said = new StringBuilder();
+    static String recentOutput() {
+        StringBuilder output = new StringBuilder();
         for (RunningCarrel each : OPEN) {
             List<String> lines = each.outputText().lines().toList();
-            said.append("\n--- ").append(each.portal()).append('\n');
-            said.append(String.join("\n", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size())));
+            output.append("\n--- ").append(each.portal()).append('\n');
+            output.append(String.join("\n", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size())));
         }
-        return said.toString();
+        return output.toString();
     }
 
     public synchronized String token(String user) throws Exception {
@@ -430,12 +438,12 @@ public final class RunningCarrel implements AutoCloseable {
         return JSON.readTree(text);
     }
 
-    /// @param at another node's port
+    /// Creates a token on the node that listens on port `at`.
     String tokenAt(int at, String user) throws Exception {
         return tokenAt(at, user, user.equals("admin") ? "\"use\",\"admin\"" : "\"use\"");
     }
 
-    /// A new one for one scope.
+    /// Creates a new token with a single scope.
     String tokenOf(String user, String scope) throws Exception {
         return tokenAt(port, user, "\"" + scope + "\"");
     }
@@ -454,8 +462,8 @@ public final class RunningCarrel implements AutoCloseable {
 
     Process spawn() throws IOException {
         List<String> command = new ArrayList<>(program.isEmpty() ? ProgramJar.withScript(ProgramJar.java()) : program);
-        command.addAll(0, within);
-        command.addAll(words);
+        command.addAll(0, commandPrefix);
+        command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(output().toFile()));
@@ -481,7 +489,7 @@ public final class RunningCarrel implements AutoCloseable {
 
     int health() throws Exception {
         var request = HttpRequest.newBuilder(URI.create(portal() + "/health/live"))
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .build();
         return client.send(request, BodyHandlers.discarding()).statusCode();
     }
@@ -494,17 +502,17 @@ public final class RunningCarrel implements AutoCloseable {
         }
     }
 
-    /// A failure with what the program and its sessions said.
-    AssertionError explained(AssertionError failure) throws IOException {
-        StringBuilder said = new StringBuilder(failure.getMessage() + "\n" + outputText());
+    /// Returns the failure with Carrel's output and the session logs added to its message.
+    AssertionError withLogs(AssertionError failure) throws IOException {
+        StringBuilder output = new StringBuilder(failure.getMessage() + "\n" + outputText());
         try (Stream<Path> all = Files.walk(state)) {
             for (Path log : all.filter(file -> file.endsWith("log")).toList())
-                said.append(log).append(":\n").append(Files.readString(log));
+                output.append(log).append(":\n").append(Files.readString(log));
         }
-        return new AssertionError(said.toString(), failure);
+        return new AssertionError(output.toString(), failure);
     }
 
-    /// As Ctrl-C does: the demo ends, and its sessions with it.
+    /// Stops Carrel with SIGTERM. As with Ctrl-C, a demo also stops its sessions.
     void stop() throws Exception {
         process.destroy();
         try {
@@ -515,7 +523,7 @@ public final class RunningCarrel implements AutoCloseable {
         }
     }
 
-    /// As the administrator does it; sessions outlive most programs.
+    /// Stops all sessions as the administrator, because sessions normally outlive Carrel.
     private void endSessions() throws Exception {
         for (JsonNode session : get("admin", "/api/v1/sessions?all=true").path("items")) {
             String id = session.get("id").asText();
@@ -528,9 +536,10 @@ public final class RunningCarrel implements AutoCloseable {
     @Override
     public void close() throws Exception {
         try {
-            // with the first of several in one program all end; whoever began sessions on them has to end them before
+            // Nodes that share a JVM all stop when the first one is closed, so the test must stop their sessions
+            // beforehand.
             boolean isRunning = process != null && process.isAlive();
-            if (isRunning && !demo && !sharesProgram && !words.contains("--end-sessions")) endSessions();
+            if (isRunning && !demo && !sharesJvm && !arguments.contains("--end-sessions")) endSessions();
         } finally {
             if (process != null) stop();
         }

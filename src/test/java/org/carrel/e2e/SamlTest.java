@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/// SAML as the guide has it: an Apache with `mod_auth_mellon` in front of Carrel, and a real Keycloak, which
-/// the scenario `keycloak` starts.
+/// Tests SAML as the guide describes it, with Apache and `mod_auth_mellon` in front of Carrel. The identity provider is
+/// a real Keycloak server, which the scenario `keycloak` starts.
 @LongScenario("keycloak")
 @Needs({Thing.ROOT, Thing.CHROMIUM, Thing.APACHE})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -56,12 +56,12 @@ class SamlTest {
     @BeforeAll
     void open() throws Exception {
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-        carrel = RunningCarrel.upBy(SamlTest::write);
+        carrel = RunningCarrel.upWithSettings(SamlTest::write);
         int port = FreePort.next();
         portal = "http://localhost:" + port;
         run("mellon_create_metadata", portal + "/mellon/metadata", portal + "/mellon");
         String metadata = "http_localhost_" + port + "_mellon_metadata";
-        keycloak = KeycloakRealm.make(REALM, """
+        keycloak = KeycloakRealm.create(REALM, """
                 "groups": [{"name": "staff"}], "users": [%s]""".formatted(KeycloakRealm.user("grace", "G", "H", List.of("/staff"))));
         register(Files.readString(directory.resolve(metadata + ".xml")));
         try (InputStream theirs = URI.create(KeycloakRealm.issuer(REALM) + "/protocol/saml/descriptor")
@@ -97,13 +97,14 @@ class SamlTest {
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(process.getInputStream().readAllBytes());
-        assertThat(process.waitFor()).as(said).isZero();
+        String output = new String(process.getInputStream().readAllBytes());
+        assertThat(process.waitFor()).as(output).isZero();
     }
 
-    /// @param metadata of the proxy, which Keycloak makes a client of
+    /// Registers the proxy as a Keycloak client.
+    /// @param metadata the proxy's SAML metadata
     private void register(String metadata) throws Exception {
-        ObjectNode client = (ObjectNode) JSON.readTree(keycloak.read(metadata));
+        ObjectNode client = (ObjectNode) JSON.readTree(keycloak.convertSamlMetadata(metadata));
         client.withObject("/attributes").put("saml.encrypt", "false");
         client.withArray("protocolMappers").add(JSON.readTree("""
                 {"name": "groups", "protocol": "saml", "protocolMapper": "saml-group-membership-mapper", "config":
@@ -169,7 +170,7 @@ class SamlTest {
     }
 
     @Test
-    void people_sign_in_at_the_identity_provider_and_out_there_too() {
+    void users_sign_in_and_out_through_the_identity_provider() {
         BrowserContext context = browser.newContext();
         Page page = context.newPage();
         page.navigate(portal + "/");

@@ -18,8 +18,8 @@ import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Three users in one R, each known to it by their own name, over the death of Carrel, the stop of one of them, and the
-/// end of the R.
+/// Tests three users who share one R process, each under their own name. The test covers a crash of Carrel, the stop of
+/// one session and the exit of R.
 @Needs(Thing.R)
 @Tag("real")
 class SeatsTest {
@@ -27,22 +27,22 @@ class SeatsTest {
     private static final Pattern PAGE = Pattern.compile("pid:(\\d+); for:(\\w*);");
 
     @Test
-    void users_share_an_r_and_none_can_end_it_for_the_others() throws Exception {
+    void users_share_an_r_process_and_none_can_stop_it_for_the_others() throws Exception {
         try (RunningCarrel carrel = RunningCarrel.up("")) {
-            TestApp.drop(carrel, "apps/shared");
-            Map<String, String> seats = sit(carrel);
-            long r = sharedBy(carrel, seats);
+            TestApp.install(carrel, "apps/shared");
+            Map<String, String> seats = startSeats(carrel);
+            long r = sharedPid(carrel, seats);
 
             carrel.kill9();
             carrel.startAgain();
-            assertThat(sharedBy(carrel, seats)).as("after a restart").isEqualTo(r);
+            assertThat(sharedPid(carrel, seats)).as("after a restart").isEqualTo(r);
             assertThat(page(carrel, "ben", seats.get("ada")))
                     .as("another's seat")
                     .isEmpty();
 
             carrel.send("ben", "DELETE", "/api/v1/sessions/" + seats.get("ben"), "");
             carrel.awaitState("ben", seats.remove("ben"), "ended");
-            assertThat(sharedBy(carrel, seats)).as("one has gone").isEqualTo(r);
+            assertThat(sharedPid(carrel, seats)).as("one has gone").isEqualTo(r);
 
             ProcessHandle.of(r).orElseThrow().destroyForcibly();
             for (var seat : seats.entrySet()) {
@@ -52,15 +52,15 @@ class SeatsTest {
 
             String last = carrel.start("ada", "shared", "default").get("id").asText();
             ProcessHandle next =
-                    ProcessHandle.of(sharedBy(carrel, Map.of("ada", last))).orElseThrow();
+                    ProcessHandle.of(sharedPid(carrel, Map.of("ada", last))).orElseThrow();
             assertThat(next.pid()).isNotEqualTo(r);
             carrel.send("ada", "DELETE", "/api/v1/sessions/" + last, "");
             RunningCarrel.await("the R that nobody uses to end", () -> !next.isAlive());
         }
     }
 
-    /// All at once, when nothing of the app runs.
-    private static Map<String, String> sit(RunningCarrel carrel) throws Exception {
+    /// Starts the sessions of all users concurrently, before the app has any process.
+    private static Map<String, String> startSeats(RunningCarrel carrel) throws Exception {
         RunningCarrel.await("the app", () -> {
             try {
                 return carrel.get("ada", "/api/v1/apps").toString().contains("\"shared\"");
@@ -80,8 +80,8 @@ class SeatsTest {
         return seats;
     }
 
-    /// @return the pid of the R in which all of them are, each under their own name
-    private static long sharedBy(RunningCarrel carrel, Map<String, String> seats) throws Exception {
+    /// Asserts that all users share one R process under their own names, and returns its PID.
+    private static long sharedPid(RunningCarrel carrel, Map<String, String> seats) throws Exception {
         List<String> pids = new ArrayList<>();
         for (var seat : seats.entrySet()) {
             Matcher page = page(carrel, seat.getKey(), seat.getValue()).orElseThrow();

@@ -1,7 +1,7 @@
 package org.carrel.e2e;
 
 import java.util.List;
-import org.carrel.compatibility.Release;
+import org.carrel.compatibility.RecordedRelease;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.carrel.support.tier.DefaultTier;
@@ -20,9 +20,9 @@ class ServerInterfacesTest {
     @DefaultTier
     void released_metrics_and_paths_of_compatibility_apis_still_exist() throws Exception {
         try (ServerWithEveryFeature server = ServerWithEveryFeature.start(List.of())) {
-            Release.assertKept(
+            RecordedRelease.assertCompatible(
                     METRICS, MetricFacts.collect(server), "Dashboards and alerts rely on metric names and labels.");
-            Release.assertKept(
+            RecordedRelease.assertCompatible(
                     PATHS,
                     CompatibilityApiFacts.collect(server),
                     "Clients of the systems that Carrel imitates must still work.");
@@ -33,8 +33,8 @@ class ServerInterfacesTest {
     @LongScenario("record-release")
     void record_a_release() throws Exception {
         try (ServerWithEveryFeature server = ServerWithEveryFeature.start(StoredState.releasedProgram())) {
-            Release.toRecord().record(METRICS, MetricFacts.collect(server));
-            Release.toRecord().record(PATHS, CompatibilityApiFacts.collect(server));
+            RecordedRelease.toRecord().record(METRICS, MetricFacts.collect(server));
+            RecordedRelease.toRecord().record(PATHS, CompatibilityApiFacts.collect(server));
         }
     }
 }

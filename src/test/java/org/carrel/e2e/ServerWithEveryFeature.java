@@ -29,17 +29,17 @@ record ServerWithEveryFeature(RunningCarrel carrel, SimpleHttp portal, SimpleHtt
                 SETTINGS.formatted(maatPort, FreePort.next(), FreePort.next(), FreePort.next(), StubApp.settings("")),
                 "--end-sessions");
         Path directory = carrel.state();
-        RunningCarrel.Said init =
+        RunningCarrel.CommandResult init =
                 carrel.command("init", "--key", directory.resolve("key").toString());
-        assertThat(init.status()).as(init.said()).isZero();
-        carrel.encrypt(PemFiles.make(Files.createDirectory(directory.resolve("tls")), "localhost"));
+        assertThat(init.status()).as(init.output()).isZero();
+        carrel.enableTls(PemFiles.make(Files.createDirectory(directory.resolve("tls")), "localhost"));
         carrel.program = program;
         carrel.startAgain();
         return new ServerWithEveryFeature(
                 carrel, new SimpleHttp(carrel.portal()), new SimpleHttp("http://127.0.0.1:" + maatPort));
     }
 
-    /// The header that sends a new token.
+    /// Creates a token and returns the header that sends it.
     Map<String, String> token(String user, String scope) throws Exception {
         String request = "{\"scopes\":[\"" + scope + "\"]}";
         var response = portal.send("POST", "/api/v1/tokens", SimpleHttp.basic(user, RunningCarrel.PASSWORD), request);

@@ -15,39 +15,40 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.cluster.trust.ClusterName;
 import org.carrel.support.FreePort;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.carrel.support.ProgramJar;
-import org.carrel.cluster.trust.ClusterKey;
-import org.carrel.cluster.trust.ClusterName;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A service on two programs with one cluster key: launched, balanced, killed, adopted, ended.
+/// Tests launching, load balancing, killing, adopting and stopping a service on a two-node cluster.
 @Tag("real")
 @Needs(Thing.ROOT)
 class ServicesTest {
-    /// of this test alone: another one may run beside it, and members listen at a port of their own
+    /// A loopback subnet reserved for this test. Other tests may run concurrently, and cluster membership listens
+    /// on its own port.
     private static final String NETWORK = "127.0.11.";
 
     private static final String CLUB = "club.example.org";
 
     private final Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-    private Path above;
+    private Path directory;
     private Path hello;
     private RunningCarrel one;
     private RunningCarrel two;
 
     @BeforeEach
     void open() throws Exception {
-        above = Files.createTempDirectory(Path.of("/tmp"), "ck");
-        Files.setPosixFilePermissions(above, PosixFilePermissions.fromString("rwxr-xr-x"));
-        hello = Files.copy(Path.of(ProgramJar.classPath().split(":")[0]), above.resolve("hello.jar"));
+        directory = Files.createTempDirectory(Path.of("/tmp"), "ck");
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        hello = Files.copy(Path.of(ProgramJar.classPath().split(":")[0]), directory.resolve("hello.jar"));
         Files.setPosixFilePermissions(hello, PosixFilePermissions.fromString("rw-r--r--"));
-        ClusterKey.make(above.resolve("key"), new ClusterName("lab"), Instant.now());
+        ClusterKey.create(directory.resolve("key"), new ClusterName("lab"), Instant.now());
         int first = FreePort.next();
         int second = FreePort.next();
         one = RunningCarrel.up(settings("n1", NETWORK + 1, first, NETWORK + "2:" + second));
@@ -67,17 +68,17 @@ class ServicesTest {
             two.close();
         }
         if (one != null) one.close();
-        try (Stream<Path> all = Files.walk(above)) {
+        try (Stream<Path> all = Files.walk(directory)) {
             for (Path path : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(path);
         }
     }
 
     @Test
-    void two_copies_run_are_balanced_come_back_are_adopted_and_end() throws Exception {
-        var said = one.command("launch", "2", "site");
-        assertThat(said.said()).contains("n1 | made ready", "n2 | made ready", "replicas of site: 2");
-        assertThat(said.status()).isZero();
-        Map<String, String> copies = awaitCopies(Set.of("n1", "n2"), Map.of());
+    void two_replicas_are_started_balanced_restarted_adopted_and_stopped() throws Exception {
+        var result = one.command("launch", "2", "site");
+        assertThat(result.output()).contains("n1 | made ready", "n2 | made ready", "replicas of site: 2");
+        assertThat(result.status()).isZero();
+        Map<String, String> replicas = awaitReplicas(Set.of("n1", "n2"), Map.of());
         Set<Long> processes = new HashSet<>();
         for (RunningCarrel gateway : List.of(one, two)) {
             Set<Long> through = new HashSet<>();
@@ -86,7 +87,7 @@ class ServicesTest {
         }
         assertThat(processes).hasSize(2);
 
-        aClosedServiceIsAtItsHostForWhoIsHandedOver();
+        assertRestrictedServiceRequiresHandover();
 
         long victim = processes.iterator().next();
         ProcessHandle.of(victim).orElseThrow().destroyForcibly();
@@ -96,18 +97,18 @@ class ServicesTest {
             after.remove(victim);
             return after.size() == 2;
         });
-        Map<String, String> again = awaitCopies(Set.of("n1", "n2"), Map.of());
-        assertThat(again.values()).hasSize(2).isNotEqualTo(copies.values());
+        Map<String, String> again = awaitReplicas(Set.of("n1", "n2"), Map.of());
+        assertThat(again.values()).hasSize(2).isNotEqualTo(replicas.values());
 
         one.kill9();
         one.startAgain();
         RunningCarrel.await("n1 is back", () -> two.nodeStates().equals(Map.of("n1", "up", "n2", "up")));
-        assertThat(awaitCopies(Set.of("n1", "n2"), again)).isEqualTo(again);
+        assertThat(awaitReplicas(Set.of("n1", "n2"), again)).isEqualTo(again);
         RunningCarrel.await("n1 reaches n2 again", () -> answers(one, "n2"));
         assertThat(launch(two, "site", 2)).contains("\"what\":\"done\"").doesNotContain("chosen");
 
         assertThat(launch(one, "site", 0)).contains("\"what\":\"done\"");
-        awaitCopies(Set.of(), Map.of());
+        awaitReplicas(Set.of(), Map.of());
         RunningCarrel.await(
                 "nothing is left",
                 () -> after.stream()
@@ -119,8 +120,9 @@ class ServicesTest {
                 .contains(" 503 ");
     }
 
-    /// The browser of the test sends all its cookies to all hosts: the portal's prove nothing there.
-    private void aClosedServiceIsAtItsHostForWhoIsHandedOver() throws Exception {
+    /// The test browser sends all its cookies to all hosts, so this also shows that the portal's cookie is not
+    /// accepted on the service's host.
+    private void assertRestrictedServiceRequiresHandover() throws Exception {
         assertThat(launch(one, "club", 1)).contains("\"what\":\"done\"");
         for (RunningCarrel gateway : List.of(one, two))
             RunningCarrel.await(
@@ -180,7 +182,8 @@ class ServicesTest {
         }
     }
 
-    /// Who isn't signed in asks; a copy that was just killed may break off what it was sent.
+    /// Returns the PID of the replica that serves an anonymous request, or -1 on an error response. A replica that
+    /// was just killed may fail the request.
     private static long process(RunningCarrel gateway) {
         try {
             RawHttp answer = RawHttp.send(gateway.port, "localhost:" + gateway.port, "GET", "/service/site/who", "");
@@ -192,38 +195,39 @@ class ServicesTest {
         }
     }
 
-    /// @param wanted session of each node; empty: any
-    private Map<String, String> awaitCopies(Set<String> nodes, Map<String, String> wanted) throws Exception {
-        Map<String, String> copies = new TreeMap<>();
+    /// Waits until both gateways report replicas on exactly these nodes.
+    /// @param wanted the expected session ID for each node, or an empty map to accept any
+    private Map<String, String> awaitReplicas(Set<String> nodes, Map<String, String> wanted) throws Exception {
+        Map<String, String> replicas = new TreeMap<>();
         RunningCarrel.await("copies on " + nodes, () -> {
-            copies.clear();
+            replicas.clear();
             try {
                 for (RunningCarrel gateway : List.of(one, two)) {
                     Map<String, String> seen = new TreeMap<>();
-                    for (JsonNode copy :
+                    for (JsonNode replica :
                             gateway.get("admin", "/api/v1/services/site").get("copies"))
-                        if (copy.get("state").asText().equals("ready") || nodes.isEmpty())
+                        if (replica.get("state").asText().equals("ready") || nodes.isEmpty())
                             seen.put(
-                                    copy.get("node").asText(),
-                                    copy.get("session").asText());
-                    if (!copies.isEmpty() && !copies.equals(seen)) return false;
-                    copies.putAll(seen);
+                                    replica.get("node").asText(),
+                                    replica.get("session").asText());
+                    if (!replicas.isEmpty() && !replicas.equals(seen)) return false;
+                    replicas.putAll(seen);
                     if (!seen.keySet().equals(nodes)) return false;
                 }
             } catch (Exception broken) {
                 throw new IllegalStateException(broken);
             }
-            return wanted.isEmpty() || copies.equals(wanted);
+            return wanted.isEmpty() || replicas.equals(wanted);
         });
-        return new TreeMap<>(copies);
+        return new TreeMap<>(replicas);
     }
 
-    private static String launch(RunningCarrel at, String service, int copies) throws Exception {
-        return at.send("admin", "POST", "/api/v1/services/" + service, "{\"copies\":" + copies + "}")
+    private static String launch(RunningCarrel at, String service, int replicas) throws Exception {
+        return at.send("admin", "POST", "/api/v1/services/" + service, "{\"copies\":" + replicas + "}")
                 .body();
     }
 
-    private String settings(String name, String address, int door, String peer) {
+    private String settings(String name, String address, int peerPort, String peer) {
         return """
                 node: {name: %s}
                 cluster: {key: %s, address: %s, door: %d, peers: ["%s"], mdns: off}
@@ -236,6 +240,6 @@ class ServicesTest {
                     install: [/bin/sh, -c, "echo made ready"]
                     command: &hello [%s, -Xmx64m, -cp, %s, org.carrel.tools.hello.Hello, --socket, "{socket}"]
                   club: {kind: web, service: true, host: %s, memory: 200M, command: *hello}
-                """.formatted(name, above.resolve("key"), address, door, peer, java, hello, CLUB);
+                """.formatted(name, directory.resolve("key"), address, peerPort, peer, java, hello, CLUB);
     }
 }

@@ -9,7 +9,8 @@ import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Apps written for Shiny Server Pro or Posit Connect ask `session$user` and `session$groups` whom they may show what.
+/// Tests `session$user` and `session$groups`, which apps written for Shiny Server Pro or Posit Connect use for access
+/// control.
 @Tag("real")
 @Needs(Thing.R)
 class ShinyUserTest {
@@ -20,7 +21,7 @@ class ShinyUserTest {
             """;
 
     @Test
-    void shiny_knows_who_is_signed_in_whatever_the_browser_says() throws Exception {
+    void shiny_gets_the_signed_in_user_and_ignores_credentials_forged_by_the_browser() throws Exception {
         try (RunningCarrel carrel = RunningCarrel.prepared("", "--end-sessions")) {
             Path app = Files.createDirectory(carrel.apps().resolve("who"));
             Files.writeString(app.resolve("app.R"), APP);
@@ -36,7 +37,7 @@ class ShinyUserTest {
                     "Shiny-Server-Credentials: {\"user\":\"boss\",\"groups\":[\"payroll\"]}")) {
                 page.sendText("{\"method\":\"init\",\"data\":{}}");
                 assertThat(page.await(text -> text.contains("\"who\"")))
-                        .hasValueSatisfying(said -> assertThat(said).contains("user admin of admin"));
+                        .hasValueSatisfying(message -> assertThat(message).contains("user admin of admin"));
             }
         }
     }

@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// A browser's cookies for `localhost`, which know no port: so one sign-in serves programs on several ports, as it
-/// would several machines behind one name.
+/// Simulates a browser's cookies for `localhost`. Cookies ignore the port, so one sign-in applies to nodes on several
+/// ports, as it would to several machines behind one host name.
 final class SignedInBrowser {
     private static final Pattern COOKIE = Pattern.compile("Set-Cookie: (carrel_[a-z]+)=([^;]*)");
     private static final Pattern CSRF = Pattern.compile("\"csrf\":\"([^\"]+)\"");
@@ -29,17 +29,17 @@ final class SignedInBrowser {
                 "user=" + user + "&password=" + RunningCarrel.PASSWORD,
                 "Origin: http://" + host,
                 "Content-Type: application/x-www-form-urlencoded");
-        browser.keep(answer);
+        browser.storeCookies(answer);
         assertThat(browser.cookies).as(answer.head()).containsKey("carrel_portal");
         return browser;
     }
 
-    /// What the portal says of the one who asks; `401` when it knows nobody.
+    /// Requests the current user from the portal. The status is 401 if the browser is not signed in.
     RawHttp me(int port) throws IOException {
         return RawHttp.send(port, "localhost:" + port, "GET", "/api/v1/me", "", cookieHeader());
     }
 
-    /// The cookies are kept: a thief's copy would be.
+    /// Signs out but keeps the cookies, to simulate a stolen copy of them.
     void signOut(int port) throws IOException {
         String host = "localhost:" + port;
         RawHttp me = me(port);
@@ -57,13 +57,13 @@ final class SignedInBrowser {
         assertThat(out.statusLine()).contains(" 204 ");
     }
 
-    /// On the portal's own host, in path mode.
+    /// Opens a WebSocket to the session in path mode.
     RawWebSocket webSocket(int port, String session) throws IOException {
         String host = "127.0.0.1:" + port;
         return new RawWebSocket(port, host, "/s/" + session + "/echo", cookieHeader(), "Origin: http://" + host);
     }
 
-    /// A navigation, whose cookies are kept.
+    /// Navigates to a page and stores the cookies that it sets.
     RawHttp visit(int port, String host, String target) throws IOException {
         RawHttp answer = RawHttp.send(
                 port,
@@ -74,11 +74,11 @@ final class SignedInBrowser {
                 cookieHeader(),
                 "Accept: text/html",
                 "Sec-Fetch-Site: none");
-        keep(answer);
+        storeCookies(answer);
         return answer;
     }
 
-    /// @return path and query where a redirection leads
+    /// Returns the path and query of a redirect's target.
     static String target(RawHttp answer) {
         Matcher location = LOCATION.matcher(answer.head());
         assertThat(location.find()).as(answer.head()).isTrue();
@@ -89,7 +89,7 @@ final class SignedInBrowser {
         return cookies.containsKey(cookie);
     }
 
-    private void keep(RawHttp answer) {
+    private void storeCookies(RawHttp answer) {
         Matcher cookie = COOKIE.matcher(answer.head());
         while (cookie.find())
             if (cookie.group(2).isEmpty()) cookies.remove(cookie.group(1));

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
-import org.carrel.support.Trusting;
+import org.carrel.support.TrustAllTls;
 
 /// Sends requests with exactly the given headers, for tests that bring their own credentials. Follows no redirects.
 public final class SimpleHttp implements AutoCloseable {
@@ -23,7 +23,7 @@ public final class SimpleHttp implements AutoCloseable {
         this.address = address;
         client = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
-                .sslContext(Trusting.context())
+                .sslContext(TrustAllTls.context())
                 .build();
     }
 

@@ -18,16 +18,17 @@ import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Carrel dies at each step of a start, as the files show it; afterwards the session is adopted or cleanly gone, never
-/// half there and never twice, and its user's next start works. `-Dcarrel.rounds=20` goes through all steps so often.
+/// Kills Carrel at each step of a session start, which the test detects from the files on disk. The session must then
+/// be either adopted or fully removed, never duplicated, and the user's next start must work. Use `-Dcarrel.rounds=20`
+/// to repeat all steps 20 times.
 @Tag("real")
 @Needs(Thing.R)
 class StartStepsTest {
     private static final int ROUNDS = Integer.getInteger("carrel.rounds", 1);
-    private static final long STEP_PATIENCE_NANOS = 30_000_000_000L;
+    private static final long STEP_TIMEOUT_NANOS = 30_000_000_000L;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /// What the start has left on the disk and in the process table, in this order.
+    /// The steps of a start in order, named after what each creates on disk or in the process table.
     private enum Step {
         DIRECTORY,
         INTENT,
@@ -53,15 +54,16 @@ class StartStepsTest {
                 carrel.send("ben", "POST", "/api/v1/sessions", "{\"app\":\"counter\",\"name\":\"" + name + "\"}")
                         .body());
         String id = asked.path("id").asText();
-        long deadline = System.nanoTime() + STEP_PATIENCE_NANOS;
-        while (!reached(step, id, node, sockets)) { // looks without a pause: the next step may be a millisecond away
+        long deadline = System.nanoTime() + STEP_TIMEOUT_NANOS;
+        // Poll without sleeping, because the next step may follow within a millisecond.
+        while (!reached(step, id, node, sockets)) {
             if (System.nanoTime() > deadline) throw new TimeoutException("the start never came to " + step);
             Thread.onSpinWait();
         }
         carrel.kill9();
         Optional<Long> leader = leader(id);
-        // looked for now: the next agent writes such files too
-        List<Path> halfWritten = leavings(node.resolve("agent/journal"));
+        // List these files before the restart, because the new agent also writes such files.
+        List<Path> halfWritten = partialFiles(node.resolve("agent/journal"));
         carrel.startAgain();
 
         String what = "killed at " + step + ", session " + id;
@@ -110,8 +112,8 @@ class StartStepsTest {
         return live;
     }
 
-    /// files of a record that was being written when the program died
-    private static List<Path> leavings(Path journal) throws IOException {
+    /// Returns the temporary files of records that were being written when Carrel was killed.
+    private static List<Path> partialFiles(Path journal) throws IOException {
         try (var files = Files.walk(journal)) {
             return files.filter(file -> file.toString().endsWith(".new")).toList();
         }
@@ -125,7 +127,7 @@ class StartStepsTest {
         }
     }
 
-    /// the process that leads the session: its own session and group
+    /// Returns the session's leader process, which has its own Unix session and process group.
     private static Optional<Long> leader(String id) {
         return processes(id).stream()
                 .filter(pid -> text(Path.of("/proc/" + pid + "/stat"))
@@ -147,7 +149,7 @@ class StartStepsTest {
         return pids;
     }
 
-    /// @return empty when it isn't there, or not readable
+    /// Returns the file's content, or an empty string if the file is missing or unreadable.
     private static String text(Path file) {
         try {
             return new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);

@@ -14,9 +14,9 @@ import java.util.Objects;
 import java.util.jar.JarFile;
 import org.carrel.support.FreePort;
 
-/// What `StoredStateRecorder` writes and `StoredStateTest` reads.
+/// Defines the files that `StoredStateRecorder` writes and `StoredStateTest` reads.
 final class StoredState {
-    /// The settings, the users file, the cluster key and the state directory.
+    /// The archive that contains the settings, the users file, the cluster key and the state directory.
     static final String ARCHIVE = "state.tar.gz";
 
     static final String BACKUP = "backup.age";

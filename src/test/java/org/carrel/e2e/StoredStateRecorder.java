@@ -16,7 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.carrel.compatibility.Release;
+import org.carrel.compatibility.RecordedRelease;
 import org.carrel.e2e.StoredState.Check;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
@@ -52,7 +52,7 @@ class StoredStateRecorder {
 
     @Test
     void record_a_release() throws Exception {
-        Release release = Release.toRecord();
+        RecordedRelease release = RecordedRelease.toRecord();
         Path archive = release.file(StoredState.ARCHIVE);
         assertThat(archive).doesNotExist();
         Files.createDirectories(archive.getParent());
@@ -82,7 +82,7 @@ class StoredStateRecorder {
         assertAll(checks.stream().map(check -> () -> check.verify(http)));
     }
 
-    private void keep(Release release) throws Exception {
+    private void keep(RecordedRelease release) throws Exception {
         removeMachineFingerprint();
         if (has("/backups")) {
             Path backup = carrel.state().resolve(StoredState.BACKUP);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.carrel.compatibility.Release;
+import org.carrel.compatibility.RecordedRelease;
 import org.carrel.e2e.StoredState.Check;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Needs(Thing.PERL)
 class StoredStateTest {
-    private static final Release FORMAT_2 = new Release("c597d6f5");
+    private static final RecordedRelease FORMAT_2 = new RecordedRelease("c597d6f5");
 
     @Test
     @DefaultTier
@@ -30,37 +30,37 @@ class StoredStateTest {
 
     @ParameterizedTest
     @MethodSource("otherReleases")
-    void the_state_directories_of_other_releases_still_open(Release release) throws Exception {
+    void the_state_directories_of_other_releases_still_open(RecordedRelease release) throws Exception {
         unpackAndVerify(release);
     }
 
     @ParameterizedTest
     @MethodSource("releasesWithBackup")
-    void a_backup_of_a_release_still_restores(Release release) throws Exception {
+    void a_backup_of_a_release_still_restores(RecordedRelease release) throws Exception {
         try (RunningCarrel carrel = StoredState.prepared()) {
 
             String backup = release.file(StoredState.BACKUP).toAbsolutePath().toString();
             Path passphrase = StoredState.writePassphrase(carrel.state());
             try (var _ = RecordingDirectory.acquire(carrel.state())) {
-                RunningCarrel.Said restored =
+                RunningCarrel.CommandResult restored =
                         carrel.command("restore", backup, "--passphrase-file", passphrase.toString(), "--yes");
-                assertThat(restored.status()).as(restored.said()).isZero();
+                assertThat(restored.status()).as(restored.output()).isZero();
             }
             startAndVerify(carrel, release);
         }
     }
 
-    static List<Release> otherReleases() throws Exception {
-        return Release.with(StoredState.ARCHIVE).stream()
+    static List<RecordedRelease> otherReleases() throws Exception {
+        return RecordedRelease.with(StoredState.ARCHIVE).stream()
                 .filter(release -> !release.equals(FORMAT_2))
                 .toList();
     }
 
-    static List<Release> releasesWithBackup() throws Exception {
-        return Release.with(StoredState.BACKUP);
+    static List<RecordedRelease> releasesWithBackup() throws Exception {
+        return RecordedRelease.with(StoredState.BACKUP);
     }
 
-    private static void unpackAndVerify(Release release) throws Exception {
+    private static void unpackAndVerify(RecordedRelease release) throws Exception {
         try (RunningCarrel carrel = StoredState.prepared()) {
             String archive = release.file(StoredState.ARCHIVE).toString();
             // Root keeps the recorded owners; any other user becomes the owner of all files.
@@ -75,7 +75,7 @@ class StoredStateTest {
         }
     }
 
-    private static void startAndVerify(RunningCarrel carrel, Release release) throws Exception {
+    private static void startAndVerify(RunningCarrel carrel, RecordedRelease release) throws Exception {
         RecordingDirectory.redirectLinks(carrel.state());
         if (!System.getProperty("user.name").equals("root")) { // Only root can start a cluster node.
             Path settings = carrel.state().resolve("carrel.yaml");

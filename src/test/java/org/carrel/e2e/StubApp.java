@@ -4,7 +4,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.List;
 
-/// The smallest app there is: a web server of one line of Perl, ready at once. Whoever uses it `@Needs(PERL)`.
+/// A minimal app that starts instantly, consisting of a one-line Perl web server. Tests that use it must declare
+/// `@Needs(PERL)`.
 final class StubApp {
     private static final String SERVER = "use sigtrap qw(handler IGNORE PIPE);"
             + "socket(S,AF_UNIX,SOCK_STREAM,0);bind(S,sockaddr_un($ARGV[0]));listen(S,64);"
@@ -13,7 +14,8 @@ final class StubApp {
 
     private StubApp() {}
 
-    /// @param more settings, each with a comma behind it
+    /// Returns the app's settings.
+    /// @param more additional settings, each followed by a comma
     static String settings(String more) {
         try {
             String command =

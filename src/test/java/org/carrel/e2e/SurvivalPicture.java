@@ -53,10 +53,11 @@ class SurvivalPicture {
     }
 
     private static void openFaithful(Page page, RunningCarrel carrel) {
-        Visit.signIn(page, carrel, "ada");
+        PortalSignInSteps.signIn(page, carrel, "ada");
         page.navigate(carrel.portal() + "/app/faithful");
         page.waitForSelector(".shiny-plot-output img", new Page.WaitForSelectorOptions().setTimeout(60_000));
-        page.waitForTimeout(1500); // the bar has said its state, the plot has its last size
+        // Wait until the toolbar has shown its state and the plot has its final size.
+        page.waitForTimeout(1500);
         page.locator(".irs-handle").first().click();
     }
 

@@ -23,15 +23,15 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Thirty tabs at once, though a browser has six connections to a host for all of them.
+/// Tests 30 open tabs, although a browser allows only six connections per host across all tabs.
 @Tag("browser")
 @Needs(Thing.CHROMIUM)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TabsTest {
     private static final int OF_EACH = 10;
-    private static final double PATIENCE_MS = 30_000;
-    private static final String LOOKS_UNSEEN = "Object.defineProperty(document, 'hidden', { get: () => true })";
-    private static final String SAYS_IT_ENDED = "document.elementFromPoint(640, 20)?.localName === 'carrel-bar'";
+    private static final double TIMEOUT_MS = 30_000;
+    private static final String HIDE_TAB_SCRIPT = "Object.defineProperty(document, 'hidden', { get: () => true })";
+    private static final String SHOWS_ENDED_NOTICE = "document.elementFromPoint(640, 20)?.localName === 'carrel-bar'";
 
     private RunningCarrel carrel;
     private Playwright playwright;
@@ -50,18 +50,19 @@ class TabsTest {
         if (carrel != null) carrel.close();
     }
 
-    /// By its address the portal has all sessions below it, by its name each has a host of its own.
+    /// The portal uses path mode when accessed by IP address, and session origins when accessed by host name.
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "localhost"})
-    void each_tab_talks_with_its_app_and_hears_that_its_session_has_ended(String host) throws Exception {
+    void each_tab_reaches_its_app_and_is_notified_when_its_session_ends(String host) throws Exception {
         String portal = "http://" + host + ":" + carrel.port;
         String first = carrel.start("ada", "hello", "first").get("id").asText();
         String second = carrel.start("ada", "hello", "second").get("id").asText();
         ConsoleErrors console = new ConsoleErrors();
         try (BrowserContext context = console.watch(browser.newContext())) {
-            context.setDefaultTimeout(PATIENCE_MS);
-            // a browser shows one tab of a window; here each would be the one, and the app's pages are busier then
-            context.addInitScript(LOOKS_UNSEEN);
+            context.setDefaultTimeout(TIMEOUT_MS);
+            // A real browser shows only one tab per window. Without this script, every tab would count as visible and
+            // be more active.
+            context.addInitScript(HIDE_TAB_SCRIPT);
             signIn(context.newPage(), portal);
             List<Page> portals = new ArrayList<>();
             List<Page> ofFirst = new ArrayList<>();
@@ -75,10 +76,10 @@ class TabsTest {
             for (Page page : ofFirst) talk(page);
             for (Page page : ofSecond) talk(page);
             end(first);
-            for (Page page : ofFirst) page.waitForFunction(SAYS_IT_ENDED);
+            for (Page page : ofFirst) page.waitForFunction(SHOWS_ENDED_NOTICE);
             for (Page page : portals) shows(page, 1);
             end(second);
-            for (Page page : ofSecond) page.waitForFunction(SAYS_IT_ENDED);
+            for (Page page : ofSecond) page.waitForFunction(SHOWS_ENDED_NOTICE);
             for (Page page : portals) shows(page, 0);
             console.assertNoOthers();
         }
@@ -90,7 +91,7 @@ class TabsTest {
         return page;
     }
 
-    /// One answer of the app, and one over its WebSocket.
+    /// Checks one HTTP response and one WebSocket message from the app.
     private static void talk(Page page) {
         page.waitForFunction("document.querySelector('#user')?.textContent === 'ada'");
         page.waitForFunction(
@@ -102,9 +103,9 @@ class TabsTest {
 
     private static void shows(Page page, int running) {
         assertThat(page.locator(".mine:not([aria-busy])"))
-                .isVisible(new LocatorAssertions.IsVisibleOptions().setTimeout(PATIENCE_MS));
+                .isVisible(new LocatorAssertions.IsVisibleOptions().setTimeout(TIMEOUT_MS));
         assertThat(page.locator(".chip.ready"))
-                .hasCount(running, new LocatorAssertions.HasCountOptions().setTimeout(PATIENCE_MS));
+                .hasCount(running, new LocatorAssertions.HasCountOptions().setTimeout(TIMEOUT_MS));
     }
 
     private static void signIn(Page page, String portal) {

@@ -6,19 +6,22 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// An app of the tests, dropped into a running program as its user would do it.
+/// Installs a test app by copying it into the apps directory of a running Carrel.
 final class TestApp {
     private TestApp() {}
 
-    /// @param name of a directory in `src/test/resources`; its last part becomes the app's
-    static void drop(RunningCarrel carrel, String name) throws Exception {
-        drop(carrel, name, Path.of(name).getFileName().toString(), settings -> settings);
+    /// Installs an app and waits until it is listed.
+    /// @param name a directory in `src/test/resources`, whose last path segment becomes the app's ID
+    static void install(RunningCarrel carrel, String name) throws Exception {
+        install(carrel, name, Path.of(name).getFileName().toString(), settings -> settings);
     }
 
-    /// @param settings what becomes of its `carrel.yaml`
-    static void drop(RunningCarrel carrel, String name, String id, UnaryOperator<String> settings) throws Exception {
+    /// Installs an app under the given ID.
+    /// @param settings transforms the content of the app's `carrel.yaml`
+    static void install(RunningCarrel carrel, String name, String id, UnaryOperator<String> settings) throws Exception {
         Path source = Path.of("src/test/resources", name);
-        // whole at once: a directory that begins with a dot is not looked at
+        // Carrel ignores directories whose names start with a dot, so the app appears atomically when the directory is
+        // renamed.
         Path directory = Files.createDirectory(carrel.apps().resolve("." + id));
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         try (Stream<Path> files = Files.list(source)) {

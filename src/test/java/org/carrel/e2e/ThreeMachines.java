@@ -14,31 +14,32 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.carrel.cluster.membership.Lan;
-import org.carrel.support.Await;
+import org.carrel.cluster.membership.VirtualLan;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
+import org.carrel.support.Await;
 
-/// The cluster `n1`, `n2`, `n3`, each with a network of its own, and three apps: `stub`, `desk`, which keeps files,
-/// and `diary` in Shiny. Whatever happens between them, a test reaches each one's portal.
+/// Runs a cluster of the nodes `n1`, `n2` and `n3`, each in its own network namespace. The apps are "stub", "desk",
+/// which stores files, and the Shiny app "diary". Tests can reach each node's portal regardless of network faults
+/// between the nodes.
 public final class ThreeMachines implements AutoCloseable {
     public static final List<Integer> NUMBERS = List.of(1, 2, 3);
     static final Path DIARY = Path.of("src/test/resources/link/diary");
-    private static final Duration PATIENCE = Duration.ofMinutes(8);
+    private static final Duration TIMEOUT = Duration.ofMinutes(8);
 
-    public final Lan lan = new Lan(3, 0);
-    /// beside ada, ben and admin
+    public final VirtualLan lan = new VirtualLan(3, 0);
+    /// The users in addition to ada, ben and admin.
     final List<String> users;
 
     private final List<RunningCarrel> nodes = new ArrayList<>();
-    private final List<PortInto> ports = new ArrayList<>();
+    private final List<NamespacePortForwarder> ports = new ArrayList<>();
 
-    /// Not started yet.
+    /// Sets up the nodes without starting them.
     public ThreeMachines(int userCount) throws Exception {
         users = IntStream.range(0, userCount).mapToObj(i -> "u" + i).toList();
         for (int number : NUMBERS) prepare(number);
         Path key = node(1).state().resolve("key");
-        ClusterKey.make(key, new ClusterName("lab"), Instant.now());
+        ClusterKey.create(key, new ClusterName("lab"), Instant.now());
         for (int number : List.of(2, 3)) run("cp", "-a", key, node(number).state());
     }
 
@@ -62,10 +63,10 @@ public final class ThreeMachines implements AutoCloseable {
         List<String> lines =
                 users.stream().map(user -> adas.replaceFirst("ada", user)).toList();
         Files.write(node.state().resolve("users"), lines, StandardOpenOption.APPEND);
-        // `ip netns exec` would hide the control groups
-        node.within = List.of("nsenter", "--net=" + lan.namespace(number));
+        // Use nsenter, because `ip netns exec` would hide the control groups.
+        node.commandPrefix = List.of("nsenter", "--net=" + lan.namespace(number));
         nodes.add(node);
-        ports.add(new PortInto(lan.namespace(number), node.port));
+        ports.add(new NamespacePortForwarder(lan.namespace(number), node.port));
     }
 
     public void start() throws Exception {
@@ -87,7 +88,7 @@ public final class ThreeMachines implements AutoCloseable {
         return node(number).state().resolve("n/homes").resolve(user);
     }
 
-    /// Everybody's that haven't ended, as that machine lists them.
+    /// Returns the sessions of all users that have not ended, as the given node lists them.
     List<JsonNode> sessions(int number) throws Exception {
         return node(number)
                 .get("admin", "/api/v1/sessions?all=true")
@@ -97,8 +98,8 @@ public final class ThreeMachines implements AutoCloseable {
                 .toList();
     }
 
-    /// @return the status of a session's first page through that gateway
-    int ask(int gateway, String user, String session) throws Exception {
+    /// Requests a session's root page through the given gateway, and returns the status code.
+    int requestStatus(int gateway, String user, String session) throws Exception {
         RunningCarrel node = node(gateway);
         String token = "Authorization: Bearer " + node.token(user);
         RawHttp answer = RawHttp.send(
@@ -112,7 +113,7 @@ public final class ThreeMachines implements AutoCloseable {
                     "all see each other", () -> node.nodeStates().equals(Map.of("n1", "up", "n2", "up", "n3", "up")));
     }
 
-    /// The link goes first, so that nobody hears a connection close.
+    /// Simulates a power failure. The network is disconnected first, so that peers do not see connections close.
     public void cutPower(int number) throws Exception {
         lan.unplug(number);
         Await.until("nothing runs on n" + number, () -> {
@@ -122,32 +123,32 @@ public final class ThreeMachines implements AutoCloseable {
         });
     }
 
-    /// For what takes minutes, `PATIENCE` at most; looks once a second.
+    /// Polls a slow condition once a second for at most `TIMEOUT`.
     static void awaitLong(String what, Callable<Boolean> condition) throws Exception {
-        Await.until(what, PATIENCE, () -> {
+        Await.until(what, TIMEOUT, () -> {
             if (condition.call()) return true;
             TimeUnit.SECONDS.sleep(1);
             return false;
         });
     }
 
-    static void run(Object... words) throws IOException, InterruptedException {
-        List<String> command = Stream.of(words).map(Object::toString).toList();
+    static void run(Object... arguments) throws IOException, InterruptedException {
+        List<String> command = Stream.of(arguments).map(Object::toString).toList();
         if (new ProcessBuilder(command).start().waitFor() != 0) throw new IOException(command + " failed");
     }
 
-    /// What the machines said stays in `target`.
+    /// Stops the nodes and saves their logs in `target`.
     @Override
     public void close() throws Exception {
         try (lan) {
-            for (PortInto port : ports) port.close();
+            for (NamespacePortForwarder port : ports) port.close();
             for (int number : NUMBERS)
                 Files.writeString(
                         Path.of("target", "n" + number + ".log"), node(number).outputText());
             try (var _ = node(1);
                     var _ = node(2);
                     var _ = node(3)) {
-                for (int number : NUMBERS) lan.mend(number);
+                for (int number : NUMBERS) lan.reconnect(number);
             } finally {
                 for (int number : NUMBERS) cutPower(number);
             }

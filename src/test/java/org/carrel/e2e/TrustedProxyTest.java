@@ -19,7 +19,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// People sign in at a real nginx, with the lines that the guide has for it. Carrel believes its address, and no other.
+/// Tests sign-in through a real nginx with the configuration from the guide. Carrel must trust identity headers only
+/// from the proxy's address.
 @Needs(Thing.NGINX)
 class TrustedProxyTest {
     @TempDir
@@ -28,16 +29,16 @@ class TrustedProxyTest {
     private static RunningCarrel carrel;
     private static Nginx nginx;
 
-    private static final int STEPS_MOST = 5;
+    private static final int MAX_REDIRECTS = 5;
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    /// of this browser
+    /// The cookie of the simulated browser.
     private String cookie = "";
 
     @BeforeAll
     static void start() throws Exception {
-        carrel = RunningCarrel.upBy(TrustedProxyTest::write);
+        carrel = RunningCarrel.upWithSettings(TrustedProxyTest::write);
         Path passwords = Files.writeString(directory.resolve("lab.users"), "grace:{PLAIN}pw\nheidi:{PLAIN}pw\n");
         String guide = Files.readString(Path.of("docs/guide/sign-in.md"));
         int from = guide.indexOf("```nginx\n") + "```nginx\n".length();
@@ -77,7 +78,7 @@ class TrustedProxyTest {
         if (carrel != null) carrel.close();
     }
 
-    /// Goes where the page leads, with the same headers.
+    /// Requests a page and follows redirects with the same headers.
     private HttpResponse<String> open(int port, String path, String... headers) throws Exception {
         URI at = URI.create("http://localhost:" + port + path);
         for (int step = 0; ; step++) {
@@ -86,7 +87,7 @@ class TrustedProxyTest {
             if (!cookie.isEmpty()) request.header("Cookie", cookie);
             HttpResponse<String> answer = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
             answer.headers().firstValue("Set-Cookie").ifPresent(set -> cookie = set.split(";")[0]);
-            if (answer.statusCode() != 302 || step == STEPS_MOST) return answer;
+            if (answer.statusCode() != 302 || step == MAX_REDIRECTS) return answer;
             at = at.resolve(answer.headers().firstValue("Location").orElseThrow());
         }
     }
@@ -96,14 +97,14 @@ class TrustedProxyTest {
     }
 
     @Test
-    void who_signed_in_at_the_proxy_is_signed_in_here_while_it_says_so() throws Exception {
+    void the_signed_in_user_is_always_the_one_that_the_proxy_reports() throws Exception {
         assertThat(open(nginx.port(), "/").statusCode()).isEqualTo(401);
         assertThat(open(nginx.port(), "/", "Authorization", as("grace")).body()).contains("\"user\":\"grace\"");
         assertThat(open(nginx.port(), "/", "Authorization", as("heidi")).body()).contains("\"user\":\"heidi\"");
     }
 
     @Test
-    void a_browser_says_itself_neither_who_it_is_nor_its_groups() throws Exception {
+    void a_browser_cannot_forge_its_user_or_groups() throws Exception {
         String[] headers = {
             "Authorization",
             as("grace"),
@@ -118,7 +119,7 @@ class TrustedProxyTest {
     }
 
     @Test
-    void nobody_else_is_believed() throws Exception {
+    void ignores_identity_headers_from_other_addresses() throws Exception {
         HttpResponse<String> answer = open(
                 carrel.port, "/", "X-Remote-User", "grace", "X-Remote-Groups", "admin", "X-Forwarded-For", "127.0.0.2");
         assertThat(answer.uri().getPath()).isEqualTo("/sign-in");

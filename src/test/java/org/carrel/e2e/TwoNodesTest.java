@@ -30,29 +30,29 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.cluster.trust.ClusterName;
 import org.carrel.support.Chromium;
 import org.carrel.support.FreePort;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.carrel.support.ProgramJar;
-import org.carrel.cluster.trust.ClusterKey;
-import org.carrel.cluster.trust.ClusterName;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// Two programs with one cluster key, at two addresses of this machine: what runs on the second is used through the
-/// first.
+/// Tests a two-node cluster on two loopback addresses. Sessions on the second node are used through the first.
 @Tag("real")
 @Needs(Thing.ROOT)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TwoNodesTest {
-    /// of this test alone: another one may run beside it, and members listen at a port of their own
+    /// A loopback subnet reserved for this test. Other tests may run concurrently, and cluster membership listens
+    /// on its own port.
     private static final String NETWORK = "127.0.12.";
 
-    private static final double SLOW = 60_000;
+    private static final double TIMEOUT_MILLIS = 60_000;
 
     private final Path java = Path.of(System.getProperty("java.home"), "bin", "java");
     private Path key;
@@ -63,17 +63,18 @@ class TwoNodesTest {
     @BeforeAll
     void open() throws Exception {
         Path above = Files.createTempDirectory(Path.of("/tmp"), "ck");
-        // as /etc/carrel is: that there is a key anybody may see
+        // Use the permissions of /etc/carrel, where any user can see that a key exists.
         Files.setPosixFilePermissions(above, PosixFilePermissions.fromString("rwxr-xr-x"));
         key = above.resolve("key");
         hello = Files.copy(Path.of(ProgramJar.classPath().split(":")[0]), above.resolve("hello.jar"));
         Files.setPosixFilePermissions(hello, PosixFilePermissions.fromString("rw-r--r--"));
-        ClusterKey.make(key, new ClusterName("lab"), Instant.now());
+        ClusterKey.create(key, new ClusterName("lab"), Instant.now());
         int first = FreePort.next();
         int second = FreePort.next();
         one = RunningCarrel.up(settings("n1", NETWORK + 1, first, NETWORK + "2:" + second));
         two = RunningCarrel.up(settings("n2", NETWORK + 2, second, NETWORK + "1:" + first));
-        // so that a sign-in at one is one at the other: its cookie names the account's password
+        // Copy the users file so that a sign-in is valid on both nodes, because the cookie is bound to the password
+        // hash.
         Files.copy(one.state().resolve("users"), two.state().resolve("users"), StandardCopyOption.REPLACE_EXISTING);
         Files.setPosixFilePermissions(two.state().resolve("users"), PosixFilePermissions.fromString("rw-r--r--"));
         for (RunningCarrel each : List.of(one, two))
@@ -102,7 +103,7 @@ class TwoNodesTest {
         assertThat(one.send("ada", "GET", "/api/v1/sessions/" + id + "/logs", "")
                         .body())
                 .contains("hello is listening");
-        // stopped where it doesn't run
+        // Stop the session through the node on which it does not run.
         assertThat(one.send("ada", "DELETE", "/api/v1/sessions/" + id, "").statusCode() / 100)
                 .isEqualTo(2);
         two.awaitState("ada", id, "ended");
@@ -110,14 +111,14 @@ class TwoNodesTest {
     }
 
     @Test
-    void sessions_land_on_both_machines_and_each_key_once() throws Exception {
+    void sessions_are_placed_on_both_nodes_and_each_session_key_starts_once() throws Exception {
         Set<String> nodes = new HashSet<>();
         for (int i = 0; i < 4; i++) {
-            JsonNode begun = one.start("ada", "hello", "spread" + i);
-            nodes.add(begun.get("node").asText());
-            // asked at once of the other gateway, which may not have heard of it
+            JsonNode started = one.start("ada", "hello", "spread" + i);
+            nodes.add(started.get("node").asText());
+            // Repeat the request immediately on the other gateway, which may not know the session yet.
             JsonNode found = two.start("ada", "hello", "spread" + i);
-            assertThat(found.get("id")).isEqualTo(begun.get("id"));
+            assertThat(found.get("id")).isEqualTo(started.get("id"));
         }
         assertThat(nodes).containsExactlyInAnyOrder("n1", "n2");
         for (int i = 0; i < 4; i++) {
@@ -127,14 +128,14 @@ class TwoNodesTest {
     }
 
     @Test
-    void a_limit_holds_for_begins_at_both_gateways_at_once() throws Exception {
+    void a_limit_is_enforced_for_concurrent_starts_on_both_gateways() throws Exception {
         endAllOf("admin");
         List<Future<Integer>> answers = new ArrayList<>();
         try (ExecutorService many = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < 8; i++) {
                 RunningCarrel at = i % 2 == 0 ? one : two;
                 String wanted = "{\"app\":\"hello\",\"name\":\"many" + i + "\"}";
-                answers.add(many.submit(() -> at.begin("admin", wanted).statusCode()));
+                answers.add(many.submit(() -> at.requestSession("admin", wanted).statusCode()));
             }
         }
         List<Integer> statuses = new ArrayList<>();
@@ -154,7 +155,7 @@ class TwoNodesTest {
     }
 
     @Test
-    void a_machine_that_is_drained_through_the_other_one_takes_nothing_new() throws Exception {
+    void a_node_drained_through_the_other_node_accepts_no_new_sessions() throws Exception {
         assertThat(one.send("admin", "POST", "/api/v1/nodes/n2/drain", "").statusCode())
                 .isEqualTo(200);
         RunningCarrel.await("n1 knows", () -> "draining".equals(one.nodeStates().get("n2")));
@@ -169,7 +170,7 @@ class TwoNodesTest {
     }
 
     @Test
-    void another_user_finds_nothing_through_any_gateway() throws Exception {
+    void another_user_cannot_access_a_session_through_any_gateway() throws Exception {
         String id = startedAtTwoSeenAtOne("ada", "private");
         String host = id + ".localhost:" + one.port;
         for (String user : new String[] {"ben", "admin"})
@@ -183,7 +184,7 @@ class TwoNodesTest {
     }
 
     @Test
-    void a_key_that_is_live_on_the_other_node_is_found_and_not_started_twice() throws Exception {
+    void a_session_running_on_the_other_node_is_found_and_not_started_twice() throws Exception {
         String id = startedAtTwoSeenAtOne("ben", "default");
         JsonNode found = one.start("ben", "hello", "default");
         assertThat(found.get("id").asText()).isEqualTo(id);
@@ -203,7 +204,7 @@ class TwoNodesTest {
     }
 
     @Test
-    void a_sign_out_at_one_gateway_holds_at_the_other_closes_what_is_open_and_survives_a_restart() throws Exception {
+    void a_sign_out_applies_on_both_gateways_closes_connections_and_survives_a_restart() throws Exception {
         String id = startedAtTwoSeenAtOne("ada", "signing-out");
         SignedInBrowser browser = SignedInBrowser.at(one.port, "ada");
         SignedInBrowser other = SignedInBrowser.at(one.port, "ada");
@@ -211,16 +212,16 @@ class TwoNodesTest {
         try (RawWebSocket out = browser.webSocket(two.port, id);
                 RawWebSocket stays = other.webSocket(two.port, id)) {
             assertThat(out.isOpen()).as(out.statusLine).isTrue();
-            long began = System.nanoTime();
+            long startNanos = System.nanoTime();
             browser.signOut(one.port);
             RunningCarrel.await("refused at the other gateway", () -> !isKnown(browser, two));
-            System.out.println("refused elsewhere after " + (System.nanoTime() - began) / 1_000_000 + " ms");
+            System.out.println("refused elsewhere after " + (System.nanoTime() - startNanos) / 1_000_000 + " ms");
             assertThat(out.awaitClose()).isEqualTo(1008);
-            System.out.println("closed elsewhere after " + (System.nanoTime() - began) / 1_000_000 + " ms");
+            System.out.println("closed elsewhere after " + (System.nanoTime() - startNanos) / 1_000_000 + " ms");
             stays.sendText("still here");
             assertThat(stays.await("still here"::equals)).isPresent();
         }
-        // what happens while a node is away it hears when it is back; what it knew it knows still
+        // After a restart, a node remembers earlier sign-outs and receives those that it missed.
         two.kill9();
         other.signOut(one.port);
         two.startAgain();
@@ -231,7 +232,7 @@ class TwoNodesTest {
     }
 
     @Test
-    void a_token_of_one_gateway_holds_at_the_other_until_it_is_revoked_at_any() throws Exception {
+    void a_token_is_valid_on_both_gateways_until_it_is_revoked_on_either() throws Exception {
         String token = one.tokenAt(one.port, "ben");
         String bearer = "Authorization: Bearer " + token;
         RunningCarrel.await("known at the other gateway", () -> status(two, "GET", "/api/v1/me", bearer) == 200);
@@ -242,7 +243,7 @@ class TwoNodesTest {
     }
 
     @Test
-    void a_hand_over_goes_through_two_gateways_and_its_code_holds_once() throws Exception {
+    void a_handover_works_across_two_gateways_and_its_code_is_single_use() throws Exception {
         String id = startedAtTwoSeenAtOne("ada", "handed");
         String origin = id + ".localhost";
         for (List<RunningCarrel> way : List.of(List.of(one, two), List.of(two, one))) {
@@ -267,9 +268,9 @@ class TwoNodesTest {
     @Test
     @Tag("browser")
     @Needs({Thing.R, Thing.CHROMIUM})
-    void a_shiny_page_of_the_second_node_lives_in_a_browser_at_the_first() throws Exception {
-        TestApp.drop(one, "link/desk");
-        TestApp.drop(two, "link/desk");
+    void a_shiny_page_on_the_second_node_works_in_a_browser_through_the_first() throws Exception {
+        TestApp.install(one, "link/desk");
+        TestApp.install(two, "link/desk");
         JsonNode session = two.startAt("n2", "ada", "desk", "default");
         seenAtOne("ada", session.get("id").asText());
         try (Playwright playwright = Chromium.playwright();
@@ -317,15 +318,15 @@ class TwoNodesTest {
         seenAtOne("ben", id);
         RunningCarrel.await(
                 "the session is ready at the first node", () -> answers(one, id).contains("ben"));
-        try (RawWebSocket far = one.webSocket("ben", id, "/echo");
-                RawWebSocket near = two.webSocket("ben", id, "/echo")) {
-            assertThat(List.of(far, near)).allMatch(RawWebSocket::isOpen);
+        try (RawWebSocket remote = one.webSocket("ben", id, "/echo");
+                RawWebSocket local = two.webSocket("ben", id, "/echo")) {
+            assertThat(List.of(remote, local)).allMatch(RawWebSocket::isOpen);
             for (RunningCarrel node : List.of(one, two)) {
                 Path settings = node.state().resolve("carrel.yaml");
                 Files.writeString(settings, Files.readString(settings).replace("[ada, ben]", "[ada]"));
             }
-            assertThat(near.awaitClose()).isEqualTo(1008);
-            assertThat(far.awaitClose()).isIn(1008, 1006);
+            assertThat(local.awaitClose()).isEqualTo(1008);
+            assertThat(remote.awaitClose()).isIn(1008, 1006);
         }
         for (RunningCarrel node : List.of(one, two))
             RunningCarrel.await("the user is told why", () -> answers(node, id).contains("no-access"));
@@ -362,7 +363,7 @@ class TwoNodesTest {
         one.awaitState(user, id, "ready");
     }
 
-    private String settings(String name, String address, int door, String peer) {
+    private String settings(String name, String address, int peerPort, String peer) {
         return """
                 node: {name: %s}
                 cluster: {key: %s, address: %s, door: %d, peers: ["%s"], mdns: off}
@@ -373,10 +374,10 @@ class TwoNodesTest {
                     kind: web
                     command: [%6$s, -Xmx64m, -cp, %7$s, org.carrel.tools.hello.Hello, --socket, "{socket}"]
                     users: [ada, ben]
-                """.formatted(name, key, address, door, peer, java, hello);
+                """.formatted(name, key, address, peerPort, peer, java, hello);
     }
 
     private static LocatorAssertions.HasTextOptions within() {
-        return new LocatorAssertions.HasTextOptions().setTimeout(SLOW);
+        return new LocatorAssertions.HasTextOptions().setTimeout(TIMEOUT_MILLIS);
     }
 }

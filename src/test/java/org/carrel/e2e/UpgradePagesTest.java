@@ -20,9 +20,10 @@ import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Live Shiny pages in a real browser through `carrel upgrade`, with traffic beside them: none is greyed, no click is
-/// lost or counted twice, no R process changes, nobody is refused or reset.
-/// `-Dcarrel.pages=50 -Dcarrel.rounds=20` runs the long form; CI runs a short one.
+/// Tests live Shiny pages in a real browser across `carrel upgrade`, with background traffic. No page may disconnect,
+/// no click may be lost or duplicated, no R process may change, and no connection may be refused or reset.
+///
+/// Use `-Dcarrel.pages=50 -Dcarrel.rounds=20` for the long run. CI uses a short run.
 @Tag("browser")
 @Tag("slow")
 @Needs({Thing.R, Thing.CHROMIUM})
@@ -31,33 +32,33 @@ class UpgradePagesTest {
     private static final int PAGES = Integer.getInteger("carrel.pages", 8);
     private static final int PAGES_OF_A_SESSION = 5;
     private static final int CLIENTS = 4;
-    private static final double SLOW = 60_000;
+    private static final double TIMEOUT_MILLIS = 60_000;
 
     @Test
-    void pages_go_on_through_upgrades() throws Exception {
+    void pages_keep_working_across_upgrades() throws Exception {
         try (RunningCarrel carrel = RunningCarrel.demo();
                 Playwright playwright = Chromium.playwright();
                 Browser browser = Chromium.launchShell(playwright);
                 BrowserContext context = browser.newContext()) {
-            context.setDefaultTimeout(SLOW);
+            context.setDefaultTimeout(TIMEOUT_MILLIS);
             Map<String, Long> processes = new HashMap<>();
             List<Page> pages = open(carrel, context, processes);
             AtomicBoolean over = new AtomicBoolean();
-            List<SteadyUse> uses = uses(carrel, over);
+            List<ContinuousClient> uses = startClients(carrel, over);
             try {
                 for (int round = 1; round <= ROUNDS; round++) {
                     click(pages);
                     carrel.upgrade();
                     click(pages);
-                    for (SteadyUse use : uses) use.awaitMore();
-                    for (Page page : pages) look(page, 2 * round);
+                    for (ContinuousClient use : uses) use.awaitProgress();
+                    for (Page page : pages) assertPageWorks(page, 2 * round);
                     assertThat(processes).isEqualTo(processes(carrel));
                 }
                 over.set(true);
-                for (SteadyUse use : uses) use.join();
-                assertThat(uses).allSatisfy(use -> assertThat(use.troubles()).isEmpty());
+                for (ContinuousClient use : uses) use.join();
+                assertThat(uses).allSatisfy(use -> assertThat(use.failures()).isEmpty());
             } catch (AssertionError failure) {
-                throw carrel.explained(failure);
+                throw carrel.withLogs(failure);
             }
             System.out.println("upgrades=" + ROUNDS + " pages=" + pages.size() + " sessions=" + processes.size()
                     + ": none greyed, none lost");
@@ -66,9 +67,9 @@ class UpgradePagesTest {
 
     private static List<Page> open(RunningCarrel carrel, BrowserContext context, Map<String, Long> processes)
             throws Exception {
-        TestApp.drop(carrel, "link/desk");
+        TestApp.install(carrel, "link/desk");
         Page first = context.newPage();
-        Visit.signIn(first, carrel, "ada");
+        PortalSignInSteps.signIn(first, carrel, "ada");
         List<Page> pages = new ArrayList<>();
         String address = "";
         for (int i = 0; i < PAGES; i++) {
@@ -85,28 +86,28 @@ class UpgradePagesTest {
         return pages;
     }
 
-    private static List<SteadyUse> uses(RunningCarrel carrel, AtomicBoolean over) throws Exception {
+    private static List<ContinuousClient> startClients(RunningCarrel carrel, AtomicBoolean over) throws Exception {
         String id = carrel.start("ben", "hello", "default").get("id").asText();
         String host = id + ".localhost:" + carrel.port;
         String token = "Authorization: Bearer " + carrel.token("ben");
-        List<SteadyUse> uses = new ArrayList<>();
+        List<ContinuousClient> uses = new ArrayList<>();
         for (int i = 0; i < CLIENTS; i++)
-            uses.add(SteadyUse.requests(carrel.port, host, "/count", over, token, "Origin: http://" + host));
-        uses.add(SteadyUse.fresh(carrel.port, over));
-        uses.forEach(SteadyUse::start);
+            uses.add(ContinuousClient.requests(carrel.port, host, "/count", over, token, "Origin: http://" + host));
+        uses.add(ContinuousClient.newConnections(carrel.port, over));
+        uses.forEach(ContinuousClient::start);
         return uses;
     }
 
     private static void click(List<Page> pages) {
-        // by script: fifty hidden tabs are not drawn, so nothing in them can be pointed at
+        // Click with a script, because hidden tabs are not rendered and cannot receive mouse events.
         for (Page page : pages) page.evaluate("() => document.getElementById('count').click()");
     }
 
-    private static void look(Page page, int clicks) {
+    private static void assertPageWorks(Page page, int clicks) {
         assertThat(page.locator("#page")).hasText(Integer.toString(clicks), within());
         assertThat(page.locator("#ends")).hasText("0", within());
         assertThat(page.locator("#shiny-disconnected-overlay").count()).isZero();
-        // one that was cut while the machine had no time for it is back by itself
+        // A page that lost its connection because the machine was overloaded reconnects by itself.
         page.waitForFunction("() => ['linked', 'resumed'].includes(document.documentElement.dataset.carrelLink)");
     }
 
@@ -119,6 +120,6 @@ class UpgradePagesTest {
     }
 
     private static LocatorAssertions.HasTextOptions within() {
-        return new LocatorAssertions.HasTextOptions().setTimeout(SLOW);
+        return new LocatorAssertions.HasTextOptions().setTimeout(TIMEOUT_MILLIS);
     }
 }

@@ -30,12 +30,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// What somebody without an account sees in a real browser: the page that fills, and the app in its place.
+/// Tests what an anonymous visitor sees in a real browser: a progress page that is then replaced by the app.
 @Tag("browser")
 @Needs({Thing.PERL, Thing.CHROMIUM})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class VisitorPageTest {
-    private static final Pattern DESK = Pattern.compile("desk \\d+ of .*");
+    private static final Pattern APP_TEXT = Pattern.compile("desk \\d+ of .*");
     private static final LocatorAssertions.HasTextOptions SLOW =
             new LocatorAssertions.HasTextOptions().setTimeout(60_000);
 
@@ -49,8 +49,8 @@ class VisitorPageTest {
     void open() throws Exception {
         site = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         carrel = RunningCarrel.prepared("limits: {visitors-per-address: 100}\n");
-        Desks.offer(carrel, "embed: \"" + site() + "\", env: {GATE: \"" + gate() + "\"}");
-        // as if it had been started before: the block fills by the usual time
+        VisitorTestApp.install(carrel, "embed: \"" + site() + "\", env: {GATE: \"" + gate() + "\"}");
+        // Simulate earlier starts, because the progress bar advances according to the app's typical start time.
         Path agent = Files.createDirectories(carrel.state().resolve("n/agent"));
         Files.writeString(agent.resolve("usual-starts"), "desk 20000\n");
         carrel.startAgain();
@@ -69,22 +69,22 @@ class VisitorPageTest {
         browser = Chromium.launchShell(playwright);
     }
 
-    /// Until it is there the app loads.
+    /// Returns the file for which the app waits before it finishes loading.
     private Path gate() {
         return carrel.state().resolve("gate");
     }
 
-    private void letLoad() throws IOException {
+    private void finishLoading() throws IOException {
         Files.createFile(gate());
     }
 
     @AfterEach
-    void shut() throws IOException {
+    void reset() throws IOException {
         Files.deleteIfExists(gate());
         console.assertNoOthers();
     }
 
-    /// @return percent, 0 when the page doesn't know
+    /// Returns the progress in percent, or 0 if it is indeterminate.
     private static double filled(Page page) {
         return ((Number) page.locator("progress").evaluate("bar => bar.value")).doubleValue();
     }
@@ -101,7 +101,7 @@ class VisitorPageTest {
     }
 
     @Test
-    void the_block_fills_and_the_app_takes_its_place() throws IOException {
+    void the_progress_bar_advances_and_is_replaced_by_the_app() throws IOException {
         try (BrowserContext context = console.watch(browser.newContext())) {
             Page page = context.newPage();
             List<Integer> statuses = new CopyOnWriteArrayList<>();
@@ -113,10 +113,10 @@ class VisitorPageTest {
             assertThat(page.locator("progress").boundingBox().height).isEqualTo(page.viewportSize().height);
             double filled = filled(page);
             page.waitForCondition(() -> filled(page) > filled);
-            assertThat(Chromium.barriers(page.mainFrame())).isEmpty();
+            assertThat(Chromium.accessibilityViolations(page.mainFrame())).isEmpty();
             String address = page.url();
-            letLoad();
-            assertThat(page.locator("#desk")).hasText(DESK, SLOW);
+            finishLoading();
+            assertThat(page.locator("#desk")).hasText(APP_TEXT, SLOW);
             assertThat(page.url()).as("it was there all along").isEqualTo(address);
             assertThat(page.locator("carrel-bar")).hasAttribute("hidden", "");
             assertThat(statuses).doesNotContain(404).allMatch(status -> status < 400);
@@ -124,7 +124,7 @@ class VisitorPageTest {
     }
 
     @Test
-    void within_another_sites_page_nothing_moves() throws IOException {
+    void an_embedded_app_loads_without_shifting_the_layout() throws IOException {
         try (BrowserContext context = console.watch(browser.newContext())) {
             Page page = context.newPage();
             page.navigate(site() + "/");
@@ -132,8 +132,8 @@ class VisitorPageTest {
             double before = below.boundingBox().y;
             FrameLocator frame = page.frameLocator("iframe");
             assertThat(frame.locator("h1")).hasText("A desk for everybody", SLOW);
-            letLoad();
-            assertThat(frame.locator("#desk")).hasText(DESK, SLOW);
+            finishLoading();
+            assertThat(frame.locator("#desk")).hasText(APP_TEXT, SLOW);
             assertThat(below.boundingBox().y).isEqualTo(before);
             assertThat(frame.locator("carrel-bar")).hasAttribute("hidden", "");
             assertThat(context.cookies(carrel.portal()))
@@ -143,13 +143,13 @@ class VisitorPageTest {
     }
 
     @Test
-    void without_scripts_it_goes_on_too() throws IOException {
+    void the_app_also_loads_without_javascript() throws IOException {
         try (BrowserContext context = browser.newContext(new Browser.NewContextOptions().setJavaScriptEnabled(false))) {
             Page page = context.newPage();
             page.navigate(carrel.portal() + "/app/desk");
             assertThat(page.locator("h1")).hasText("A desk for everybody", SLOW);
-            letLoad();
-            assertThat(page.locator("#desk")).hasText(DESK, SLOW);
+            finishLoading();
+            assertThat(page.locator("#desk")).hasText(APP_TEXT, SLOW);
         }
     }
 }

@@ -20,42 +20,44 @@ import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.Test;
 
-/// People without an account, many at once: each gets an own session, sees true stages and never a page that isn't
-/// there or is another's; when they have left nothing is left of them. `-Dcarrel.visitors=60` for more of them;
-/// that prints what the program itself used meanwhile.
+/// Tests many concurrent anonymous visitors. Each must get a separate session and see accurate progress, and never a
+/// missing page or another visitor's page. No processes or files may remain afterwards.
+///
+/// Use `-Dcarrel.visitors=60` for more visitors, which also prints Carrel's CPU usage while they are connected.
 @Needs(Thing.PERL)
 class VisitorsTest {
     private static final int VISITORS = Integer.getInteger("carrel.visitors", 30);
-    private static final Pattern DESK = Pattern.compile("desk (\\d+) of ([^<]+)<");
+    private static final Pattern APP_TEXT = Pattern.compile("desk (\\d+) of ([^<]+)<");
 
     @Test
-    void many_come_at_once_each_has_a_desk_and_nothing_is_left_of_them() throws Exception {
+    void concurrent_visitors_each_get_a_session_that_is_cleaned_up_afterwards() throws Exception {
         try (RunningCarrel carrel = RunningCarrel.prepared("""
                 node: {capacity: {sessions: 100, memory: 8G, cpu: 16}}
                 limits: {visitors-per-address: 100}
                 """)) {
-            // else a desk may be ready before its visitor has come to see a stage
+            // Without this gate, a session could be ready before its visitor has seen any progress.
             Path gate = carrel.state().resolve("gate");
-            Desks.offer(carrel, "idle: 1h, env: {GATE: " + gate + "}");
+            VisitorTestApp.install(carrel, "idle: 1h, env: {GATE: " + gate + "}");
             carrel.startAgain();
             ProcessHandle program = ProcessHandle.of(carrel.pid()).orElseThrow();
             Duration before = program.info().totalCpuDuration().orElseThrow();
-            long began = System.nanoTime();
-            List<Stranger> visitors = new ArrayList<>();
+            long startNanos = System.nanoTime();
+            List<AnonymousBrowser> visitors = new ArrayList<>();
             List<String> pages = new ArrayList<>();
             try (ExecutorService at = Executors.newVirtualThreadPerTaskExecutor()) {
                 List<Future<String>> arriving = new ArrayList<>();
                 for (int i = 0; i < VISITORS; i++) {
-                    Stranger visitor = new Stranger(carrel.port, "/app/desk");
+                    AnonymousBrowser visitor = new AnonymousBrowser(carrel.port, "/app/desk");
                     visitors.add(visitor);
-                    arriving.add(at.submit(visitor::arrive));
+                    arriving.add(at.submit(visitor::awaitApp));
                 }
                 RunningCarrel.await(
-                        "each is told how far it is", () -> visitors.stream().noneMatch(it -> it.said.isEmpty()));
+                        "each is told how far it is",
+                        () -> visitors.stream().noneMatch(it -> it.statusMessages.isEmpty()));
                 Files.createFile(gate);
                 for (Future<String> page : arriving) pages.add(page.get());
             }
-            double arrived = (System.nanoTime() - began) / 1e9;
+            double arrived = (System.nanoTime() - startNanos) / 1e9;
             Duration cpu = program.info().totalCpuDuration().orElseThrow();
             System.out.printf(
                     "%d visitors had their desks after %.1f s; the program took %d ms of CPU%n",
@@ -68,40 +70,40 @@ class VisitorsTest {
                         later.minus(cpu).toMillis() / 200.0);
             }
 
-            Set<String> desks = new HashSet<>();
+            Set<String> pids = new HashSet<>();
             List<Path> homes = new ArrayList<>();
             for (String page : pages) {
-                Matcher desk = DESK.matcher(page);
-                assertThat(desk.find()).as(page).isTrue();
-                desks.add(desk.group(1));
-                homes.add(Path.of(desk.group(2)));
+                Matcher matcher = APP_TEXT.matcher(page);
+                assertThat(matcher.find()).as(page).isTrue();
+                pids.add(matcher.group(1));
+                homes.add(Path.of(matcher.group(2)));
             }
-            assertThat(desks).as("each has an own process").hasSize(VISITORS);
+            assertThat(pids).as("each has an own process").hasSize(VISITORS);
             assertThat(new HashSet<>(homes)).hasSize(VISITORS);
-            for (Stranger visitor : visitors) {
+            for (AnonymousBrowser visitor : visitors) {
                 assertThat(visitor.statuses).as(visitor.toString()).isSubsetOf(200, 302, 303);
-                assertThat(visitor.said).as(visitor.toString()).isNotEmpty();
+                assertThat(visitor.statusMessages).as(visitor.toString()).isNotEmpty();
             }
-            assertThat(visitors.getFirst().look())
+            assertThat(visitors.getFirst().load())
                     .as("loaded again it is the same")
                     .isEqualTo(pages.getFirst());
             assertThat(live(carrel)).as("all of them at once").isEqualTo(VISITORS);
             reachesNothingElse(visitors.getFirst());
 
-            Desks.say(carrel, "idle: 1s");
+            VisitorTestApp.writeSettings(carrel, "idle: 1s");
             RunningCarrel.await("all have left", () -> live(carrel) == 0);
             RunningCarrel.await(
                     "nothing is kept", () -> homes.stream().noneMatch(it -> Files.exists(it.resolve("kept"))));
-            for (String pid : desks)
+            for (String pid : pids)
                 assertThat(ProcessHandle.of(Long.parseLong(pid)).filter(ProcessHandle::isAlive))
                         .isEmpty();
         }
     }
 
-    private static void reachesNothingElse(Stranger visitor) throws Exception {
+    private static void reachesNothingElse(AnonymousBrowser visitor) throws Exception {
         visitor.toPortal();
         for (String path : List.of("/api/v1/me", "/api/v1/sessions", "/api/v1/apps", "/api/v1/nodes"))
-            assertThat(visitor.ask(path, "Accept: application/json").statusLine())
+            assertThat(visitor.get(path, "Accept: application/json").statusLine())
                     .as(path)
                     .contains(" 401 ");
     }

@@ -21,10 +21,11 @@ import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// People click on a Shiny app that has warm sessions: each gets one that was there before the click, and others take
-/// their place. `-Dcarrel.clicks=50` lets so many come within a minute, and prints how long they waited for their page,
-/// beside those whose session runs already and those for whom one is started. `-Dcarrel.start=fork` lets them be
-/// forked, `-Dcarrel.start=container` runs them in containers of a real engine.
+/// Tests opening a Shiny app that has warm sessions. Each user must get a session that existed before the click, and
+/// the warm sessions must be replenished.
+///
+/// `-Dcarrel.clicks=50` spreads 50 clicks over a minute and prints the waiting times for warm, already running and cold
+/// sessions. `-Dcarrel.start=fork` uses forked sessions, and `-Dcarrel.start=container` uses real containers.
 @Needs(Thing.R)
 @Tag("real")
 class WarmClicksTest {
@@ -37,23 +38,25 @@ class WarmClicksTest {
             limits: {visitors-per-address: 200}
             """;
     private static final Pattern PAGE = Pattern.compile("process:([\\w.-]+);began:(\\d+);");
-    /// of the kernel's clock for the starts of processes, in a second
+    /// The ticks per second of the kernel clock that records process start times.
     private static final double TICKS = 100;
 
-    /// @param process the session's R
-    /// @param before  the click it ran
+    /// The result of one click.
+    /// @param process identifies the session's R process
+    /// @param before whether the process was running before the click
     private record Click(String process, boolean before, long millis, long runningMillis) {}
 
     @Test
-    void who_clicks_gets_a_session_that_is_ready_and_others_take_its_place() throws Exception {
+    void a_click_claims_a_warm_session_which_is_then_replaced() throws Exception {
         Optional<EngineWithR> engine = START.equals("container") ? Optional.of(EngineWithR.open()) : Optional.empty();
         try (EngineWithR _ = engine.orElse(null);
                 RunningCarrel carrel = RunningCarrel.up(
                         SETTINGS.formatted(engine.map(it -> ", docker: {socket: " + it.socket() + ", images: [\"*\"]}")
                                 .orElse("")),
                         "--end-sessions")) {
-            String start = engine.map(it -> "container: " + it.container()).orElse("start: " + START) + "\n";
-            TestApp.drop(
+            String start =
+                    engine.map(it -> "container: " + it.containerSettings()).orElse("start: " + START) + "\n";
+            TestApp.install(
                     carrel,
                     "apps/clicked",
                     "clicked",
@@ -73,27 +76,29 @@ class WarmClicksTest {
             assertThat(processes).as("each has an own session").hasSize(CLICKS);
             if (MEASURES) {
                 print(clicks, cold(carrel, start));
-                assertThat(mostOf(clicks.stream().map(Click::millis).toList()))
+                assertThat(percentile95(clicks.stream().map(Click::millis).toList()))
                         .as("95 % of all clicks")
-                        .isLessThanOrEqualTo(
-                                mostOf(clicks.stream().map(Click::runningMillis).toList()) + 250);
+                        .isLessThanOrEqualTo(percentile95(clicks.stream()
+                                        .map(Click::runningMillis)
+                                        .toList())
+                                + 250);
             } else assertThat(clicks).allSatisfy(one -> assertThat(one.before()).isTrue());
             awaitWarm(carrel);
         }
     }
 
     private static Click click(RunningCarrel carrel, String app) throws Exception {
-        Stranger user = new Stranger(carrel.port, app);
+        AnonymousBrowser user = new AnonymousBrowser(carrel.port, app);
         double clicked =
                 Double.parseDouble(Files.readString(Path.of("/proc/uptime")).split(" ")[0]);
-        long began = System.nanoTime();
-        Matcher page = PAGE.matcher(user.arrive());
-        long took = System.nanoTime() - began;
+        long startNanos = System.nanoTime();
+        Matcher page = PAGE.matcher(user.awaitApp());
+        long took = System.nanoTime() - startNanos;
         assertThat(page.find()).as(user.toString()).isTrue();
-        Stranger again = user.at(app);
-        began = System.nanoTime();
-        assertThat(again.look()).contains(page.group());
-        long running = System.nanoTime() - began;
+        AnonymousBrowser again = user.at(app);
+        startNanos = System.nanoTime();
+        assertThat(again.load()).contains(page.group());
+        long running = System.nanoTime() - startNanos;
         boolean before = Long.parseLong(page.group(2)) / TICKS < clicked;
         return new Click(page.group(1), before, took / 1_000_000, running / 1_000_000);
     }
@@ -111,9 +116,9 @@ class WarmClicksTest {
         });
     }
 
-    /// The same app, without warm sessions.
+    /// Measures the same app without warm sessions.
     private static List<Long> cold(RunningCarrel carrel, String start) throws Exception {
-        TestApp.drop(carrel, "apps/clicked", "cold", settings -> settings.replaceAll("warm: .*\n", "") + start);
+        TestApp.install(carrel, "apps/clicked", "cold", settings -> settings.replaceAll("warm: .*\n", "") + start);
         List<Long> cold = new ArrayList<>();
         for (int i = 0; i < 15; i++) cold.add(click(carrel, "/app/cold").millis());
         return cold;
@@ -128,8 +133,7 @@ class WarmClicksTest {
         row("started when asked", cold);
     }
 
-    /// What 95 of 100 don't exceed.
-    private static long mostOf(List<Long> millis) {
+    private static long percentile95(List<Long> millis) {
         List<Long> sorted = millis.stream().sorted().toList();
         return sorted.get((int) Math.ceil(sorted.size() * 0.95) - 1);
     }
@@ -138,6 +142,6 @@ class WarmClicksTest {
         List<Long> sorted = millis.stream().sorted().toList();
         System.out.printf(
                 "| %s | %d ms | %d ms | %d ms |%n",
-                name, sorted.get(sorted.size() / 2), mostOf(millis), sorted.getLast());
+                name, sorted.get(sorted.size() / 2), percentile95(millis), sorted.getLast());
     }
 }

@@ -6,31 +6,31 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 
-/// Waiting for what happens on other threads.
+/// Waits for conditions that other threads bring about.
 final class Await {
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private Await() {}
 
     static void until(BooleanSupplier condition) {
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime() - began).as("waited for it").isLessThan(PATIENCE_NANOS);
+            assertThat(System.nanoTime() - startNanos).as("waited for it").isLessThan(TIMEOUT_NANOS);
             pause(5);
         }
     }
 
-    /// Until a count has not changed for 300 ms.
-    static void quiet(IntSupplier count) {
-        long began = System.nanoTime();
-        long since = began;
+    /// Waits until the count has not changed for 300 ms.
+    static void untilStable(IntSupplier count) {
+        long startNanos = System.nanoTime();
+        long since = startNanos;
         int last = count.getAsInt();
         while (System.nanoTime() - since < TimeUnit.MILLISECONDS.toNanos(300)) {
             pause(10);
             int now = count.getAsInt();
             if (now != last) since = System.nanoTime();
             last = now;
-            assertThat(System.nanoTime() - began).as("became quiet").isLessThan(PATIENCE_NANOS);
+            assertThat(System.nanoTime() - startNanos).as("became quiet").isLessThan(TIMEOUT_NANOS);
         }
     }
 

@@ -20,6 +20,14 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.carrel.auth.identity.CredentialStatus;
+import org.carrel.auth.identity.Identities;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Feed;
+import org.carrel.base.http.Request;
+import org.carrel.base.http.RequestHead;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.route.Addresses;
@@ -29,24 +37,17 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.http.Answer;
-import org.carrel.base.http.Feed;
-import org.carrel.base.http.Request;
-import org.carrel.base.http.RequestHead;
 import org.carrel.session.access.Admission;
-import org.carrel.session.access.Admission.Hindrance;
-import org.carrel.auth.identity.Identities;
+import org.carrel.session.access.Admission.ProxyFailure;
 import org.carrel.session.access.Lease;
 import org.carrel.session.access.Pages;
-import org.carrel.auth.identity.Standing;
-import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.Views;
 
-/// The gateway alone, with as many routes as one likes, for `bench/run --gateway-only`: no agent, no sessions, but a
-/// cookie with a signature that is checked, leases that count, and metrics.
+/// Runs only the gateway with any number of routes, for `bench/run --gateway-only`. There is no agent and there are no
+/// sessions, but cookie signatures are verified, leases count traffic and metrics are recorded.
 ///
-/// Arguments: port, path of the origins' sockets without their number, number of origins, number of routes, file
-/// for the routes (lines `HOST PREFIX MARK COOKIE` as `bench/load` reads them).
+/// The arguments are the port, the path prefix of the origin servers' sockets, the number of origin servers, the number
+/// of routes, and the output file for the routes. That file has lines of the form `HOST PREFIX MARK COOKIE`, which
+/// `bench/load` reads.
 public final class BenchGateway {
     private static final Principal ADA = new Principal(new UserId("ada"), Set.of("stats"), Set.of(Scope.USE));
     private static final String COOKIE = "carrel_portal";
@@ -56,7 +57,7 @@ public final class BenchGateway {
         int origins = Integer.parseInt(args[2]);
         Map<SessionId, Endpoint> routes = new HashMap<>();
         List<String> lines = new ArrayList<>();
-        Signed signed = new Signed();
+        SignedCookies signed = new SignedCookies();
         String host = "127.0.0.1:" + port;
         for (int i = 0; i < Integer.parseInt(args[3]); i++) {
             SessionId id = id(i);
@@ -100,7 +101,7 @@ public final class BenchGateway {
         private final AtomicLong connections = new AtomicLong();
 
         @Override
-        public void sawInput(long bytes) {
+        public void recordInput(long bytes) {
             input.addAndGet(bytes);
         }
 
@@ -118,10 +119,11 @@ public final class BenchGateway {
         public void close() {}
     }
 
-    /// Payload and HMAC-SHA256 of it, as long as the real portal cookie is.
-    private static final class Signed implements Identities {
+    /// Authenticates with a cookie that consists of a payload and its HMAC-SHA256, and is as long as the real
+    /// portal cookie.
+    private static final class SignedCookies implements Identities {
         private static final SecretKeySpec KEY = new SecretKeySpec(new byte[32], "HmacSHA256");
-        private final ThreadLocal<Mac> macs = ThreadLocal.withInitial(Signed::mac);
+        private final ThreadLocal<Mac> macs = ThreadLocal.withInitial(SignedCookies::mac);
 
         String cookie() {
             String payload = Base64.getUrlEncoder()
@@ -142,7 +144,7 @@ public final class BenchGateway {
             byte[] wanted = signature(value.substring(0, dot)).getBytes(StandardCharsets.US_ASCII);
             byte[] given = value.substring(dot + 1).getBytes(StandardCharsets.US_ASCII);
             if (!MessageDigest.isEqual(wanted, given)) return new Identity.Refused(401, "forged");
-            return new Identity.Known(ADA, Request.Proof.COOKIE, Standing.LASTING);
+            return new Identity.Known(ADA, Request.AuthMethod.COOKIE, CredentialStatus.ALWAYS_VALID);
         }
 
         @Override
@@ -176,7 +178,7 @@ public final class BenchGateway {
         public Feed<View> follow() {
             return new Feed<>() {
                 @Override
-                public Optional<View> next(Duration patience) {
+                public Optional<View> next(Duration timeout) {
                     return Optional.empty();
                 }
 
@@ -198,17 +200,18 @@ public final class BenchGateway {
         }
 
         @Override
-        public Answer beside(Request request, Destination.Beside place) {
+        public Answer sessionResource(Request request, Destination.SessionResource place) {
             return Answer.empty(404);
         }
 
         @Override
-        public Answer besideService(Request request, Destination.BesideService place) {
+        public Answer serviceResource(Request request, Destination.ServiceResource place) {
             return Answer.empty(404);
         }
 
         @Override
-        public Answer instead(Request request, Destination.InSession place, Hindrance hindrance) throws IOException {
+        public Answer proxyError(Request request, Destination.InSession place, ProxyFailure hindrance)
+                throws IOException {
             return Answer.text(502, hindrance + "\n");
         }
     }

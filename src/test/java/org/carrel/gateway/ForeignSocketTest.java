@@ -1,7 +1,7 @@
 package org.carrel.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.carrel.gateway.support.Stage.ADAS;
+import static org.carrel.gateway.support.GatewayFixture.ADA_SESSION;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,16 +10,17 @@ import java.util.List;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.gateway.support.Backend;
+import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.gateway.support.RawClient;
-import org.carrel.gateway.support.Stage;
-import org.carrel.session.access.Admission.Hindrance;
+import org.carrel.session.access.Admission.ProxyFailure;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A session's user may put anything where its socket should be. Who listens there must be that user all the same.
+/// Tests that the process listening on a session's socket must belong to the session's user. That user can put any file
+/// at the socket's path.
 class ForeignSocketTest {
     private static final int ADAS_UID = 79_998;
 
@@ -42,7 +43,7 @@ class ForeignSocketTest {
     @Needs(Needs.Thing.ROOT)
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void another_user_in_the_very_place_is_refused(boolean epoll) throws Exception {
+    void rejects_another_users_listener_at_the_socket_path(boolean epoll) throws Exception {
         Path adas = Files.createDirectory(temporary.resolve("adas"));
         try (Backend stranger = Backend.echo()) {
             Endpoint endpoint = stranger.alsoOn(adas.resolve("s"));
@@ -53,22 +54,29 @@ class ForeignSocketTest {
     }
 
     private static void assertRefused(boolean epoll, Backend stranger, Endpoint endpoint) throws Exception {
-        try (Stage stage = new Stage(Stage.settings(Limits.DEFAULT).with(epoll))
-                        .with(ADAS, "ada", endpoint, ProxyRules.PLAIN, List.of());
+        try (GatewayFixture stage = new GatewayFixture(
+                                GatewayFixture.settings(GatewayLimits.DEFAULT).with(epoll))
+                        .with(ADA_SESSION, "ada", endpoint, ProxyRules.PLAIN, List.of());
                 RawClient client = stage.client()) {
             for (int i = 0; i < 3; i++)
                 assertThat(client.exchange(stage.get("/")).status()).isEqualTo(502);
-            assertThat(stage.hindered())
-                    .extracting(Stage.Hindered::why)
-                    .containsOnly(new Hindrance.Silent(false, "the session's socket is owned by another user"));
-            assertThat(stranger.seen()).isEmpty();
+            assertThat(stage.failedRequests())
+                    .extracting(GatewayFixture.FailedRequest::reason)
+                    .containsOnly(
+                            new ProxyFailure.NotResponding(false, "the session's socket is owned by another user"));
+            assertThat(stranger.requests()).isEmpty();
         }
     }
 
     @Test
-    void a_session_whose_sockets_place_is_gone_is_silent() throws Exception {
-        try (Stage stage = new Stage()
-                        .with(ADAS, "ada", new Endpoint.Unix(temporary + "/gone/s"), ProxyRules.PLAIN, List.of());
+    void a_session_whose_socket_directory_is_missing_is_unreachable() throws Exception {
+        try (GatewayFixture stage = new GatewayFixture()
+                        .with(
+                                ADA_SESSION,
+                                "ada",
+                                new Endpoint.Unix(temporary + "/gone/s"),
+                                ProxyRules.PLAIN,
+                                List.of());
                 RawClient client = stage.client()) {
             assertThat(client.exchange(stage.get("/")).status()).isEqualTo(502);
             assertThat(stage.openLeases()).isZero();
@@ -76,12 +84,18 @@ class ForeignSocketTest {
     }
 
     @Test
-    void the_session_itself_is_let_in(@TempDir Path own) throws Exception {
+    void accepts_a_listener_of_the_sessions_own_user(@TempDir Path own) throws Exception {
         Files.setPosixFilePermissions(own, PosixFilePermissions.fromString("rwx--x---"));
         for (boolean epoll : new boolean[] {true, false})
             try (Backend backend = Backend.echo();
-                    Stage stage = new Stage(Stage.settings(Limits.DEFAULT).with(epoll))
-                            .with(ADAS, "ada", backend.alsoOn(own.resolve("s" + epoll)), ProxyRules.PLAIN, List.of());
+                    GatewayFixture stage = new GatewayFixture(GatewayFixture.settings(GatewayLimits.DEFAULT)
+                                    .with(epoll))
+                            .with(
+                                    ADA_SESSION,
+                                    "ada",
+                                    backend.alsoOn(own.resolve("s" + epoll)),
+                                    ProxyRules.PLAIN,
+                                    List.of());
                     RawClient client = stage.client()) {
                 assertThat(client.exchange(stage.get("/")).status()).isEqualTo(200);
             }

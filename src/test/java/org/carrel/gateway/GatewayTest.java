@@ -1,26 +1,26 @@
 package org.carrel.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.carrel.gateway.support.Stage.ADAS;
-import static org.carrel.gateway.support.Stage.BENS;
+import static org.carrel.gateway.support.GatewayFixture.ADA_SESSION;
+import static org.carrel.gateway.support.GatewayFixture.BEN_SESSION;
 
 import java.io.IOException;
 import org.carrel.gateway.support.Backend;
+import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.gateway.support.RawClient;
 import org.carrel.gateway.support.RawClient.Reply;
-import org.carrel.gateway.support.Stage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class GatewayTest {
     private Backend backend;
-    private Stage stage;
+    private GatewayFixture stage;
 
     @BeforeEach
     void open() throws IOException {
         backend = Backend.echo();
-        stage = new Stage().with(ADAS, "ada", backend).with(BENS, "ben", backend);
+        stage = new GatewayFixture().with(ADA_SESSION, "ada", backend).with(BEN_SESSION, "ben", backend);
     }
 
     @AfterEach
@@ -50,21 +50,21 @@ class GatewayTest {
     }
 
     @Test
-    void what_is_not_a_sessions_goes_to_the_portals_pages() throws IOException {
+    void requests_that_are_not_for_a_session_go_to_the_portal() throws IOException {
         try (RawClient client = stage.client()) {
             Reply reply = client.exchange("GET /cluster HTTP/1.1\r\nHost: " + stage.portal() + "\r\n\r\n");
             assertThat(reply.status()).isEqualTo(200);
             assertThat(reply.body()).isEqualTo("portal /cluster\n");
             assertThat(reply.header("X-Content-Type-Options")).contains("nosniff");
         }
-        assertThat(backend.seen()).isEmpty();
+        assertThat(backend.requests()).isEmpty();
     }
 
     @Test
-    void another_users_session_is_absent_and_its_workload_sees_nothing() throws IOException {
+    void another_users_session_returns_404_and_its_app_receives_nothing() throws IOException {
         try (RawClient client = stage.client()) {
             Reply reply = client.exchange(
-                    "GET / HTTP/1.1\r\nHost: " + stage.origin(BENS) + "\r\nCookie: carrel_user=ada\r\n\r\n");
+                    "GET / HTTP/1.1\r\nHost: " + stage.origin(BEN_SESSION) + "\r\nCookie: carrel_user=ada\r\n\r\n");
             assertThat(reply.status()).isEqualTo(404);
         }
         assertThat(backend.connections()).isZero();

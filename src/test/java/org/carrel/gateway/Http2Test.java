@@ -8,8 +8,8 @@ import static io.netty.handler.codec.http2.Http2Error.PROTOCOL_ERROR;
 import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.carrel.gateway.support.Stage.ADAS;
-import static org.carrel.gateway.support.Stage.BENS;
+import static org.carrel.gateway.support.GatewayFixture.ADA_SESSION;
+import static org.carrel.gateway.support.GatewayFixture.BEN_SESSION;
 
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserContext;
@@ -46,24 +46,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Feed;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.SessionId;
 import org.carrel.gateway.GatewayMetrics.Refusal;
 import org.carrel.gateway.http2.ServerConnection;
-import org.carrel.gateway.restart.Listening;
+import org.carrel.gateway.restart.ListeningSocket;
 import org.carrel.gateway.support.Backend;
-import org.carrel.gateway.support.Stage;
-import org.carrel.gateway.support.StreamClient;
-import org.carrel.gateway.support.StreamClient.GoAway;
-import org.carrel.gateway.support.StreamClient.Stream;
+import org.carrel.gateway.support.GatewayFixture;
+import org.carrel.gateway.support.RawHttp2Client;
+import org.carrel.gateway.support.RawHttp2Client.GoAway;
+import org.carrel.gateway.support.RawHttp2Client.Stream;
 import org.carrel.gateway.tls.ListenerCertificate;
-import org.carrel.base.http.Answer;
-import org.carrel.base.http.Feed;
 import org.carrel.support.Chromium;
 import org.carrel.support.Needs;
 import org.carrel.support.PemFiles;
-import org.carrel.support.Trusting;
+import org.carrel.support.TrustAllTls;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -84,8 +84,8 @@ class Http2Test {
     private final CountDownLatch released = new CountDownLatch(1);
     private final AtomicInteger pieces = new AtomicInteger();
     private final Backend backend = new Backend(this::answer);
-    private Stage stage;
-    private StreamClient client;
+    private GatewayFixture stage;
+    private RawHttp2Client client;
 
     @BeforeAll
     static void make() throws Exception {
@@ -106,7 +106,7 @@ class Http2Test {
         backend.close();
     }
 
-    private boolean answer(Backend.Seen request, InputStream in, OutputStream out)
+    private boolean answer(Backend.ReceivedRequest request, InputStream in, OutputStream out)
             throws IOException, InterruptedException {
         String path = request.line().split(" ")[1];
         if (path.equals("/held")) released.await();
@@ -145,13 +145,13 @@ class Http2Test {
     }
 
     @Test
-    void a_workload_gets_one_head_of_http_1_with_the_cookies_joined_and_the_identity_made_anew() throws Exception {
+    void the_app_gets_an_http_1_request_with_joined_cookies_and_rewritten_identity_headers() throws Exception {
         connect();
         Stream stream = get("/a?b=c", "cookie", "x=1", "cookie", "y=2", "x-forwarded-proto", "ftp", "te", "trailers");
         assertThat(stream.body()).isEqualTo("/a?b=c");
-        Backend.Seen seen = backend.last();
+        Backend.ReceivedRequest seen = backend.last();
         assertThat(seen.line()).isEqualTo("GET /a?b=c HTTP/1.1");
-        assertThat(seen.header("Host")).contains(stage.origin(ADAS));
+        assertThat(seen.header("Host")).contains(stage.origin(ADA_SESSION));
         assertThat(seen.header("Cookie")).contains("x=1; y=2");
         assertThat(seen.header("X-Forwarded-Proto")).contains("https");
         assertThat(seen.head()).doesNotContain("carrel_user", "ftp", "trailers", "chunked");
@@ -162,12 +162,12 @@ class Http2Test {
         connect();
         client.sync();
         assertThat(client.settings)
-                .containsEntry((int) Http2CodecUtil.SETTINGS_MAX_CONCURRENT_STREAMS, ServerConnection.STREAMS)
+                .containsEntry((int) Http2CodecUtil.SETTINGS_MAX_CONCURRENT_STREAMS, ServerConnection.MAX_STREAMS)
                 .doesNotContainKey((int) Http2CodecUtil.SETTINGS_ENABLE_CONNECT_PROTOCOL);
     }
 
     @Test
-    void answers_of_every_shape_arrive() throws Exception {
+    void forwards_responses_with_any_framing() throws Exception {
         connect();
         assertThat(get("/large").body()).isEqualTo(LARGE);
         assertThat(get("/chunks").body()).isEqualTo("abc");
@@ -183,7 +183,7 @@ class Http2Test {
     }
 
     @Test
-    void interim_answers_pass_up_to_their_bound() throws Exception {
+    void forwards_interim_responses_up_to_the_limit() throws Exception {
         connect();
         Stream stream = get("/hints");
         assertThat(stream.body()).isEqualTo("late");
@@ -192,7 +192,7 @@ class Http2Test {
     }
 
     @Test
-    void an_answer_that_breaks_off_resets_its_stream_alone() throws Exception {
+    void a_truncated_response_resets_only_its_own_stream() throws Exception {
         connect();
         assertThat(get("/cut").reset()).isEqualTo(INTERNAL_ERROR);
         assertThat(get("/next").body()).isEqualTo("/next");
@@ -200,13 +200,13 @@ class Http2Test {
 
     @Test
     void a_real_client_uploads_with_and_without_a_length_to_a_session_and_to_a_page() throws Exception {
-        open(Limits.DEFAULT);
+        open(GatewayLimits.DEFAULT);
         stage.withPortal(request ->
                 Answer.text(200, new String(request.body(1 << 21).readAllBytes(), ISO_8859_1)));
         byte[] large = LARGE.getBytes(ISO_8859_1);
         try (HttpClient java =
-                HttpClient.newBuilder().sslContext(Trusting.context()).build()) {
-            for (String path : List.of("/s/" + ADAS + "/echo", "/upload"))
+                HttpClient.newBuilder().sslContext(TrustAllTls.context()).build()) {
+            for (String path : List.of("/s/" + ADA_SESSION + "/echo", "/upload"))
                 for (HttpRequest.BodyPublisher body : List.of(
                         HttpRequest.BodyPublishers.ofByteArray(large),
                         HttpRequest.BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(large)))) {
@@ -226,9 +226,9 @@ class Http2Test {
     }
 
     @Test
-    void what_could_become_more_than_one_request_reaches_nobody() throws Exception {
+    void request_smuggling_attempts_never_reach_the_app() throws Exception {
         connect();
-        String host = stage.origin(ADAS);
+        String host = stage.origin(ADA_SESSION);
         List<List<String>> malformed = List.of(
                 request("GET", "/", "a", "b\r\nremote-user: ben"),
                 request("GET", "/", "a", "b\nc: d"),
@@ -243,7 +243,7 @@ class Http2Test {
                 request("GET", "/", "connection", "upgrade"),
                 request("GET", "/", "upgrade", "websocket"),
                 request("GET", "/", "te", "gzip"),
-                request("GET", "/", "host", stage.origin(BENS)),
+                request("GET", "/", "host", stage.origin(BEN_SESSION)),
                 request("GET", "/", "content-length", "5"),
                 request("GET", "/", ":path", "/second"),
                 request("GET", "/a HTTP/1.1\r\nHost: " + host + "\r\n\r\nGET /second"),
@@ -265,7 +265,7 @@ class Http2Test {
     }
 
     @Test
-    void what_is_refused_in_http_1_is_refused_alike_and_the_connection_goes_on() throws Exception {
+    void rejects_the_same_requests_as_http_1_and_keeps_the_connection_open() throws Exception {
         connect();
         assertThat(get("/a/../b").status()).isEqualTo(400);
         assertThat(get("/", "transfer_encoding", "chunked").status()).isEqualTo(400);
@@ -284,7 +284,7 @@ class Http2Test {
     }
 
     @Test
-    void a_body_that_differs_from_its_length_resets_the_stream_and_no_byte_too_many_passes() throws Exception {
+    void a_content_length_mismatch_resets_the_stream_and_forwards_no_excess_bytes() throws Exception {
         connect();
         Stream longer = post("/echo", "content-length", "4").send("ab", false);
         Await.until(() -> backend.rawBytes().endsWith("ab"));
@@ -306,57 +306,58 @@ class Http2Test {
     }
 
     @Test
-    void each_host_on_a_connection_has_its_own_session_and_proof() throws Exception {
+    void each_host_on_a_connection_has_its_own_session_and_credential() throws Exception {
         connect();
         try (Backend bens = Backend.answering(request -> ok("", "ben's"))) {
-            stage.with(BENS, "ben", bens);
+            stage.with(BEN_SESSION, "ben", bens);
             assertThat(get("/hers").body()).isEqualTo("/hers");
             int identified = stage.identifications();
-            assertThat(client.open(true, to(stage.origin(BENS), "GET", "/", "cookie", "carrel_user=ada"))
+            assertThat(client.open(true, to(stage.origin(BEN_SESSION), "GET", "/", "cookie", "carrel_user=ada"))
                             .status())
                     .isEqualTo(404);
             assertThat(stage.identifications())
                     .as("the same cookie, for another origin")
                     .isGreaterThan(identified);
-            assertThat(client.open(true, to(stage.origin(BENS), "GET", "/", "cookie", "carrel_user=ben"))
+            assertThat(client.open(true, to(stage.origin(BEN_SESSION), "GET", "/", "cookie", "carrel_user=ben"))
                             .body())
                     .isEqualTo("ben's");
-            assertThat(client.open(true, to(stage.origin(ADAS), "GET", "/")).status())
+            assertThat(client.open(true, to(stage.origin(ADA_SESSION), "GET", "/"))
+                            .status())
                     .isEqualTo(401);
             assertThat(client.open(true, to(stage.portal(), "GET", "/x")).body())
                     .isEqualTo("portal /x\n");
-            assertThat(bens.seen()).hasSize(1);
+            assertThat(bens.requests()).hasSize(1);
         }
     }
 
     @Test
-    void a_download_that_is_not_taken_stops_its_workload_and_holds_up_nobody() throws Exception {
+    void an_unread_download_applies_backpressure_and_blocks_no_other_stream() throws Exception {
         connect();
-        Stream download = get("/endless").withhold();
+        Stream download = get("/endless").pauseReading();
         client.await(() -> download.received() == WINDOW);
-        Await.quiet(pieces::get);
+        Await.untilStable(pieces::get);
         assertThat(pieces.get()).isLessThan(ENDLESS_PIECES / 2);
         assertThat(get("/large").body()).isEqualTo(LARGE);
         assertThat(download.received()).isEqualTo(WINDOW);
-        download.take();
+        download.resumeReading();
         client.await(() -> download.received() > 1 << 20);
         download.cancel();
         Await.until(() -> stage.longConnections() == 0);
     }
 
     @Test
-    void many_answers_that_are_not_taken_hold_up_nobody_and_arrive_whole() throws Exception {
+    void many_unread_responses_block_no_other_stream_and_arrive_complete() throws Exception {
         connect();
         List<Stream> downloads = new ArrayList<>();
-        for (int i = 0; i < 6; i++) downloads.add(get("/large").withhold());
+        for (int i = 0; i < 6; i++) downloads.add(get("/large").pauseReading());
         client.await(() -> downloads.stream().allMatch(download -> download.received() == WINDOW));
         assertThat(get("/large").body()).isEqualTo(LARGE);
-        for (Stream download : downloads) download.take();
+        for (Stream download : downloads) download.resumeReading();
         for (Stream download : downloads) assertThat(download.body()).isEqualTo(LARGE);
     }
 
     @Test
-    void an_upload_that_is_not_taken_gets_no_more_window_and_may_not_exceed_it() throws Exception {
+    void an_unread_upload_gets_no_window_update_and_may_not_exceed_its_window() throws Exception {
         connect();
         stage.gatedBy(gate -> request -> {
             released.await();
@@ -370,18 +371,18 @@ class Http2Test {
     }
 
     @Test
-    void slow_answers_hold_up_no_other() throws Exception {
+    void slow_responses_do_not_block_other_streams() throws Exception {
         connect();
         for (int i = 0; i < 20; i++) get("/held");
         assertThat(get("/quick").body()).isEqualTo("/quick");
     }
 
     @Test
-    void requests_beyond_the_connections_to_a_session_wait_for_one() throws Exception {
+    void requests_over_the_connection_limit_of_a_session_wait_for_a_connection() throws Exception {
         connect(counts(4_096, 100_000, 1_000, 2));
         List<Stream> streams = new ArrayList<>();
         for (int i = 0; i < 100; i++) streams.add(i % 10 == 0 ? post("/held").send("x", true) : get("/held"));
-        Await.until(() -> backend.seen().size() == 2);
+        Await.until(() -> backend.requests().size() == 2);
         released.countDown();
         for (Stream stream : streams) assertThat(stream.status()).isEqualTo(200);
     }
@@ -392,12 +393,13 @@ class Http2Test {
         Path socket = directory.resolve("s");
         try (ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             listener.bind(UnixDomainSocketAddress.of(socket), 1);
-            stage.with(ADAS, "ada", new Endpoint.Unix(socket.toString()), ProxyRules.PLAIN, List.of());
+            stage.with(ADA_SESSION, "ada", new Endpoint.Unix(socket.toString()), ProxyRules.PLAIN, List.of());
             List<Stream> streams = new ArrayList<>();
             for (int i = 0; i < FILES; i++) streams.add(get("/" + i));
-            // busy for longer than a connection is tried for
-            for (int i = 0; i < 3; i++) Await.quiet(() -> stage.hindered().size());
-            assertThat(stage.hindered()).isEmpty();
+            // Keep the app busy for longer than the gateway retries a connection.
+            for (int i = 0; i < 3; i++)
+                Await.untilStable(() -> stage.failedRequests().size());
+            assertThat(stage.failedRequests()).isEmpty();
             Thread.ofVirtual().start(() -> answerOneByOne(listener));
             for (Stream stream : streams) assertThat(stream.body()).isEqualTo("one by one");
         }
@@ -409,7 +411,7 @@ class Http2Test {
                 Backend.head(Channels.newInputStream(one));
                 Channels.newOutputStream(one).write("HTTP/1.0 200 OK\r\n\r\none by one".getBytes(ISO_8859_1));
             } catch (IOException closed) {
-                // the end
+                // The listener is closed when the test ends.
             }
     }
 
@@ -434,15 +436,15 @@ class Http2Test {
         List<Stream> streams = new ArrayList<>();
         for (int i = 0; i < 5; i++) streams.add(get("/held"));
         assertThat(post("/echo").reset()).isEqualTo(REFUSED_STREAM);
-        Await.until(() -> backend.seen().size() >= 3);
-        Await.quiet(() -> backend.seen().size());
-        assertThat(backend.seen()).hasSize(3);
+        Await.until(() -> backend.requests().size() >= 3);
+        Await.untilStable(() -> backend.requests().size());
+        assertThat(backend.requests()).hasSize(3);
         released.countDown();
         for (Stream stream : streams) assertThat(stream.status()).isEqualTo(200);
     }
 
     @Test
-    void heads_that_wait_for_a_place_have_a_bound() throws Exception {
+    void limits_the_total_header_size_of_queued_streams() throws Exception {
         connect(counts(1, 100_000, 1_000, 256));
         List<Stream> streams = new ArrayList<>(List.of(get("/held"), get("/held")));
         for (int i = 0; i < 4; i++) streams.add(largeHead());
@@ -451,21 +453,21 @@ class Http2Test {
         for (Stream stream : streams) assertThat(stream.status()).isEqualTo(200);
     }
 
-    /// Four of them are below 128 KiB, five are above.
+    /// Sends a request with large headers. Four such requests stay below 128 KiB, and five exceed it.
     private Stream largeHead() throws IOException {
         return get("/waits", "a", "b".repeat(30_000));
     }
 
     @Test
-    void where_a_copy_of_a_service_breaks_off_or_is_not_there_another_answers() throws Exception {
+    void another_replica_responds_if_one_fails_or_is_unreachable() throws Exception {
         connect();
-        stage.withCopy(new SessionId("cccccccccccccccc"), backend.endpoint(), false)
-                .withCopy(new SessionId("dddddddddddddddd"), new Endpoint.Tcp(1), false);
+        stage.withReplica(new SessionId("cccccccccccccccc"), backend.endpoint(), false)
+                .withReplica(new SessionId("dddddddddddddddd"), new Endpoint.Tcp(1), false);
         for (int i = 0; i < 4; i++)
             assertThat(ofService("POST", "/echo", false).send("body " + i, true).body())
                     .isEqualTo("body " + i);
         try (Backend breaksOff = new Backend((_, _, _) -> false)) {
-            stage.withCopy(new SessionId("eeeeeeeeeeeeeeee"), breaksOff.endpoint(), false);
+            stage.withReplica(new SessionId("eeeeeeeeeeeeeeee"), breaksOff.endpoint(), false);
             for (int i = 0; i < 6; i++)
                 assertThat(ofService("GET", "/" + i, true).body()).isEqualTo("/" + i);
             assertThat(breaksOff.connections()).isPositive();
@@ -477,43 +479,44 @@ class Http2Test {
     }
 
     @Test
-    void the_places_of_streams_are_free_again_when_their_connection_is_gone() throws Exception {
+    void stream_permits_are_released_when_their_connection_closes() throws Exception {
         connect(counts(1, 100_000, 1_000, 256));
         get("/held");
         get("/held");
-        Await.until(() -> backend.seen().size() == 2);
+        Await.until(() -> backend.requests().size() == 2);
         client.close();
         Await.until(() -> stage.gateway().connections() == 0);
-        client = new StreamClient(stage.gateway().address());
+        client = new RawHttp2Client(stage.gateway().address());
         get("/held");
         assertThat(get("/beside").body()).isEqualTo("/beside");
     }
 
     @Test
-    void a_stream_too_many_is_refused() throws Exception {
+    void rejects_a_stream_over_the_concurrency_limit() throws Exception {
         connect(counts(4_096, 100_000, 1_000, 2));
-        for (int i = 0; i < ServerConnection.STREAMS; i++) get("/held");
+        for (int i = 0; i < ServerConnection.MAX_STREAMS; i++) get("/held");
         assertThat(get("/held").reset()).isEqualTo(REFUSED_STREAM);
     }
 
     @Test
-    void who_resets_stream_after_stream_is_hung_up_on() throws Exception {
+    void disconnects_a_client_that_keeps_resetting_streams() throws Exception {
         connect();
         get("/lease").status();
         client.cork();
-        for (int i = 0; i < ServerConnection.WASTE_BURST * 3 / 2; i++) {
+        for (int i = 0; i < ServerConnection.MAX_OVERHEAD_FRAMES * 3 / 2; i++) {
             if (i % 2 == 0) get("/held").cancel();
             else get("/held", "Upper", "case");
         }
-        assertThat(client.readToEnd().why()).isEqualTo(ENHANCE_YOUR_CALM);
+        assertThat(client.readToEnd().error()).isEqualTo(ENHANCE_YOUR_CALM);
     }
 
     @Test
-    void who_is_refused_again_and_again_is_hung_up_on() throws Exception {
+    void disconnects_a_client_whose_requests_keep_being_rejected() throws Exception {
         connect();
-        for (int i = 0; i < 2 * ServerConnection.WASTE_BURST && stage.metrics().refusals(Refusal.LIMIT) == 0; i++)
-            client.open(true, to("other.test", "HEAD", "/"));
-        assertThat(client.readToEnd().why()).isEqualTo(ENHANCE_YOUR_CALM);
+        for (int i = 0;
+                i < 2 * ServerConnection.MAX_OVERHEAD_FRAMES && stage.metrics().refusals(Refusal.LIMIT) == 0;
+                i++) client.open(true, to("other.test", "HEAD", "/"));
+        assertThat(client.readToEnd().error()).isEqualTo(ENHANCE_YOUR_CALM);
     }
 
     /// Closing a socket that still receives data resets the connection, which can destroy the GOAWAY on its way.
@@ -521,35 +524,36 @@ class Http2Test {
     @Tag("slow")
     void a_failed_connection_lingers_although_the_event_loop_was_stalled_before() throws Exception {
         connect();
-        stage.stallEventLoopOnce(Duration.ofMillis(2_200)); // longer than the gateway lingers
+        stage.stallEventLoopOnce(Duration.ofMillis(2_200)); // This is longer than the gateway's linger time.
         client.cork();
         get("/held");
         client.frame(Http2FrameTypes.RST_STREAM, 0, 99, new byte[4]);
-        assertThat(client.readToEnd().why()).isEqualTo(PROTOCOL_ERROR);
+        assertThat(client.readToEnd().error()).isEqualTo(PROTOCOL_ERROR);
         // A closed socket would respond to the first of these frames with a reset, and the next write would fail.
         for (int i = 0; i < 2_000; i++) client.frame(Http2FrameTypes.DATA, 0, 1, new byte[4_096]);
         assertThat(stage.gateway().connections()).isOne();
     }
 
     @Test
-    void a_few_bytes_that_unpack_to_a_large_head_end_the_connection() throws Exception {
+    void a_header_compression_bomb_closes_the_connection() throws Exception {
         connect();
-        // a field `a` of 3,967 bytes enters the table, and is named seven times. Source: RFC 7541 6.1 and 6.2.1
+        // Add a 3,967-byte field `a` to the dynamic table and reference it seven times (RFC 7541, 6.1 and 6.2.1).
         ByteBuffer block = ByteBuffer.allocate(6 + 3967 + 7)
                 .put(new byte[] {0x40, 1, 'a', 127, (byte) 0x80, 30})
                 .put("b".repeat(3967).getBytes(ISO_8859_1));
         while (block.hasRemaining()) block.put((byte) (0x80 | 62));
         client.frame(Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, 1, block.array());
-        assertThat(client.readToEnd().why()).isEqualTo(ENHANCE_YOUR_CALM);
+        assertThat(client.readToEnd().error()).isEqualTo(ENHANCE_YOUR_CALM);
     }
 
     @Test
     @Tag("slow")
-    void a_stream_that_gets_no_place_is_told_so_at_last() throws Exception {
+    void a_stream_that_stays_queued_too_long_gets_503() throws Exception {
         Duration minute = Duration.ofMinutes(1);
-        Limits.Silences silences = new Limits.Silences(
-                Limits.Silences.DEFAULT.head(), minute, minute, minute, minute, minute, minute, minute, minute);
-        connect(new Limits(Limits.Sizes.DEFAULT, counts(1, 100_000, 1_000, 256).counts(), silences));
+        GatewayLimits.Timeouts timeouts = new GatewayLimits.Timeouts(
+                GatewayLimits.Timeouts.DEFAULT.head(), minute, minute, minute, minute, minute, minute, minute, minute);
+        connect(new GatewayLimits(
+                GatewayLimits.Sizes.DEFAULT, counts(1, 100_000, 1_000, 256).counts(), timeouts));
         get("/held");
         get("/held");
         assertThat(get("/held").status()).isEqualTo(503);
@@ -558,7 +562,7 @@ class Http2Test {
     @Test
     void a_rejected_upload_may_continue_briefly_and_is_then_reset() throws Exception {
         connect();
-        Stream upload = client.open(false, to(stage.origin(ADAS), "POST", "/echo"));
+        Stream upload = client.open(false, to(stage.origin(ADA_SESSION), "POST", "/echo"));
         assertThat(upload.status()).isEqualTo(401);
         client.sync();
         assertThat(upload.window()).isGreaterThan(1_000_000);
@@ -569,7 +573,7 @@ class Http2Test {
     @Test
     @Tag("real")
     void curl_shows_the_response_to_a_rejected_upload(@TempDir Path directory) throws Exception {
-        open(Limits.DEFAULT);
+        open(GatewayLimits.DEFAULT);
         Path body = Files.write(directory.resolve("body"), new byte[1_000_000]);
         Process curl = new ProcessBuilder(
                         "curl",
@@ -583,7 +587,7 @@ class Http2Test {
                         "-w",
                         "HTTP/%{http_version} %{http_code}",
                         "-H",
-                        "Host: " + stage.origin(ADAS),
+                        "Host: " + stage.origin(ADA_SESSION),
                         "--data-binary",
                         "@" + body,
                         "https://127.0.0.1:" + stage.gateway().address().getPort())
@@ -593,24 +597,24 @@ class Http2Test {
     }
 
     @Test
-    void fields_without_an_end_end_the_connection() throws Exception {
-        open(Limits.DEFAULT);
+    void endless_continuation_frames_close_the_connection() throws Exception {
+        open(GatewayLimits.DEFAULT);
         for (int bytes : new int[] {0, 16 * 1024}) {
-            try (StreamClient endless = new StreamClient(stage.gateway().address())) {
+            try (RawHttp2Client endless = new RawHttp2Client(stage.gateway().address())) {
                 endless.cork();
                 endless.frame(Http2FrameTypes.HEADERS, 0, 1, new byte[0]);
                 for (int i = 0; i < (bytes == 0 ? 100 : 4); i++)
                     endless.frame(Http2FrameTypes.CONTINUATION, 0, 1, new byte[bytes]);
-                assertThat(endless.readToEnd().why()).isNotEqualTo(NO_ERROR);
+                assertThat(endless.readToEnd().error()).isNotEqualTo(NO_ERROR);
             }
         }
     }
 
     @Test
     @Tag("slow")
-    void silence_ends_a_body_a_download_and_at_last_the_connection() throws Exception {
-        connect(impatient(Duration.ofSeconds(1)));
-        Stream download = get("/endless").withhold();
+    void inactivity_times_out_an_upload_a_download_and_finally_the_connection() throws Exception {
+        connect(shortTimeouts(Duration.ofSeconds(1)));
+        Stream download = get("/endless").pauseReading();
         Stream upload = post("/echo", "content-length", "4");
         assertThat(upload.status()).isEqualTo(408);
         assertThat(download.reset()).isEqualTo(INTERNAL_ERROR);
@@ -620,10 +624,10 @@ class Http2Test {
     @Test
     void a_sign_out_ends_that_user_s_streams_and_no_others() throws Exception {
         connect();
-        stage.with(BENS, "ben", backend).withPortal(request -> new Answer.Events(new Silence()));
+        stage.with(BEN_SESSION, "ben", backend).withPortal(request -> new Answer.Events(new IdleFeed()));
         Stream hers = get("/events");
         Stream page = client.open(true, to(stage.portal(), "GET", "/", "cookie", "carrel_user=ada"));
-        Stream his = client.open(true, to(stage.origin(BENS), "GET", "/events", "cookie", "carrel_user=ben"));
+        Stream his = client.open(true, to(stage.origin(BEN_SESSION), "GET", "/events", "cookie", "carrel_user=ben"));
         client.await(() -> hers.received() > 0 && his.received() > 0 && !page.heads.isEmpty());
         stage.signOut("ada");
         assertThat(hers.reset()).isEqualTo(INTERNAL_ERROR);
@@ -634,7 +638,7 @@ class Http2Test {
     }
 
     @Test
-    void a_gateway_that_closes_says_so_lets_answers_end_and_cuts_the_endless() throws Exception {
+    void shutdown_sends_goaway_completes_responses_and_resets_event_streams() throws Exception {
         connect();
         Stream events = get("/events");
         Stream held = get("/held");
@@ -652,15 +656,15 @@ class Http2Test {
     }
 
     @Test
-    void a_gateway_that_leaves_says_so_and_stays_for_what_is_under_way() throws Exception {
+    void a_hot_restart_sends_goaway_and_completes_requests_in_flight() throws Exception {
         connect();
         Stream held = get("/held");
-        Await.until(() -> backend.seen().size() == 1);
-        Departure departure = stage.gateway().leave();
-        departure.listeners().forEach(Listening::close);
+        Await.until(() -> backend.requests().size() == 1);
+        GatewayHandoff departure = stage.gateway().startHandoff();
+        departure.listeners().forEach(ListeningSocket::close);
         departure.sweep();
-        assertThat(departure.staying()).hasSize(1);
-        assertThat(departure.parcels()).isEmpty();
+        assertThat(departure.remaining()).hasSize(1);
+        assertThat(departure.takeHandedOver()).isEmpty();
         client.await(() -> client.goAways.contains(new GoAway(held.id, NO_ERROR)));
         released.countDown();
         assertThat(held.body()).isEqualTo("/held");
@@ -670,7 +674,7 @@ class Http2Test {
     }
 
     @Test
-    void a_connection_ends_after_its_number_of_requests_without_losing_those_on_their_way() throws Exception {
+    void a_connection_closes_at_its_request_limit_without_losing_requests_in_flight() throws Exception {
         connect(counts(4_096, 2, 1_000, 256));
         client.cork();
         List<Stream> streams = List.of(get("/1"), get("/2"), get("/3"));
@@ -679,9 +683,9 @@ class Http2Test {
     }
 
     @Test
-    void who_vanishes_leaves_nothing_behind() throws Exception {
+    void a_client_that_disconnects_leaks_no_connections() throws Exception {
         connect();
-        Stream download = get("/endless").withhold();
+        Stream download = get("/endless").pauseReading();
         post("/echo").send("ab", false);
         client.await(() -> download.received() == WINDOW);
         client.close();
@@ -691,8 +695,8 @@ class Http2Test {
     @Test
     @Needs(Needs.Thing.CHROMIUM)
     void a_browser_loads_a_page_with_fifty_files_over_one_connection() throws Exception {
-        open(Limits.DEFAULT);
-        String origin = "https://" + stage.origin(ADAS);
+        open(GatewayLimits.DEFAULT);
+        String origin = "https://" + stage.origin(ADA_SESSION);
         try (Playwright playwright = Chromium.playwright();
                 Browser browser = Chromium.launch(playwright);
                 BrowserContext context =
@@ -701,18 +705,18 @@ class Http2Test {
             Page page = context.newPage();
             page.navigate(origin + "/page");
             assertThat(page.evaluate("window.loaded")).isEqualTo(FILES);
-            // a file that opened a connection of its own would have taken time for that
+            // A file that needed a new connection would have a nonzero connect time.
             assertThat(page.evaluate("""
                     performance.getEntriesByType('resource').filter(file => /\\d\\.js$/.test(file.name)
                         && file.nextHopProtocol === 'h2' && file.connectStart === file.connectEnd).length""")).isEqualTo(FILES);
         }
     }
 
-    private static final class Silence implements Feed<Answer.Event> {
+    private static final class IdleFeed implements Feed<Answer.Event> {
         private final CountDownLatch closed = new CountDownLatch(1);
 
         @Override
-        public Optional<Answer.Event> next(Duration patience) throws InterruptedException {
+        public Optional<Answer.Event> next(Duration timeout) throws InterruptedException {
             closed.await();
             return Optional.empty();
         }
@@ -728,32 +732,35 @@ class Http2Test {
         }
     }
 
-    private void open(Limits limits) throws IOException {
-        stage = new Stage(Stage.settings(limits).with(certificate::context)).with(ADAS, "ada", backend);
+    private void open(GatewayLimits limits) throws IOException {
+        stage = new GatewayFixture(GatewayFixture.settings(limits).with(certificate::context))
+                .with(ADA_SESSION, "ada", backend);
     }
 
     private void connect() throws IOException {
-        connect(Limits.DEFAULT);
+        connect(GatewayLimits.DEFAULT);
     }
 
-    private void connect(Limits limits) throws IOException {
+    private void connect(GatewayLimits limits) throws IOException {
         open(limits);
-        client = new StreamClient(stage.gateway().address());
+        client = new RawHttp2Client(stage.gateway().address());
     }
 
-    private static Limits counts(int perAddress, int requests, int pages, int upstream) {
-        Limits.Counts counts = new Limits.Counts(32_768, perAddress, requests, pages, 8_192, upstream, upstream);
-        return new Limits(Limits.Sizes.DEFAULT, counts, Limits.Silences.DEFAULT);
+    private static GatewayLimits counts(int perAddress, int requests, int pages, int upstream) {
+        GatewayLimits.Counts counts =
+                new GatewayLimits.Counts(32_768, perAddress, requests, pages, 8_192, upstream, upstream);
+        return new GatewayLimits(GatewayLimits.Sizes.DEFAULT, counts, GatewayLimits.Timeouts.DEFAULT);
     }
 
-    /// @param silence of a body, a download, a connection
-    private static Limits impatient(Duration silence) {
+    /// Returns limits with short timeouts.
+    /// @param timeout the inactivity timeout for uploads and downloads; idle connections get ten times as long
+    private static GatewayLimits shortTimeouts(Duration timeout) {
         Duration minute = Duration.ofMinutes(1);
-        return new Limits(
-                Limits.Sizes.DEFAULT,
-                Limits.Counts.DEFAULT,
-                new Limits.Silences(
-                        minute, silence, silence.multipliedBy(10), minute, minute, minute, silence, minute, minute));
+        return new GatewayLimits(
+                GatewayLimits.Sizes.DEFAULT,
+                GatewayLimits.Counts.DEFAULT,
+                new GatewayLimits.Timeouts(
+                        minute, timeout, timeout.multipliedBy(10), minute, minute, minute, timeout, minute, minute));
     }
 
     private Stream get(String path, String... fields) throws IOException {
@@ -762,13 +769,13 @@ class Http2Test {
 
     private Stream post(String path, String... fields) throws IOException {
         List<String> request = request("POST", path, fields);
-        request.addAll(List.of("origin", "https://" + stage.origin(ADAS)));
+        request.addAll(List.of("origin", "https://" + stage.origin(ADA_SESSION)));
         return client.open(false, request);
     }
 
-    /// of ada, to her session
+    /// Returns the header fields of a request from ada to her session.
     private List<String> request(String method, String path, String... fields) {
-        List<String> request = to(stage.origin(ADAS), method, path, "cookie", "carrel_user=ada");
+        List<String> request = to(stage.origin(ADA_SESSION), method, path, "cookie", "carrel_user=ada");
         request.addAll(List.of(fields));
         return request;
     }

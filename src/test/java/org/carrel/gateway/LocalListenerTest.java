@@ -2,7 +2,7 @@ package org.carrel.gateway;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.carrel.gateway.support.Stage.ADAS;
+import static org.carrel.gateway.support.GatewayFixture.ADA_SESSION;
 
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -11,9 +11,9 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import org.carrel.gateway.support.Backend;
-import org.carrel.gateway.support.Stage;
 import org.carrel.base.http.Answer;
+import org.carrel.gateway.support.Backend;
+import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.AfterEach;
@@ -30,16 +30,17 @@ class LocalListenerTest {
     Path directory;
 
     private Path path;
-    private Stage stage;
+    private GatewayFixture stage;
 
     @BeforeEach
     void open() throws Exception {
         path = directory.resolve("l");
-        Files.createFile(path); // of one that was killed
-        stage = new Stage(Stage.settings(Limits.DEFAULT).with(path))
+        Files.createFile(path); // Simulate the stale socket file of a killed process.
+        stage = new GatewayFixture(
+                        GatewayFixture.settings(GatewayLimits.DEFAULT).with(path))
                 .withPortal(asked -> Answer.text(
                         200,
-                        asked.head().path() + " " + asked.proof() + " "
+                        asked.head().path() + " " + asked.authMethod() + " "
                                 + asked.principal().orElseThrow().user()
                                 + (asked.principal().orElseThrow().isAdmin() ? " admin" : "")));
     }
@@ -50,7 +51,7 @@ class LocalListenerTest {
     }
 
     @Test
-    void whoever_runs_it_asks_the_interface_without_a_token() throws Exception {
+    void the_user_who_runs_carrel_can_call_the_api_without_a_token() throws Exception {
         assertThat(Files.getPosixFilePermissions(path)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
         assertThat(ask("GET /api/v1/sessions HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"))
                 .startsWith("HTTP/1.1 200 ")
@@ -58,7 +59,7 @@ class LocalListenerTest {
     }
 
     @Test
-    void no_cookie_makes_somebody_else_of_them() throws Exception {
+    void ignores_cookies_and_tokens() throws Exception {
         assertThat(ask("GET /api/v1/me HTTP/1.1\r\nHost: localhost\r\nCookie: carrel_user=ada\r\n"
                         + "Authorization: Bearer ada\r\nConnection: close\r\n\r\n"))
                 .endsWith("LOCAL local admin");
@@ -66,35 +67,35 @@ class LocalListenerTest {
     }
 
     @Test
-    void the_node_s_health_can_be_asked_there_wherever_it_listens_for_browsers() throws Exception {
+    void serves_the_health_check() throws Exception {
         assertThat(ask("GET /health/ready HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"))
                 .startsWith("HTTP/1.1 200 ");
     }
 
     @Test
-    void nothing_but_the_interface_is_served_there() throws Exception {
+    void serves_no_portal_pages_or_sessions() throws Exception {
         try (Backend backend = Backend.echo()) {
-            stage.with(ADAS, "local", backend);
+            stage.with(ADA_SESSION, "local", backend);
             for (String target : new String[] {
                 "GET / HTTP/1.1\r\nHost: localhost",
                 "GET /app/faithful HTTP/1.1\r\nHost: localhost",
                 "GET /apis HTTP/1.1\r\nHost: localhost",
                 "GET /healthy HTTP/1.1\r\nHost: localhost",
-                "GET / HTTP/1.1\r\nHost: " + stage.origin(ADAS),
-                "GET /.carrel/state HTTP/1.1\r\nHost: " + stage.origin(ADAS),
-                "GET /s/" + ADAS + "/ HTTP/1.1\r\nHost: localhost"
+                "GET / HTTP/1.1\r\nHost: " + stage.origin(ADA_SESSION),
+                "GET /.carrel/state HTTP/1.1\r\nHost: " + stage.origin(ADA_SESSION),
+                "GET /s/" + ADA_SESSION + "/ HTTP/1.1\r\nHost: localhost"
             })
                 assertThat(ask(target + "\r\nConnection: close\r\n\r\n"))
                         .as(target)
                         .startsWith("HTTP/1.1 403 ")
                         .contains("only the REST API");
-            assertThat(backend.seen()).isEmpty();
+            assertThat(backend.requests()).isEmpty();
         }
     }
 
     @Test
     @Needs({Needs.Thing.ROOT, Needs.Thing.PERL})
-    void another_user_is_turned_away_even_when_the_file_lets_it_in() throws Exception {
+    void rejects_another_user_even_if_the_file_permissions_allow_access() throws Exception {
         assertThat(askedBy(0)).startsWith("HTTP/1.1 200 ");
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         assertThat(askedBy(OTHER_UID)).as("by the file").isEqualTo("not connected");
@@ -104,11 +105,12 @@ class LocalListenerTest {
     }
 
     @Test
-    void it_goes_with_the_gateway_and_another_can_be_in_its_place() throws Exception {
+    void the_socket_is_removed_on_hot_restart_and_the_successor_can_bind_it() throws Exception {
         try (SocketChannel waiting = SocketChannel.open(UnixDomainSocketAddress.of(path))) {
-            stage.gateway().leave();
+            stage.gateway().startHandoff();
             assertThat(path).doesNotExist();
-            try (Stage _ = new Stage(Stage.settings(Limits.DEFAULT).with(path))) {
+            try (GatewayFixture _ = new GatewayFixture(
+                    GatewayFixture.settings(GatewayLimits.DEFAULT).with(path))) {
                 Await.until(
                         "the next one answers",
                         () -> ask("GET /api/v1/me HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
@@ -136,8 +138,8 @@ class LocalListenerTest {
         Process process = new ProcessBuilder("perl", "-e", script, Integer.toString(uid), path.toString())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        String said = new String(process.getInputStream().readAllBytes(), ISO_8859_1);
-        assertThat(process.waitFor()).as(said).isZero();
-        return said;
+        String output = new String(process.getInputStream().readAllBytes(), ISO_8859_1);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
     }
 }

@@ -6,26 +6,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
-import org.carrel.feature.pools.service.MachineGate;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.route.MachinePath;
 import org.carrel.domain.user.UserId;
-import org.carrel.gateway.support.Backend;
-import org.carrel.gateway.support.EchoSocket;
-import org.carrel.gateway.support.RawClient;
-import org.carrel.gateway.support.RawClient.Reply;
-import org.carrel.gateway.support.Stage;
-import org.carrel.session.access.Admission.Verdict;
+import org.carrel.feature.pools.service.PoolMachineAdmission;
 import org.carrel.feature.pools.service.Pools.Rented;
 import org.carrel.feature.pools.service.Pools.Wanted.Given;
+import org.carrel.gateway.support.Backend;
+import org.carrel.gateway.support.EchoSocket;
+import org.carrel.gateway.support.GatewayFixture;
+import org.carrel.gateway.support.RawClient;
+import org.carrel.gateway.support.RawClient.Reply;
+import org.carrel.session.access.Admission.Verdict;
 import org.carrel.support.Await;
 import org.carrel.support.FakePools;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A user's machine of a pool, reached as the older service's clients did: `/<machine>_<user>/…`
+/// Tests access to a user's pool machine through the legacy pool service's path, `/<machine>_<user>/…`.
 class MachineTrafficTest {
     private static final UserId ADA = new UserId("ada");
     private static final ProxyRules RULES = new ProxyRules(
@@ -39,8 +39,8 @@ class MachineTrafficTest {
 
     private Backend backend;
     private FakePools pools;
-    private Stage stage;
-    private MachineGate gate;
+    private GatewayFixture stage;
+    private PoolMachineAdmission gate;
     private String machine;
 
     @BeforeEach
@@ -55,8 +55,8 @@ class MachineTrafficTest {
         });
         int port = ((Endpoint.Tcp) backend.endpoint()).port();
         pools = new FakePools("rstudio", 1, 2, Optional.of(URI.create("http://127.0.0.1:" + port)));
-        stage = new Stage().gatedBy(sessions -> gate = MachineGate.open(sessions, pools, RULES));
-        machine = ((Given) pools.want("rstudio", ADA))
+        stage = new GatewayFixture().gatedBy(sessions -> gate = PoolMachineAdmission.open(sessions, pools, RULES));
+        machine = ((Given) pools.requestMachine("rstudio", ADA))
                 .place()
                 .machine()
                 .map(Rented::id)
@@ -94,13 +94,13 @@ class MachineTrafficTest {
     }
 
     @Test
-    void only_its_user_is_let_in() throws IOException {
+    void only_the_assigned_user_has_access() throws IOException {
         String path = "/" + machine + "_ada/";
         assertThat(ask(bare(), path, "ben").status()).isEqualTo(404);
         assertThat(ask(bare(), "/" + machine + "_ben/", "ben").status()).isEqualTo(404);
         assertThat(ask(bare(), "/" + machine + "_ben/", "ada").status()).isEqualTo(404);
         assertThat(ask(bare(), path, "").status()).isEqualTo(401);
-        assertThat(backend.seen()).isEmpty();
+        assertThat(backend.requests()).isEmpty();
     }
 
     @Test
@@ -129,27 +129,27 @@ class MachineTrafficTest {
     }
 
     @Test
-    void who_gave_it_back_is_out() throws Exception {
+    void a_user_loses_access_after_releasing_the_machine() throws Exception {
         String path = "/" + machine + "_ada/";
         assertThat(ask(bare(), path, "ada").status()).isEqualTo(302);
-        pools.giveBack("rstudio", ADA);
+        pools.releaseMachine("rstudio", ADA);
         Await.until("refused", () -> ask(bare(), path, "ada").status() == 404);
     }
 
     @Test
-    void right_after_a_start_nobody_is_sent_away_from_a_machine_that_has_not_been_heard_yet() throws IOException {
-        pools.unheard.set(3);
+    void after_startup_requests_wait_for_a_machine_that_has_not_reported_yet() throws IOException {
+        pools.incompleteListings.set(3);
         assertThat(ask(bare(), "/" + machine + "_ada/", "ada").status()).isEqualTo(302);
-        pools.unheard.set(3);
+        pools.incompleteListings.set(3);
         assertThat(ask(bare(), "/" + machine + "_ben/", "ben").status()).isEqualTo(404);
-        assertThat(pools.unheard).hasValue(0);
+        assertThat(pools.incompleteListings).hasValue(0);
     }
 
     @Test
-    void nobody_is_let_in_where_nobody_says_whose_it_is() throws IOException {
-        pools.silent = true;
+    void denies_access_if_the_machines_owner_cannot_be_determined() throws IOException {
+        pools.unreachable = true;
         assertThat(ask(bare(), "/" + machine + "_ada/", "ada").status()).isEqualTo(502);
-        assertThat(stage.hindered().getLast().why()).isInstanceOf(Verdict.Unreachable.class);
-        assertThat(backend.seen()).isEmpty();
+        assertThat(stage.failedRequests().getLast().reason()).isInstanceOf(Verdict.Unreachable.class);
+        assertThat(backend.requests()).isEmpty();
     }
 }

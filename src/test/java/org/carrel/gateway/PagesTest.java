@@ -2,7 +2,7 @@ package org.carrel.gateway;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.carrel.gateway.support.Stage.ADAS;
+import static org.carrel.gateway.support.GatewayFixture.ADA_SESSION;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -12,27 +12,27 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.carrel.gateway.support.Backend;
-import org.carrel.gateway.support.RawClient;
-import org.carrel.gateway.support.RawClient.Reply;
-import org.carrel.gateway.support.Stage;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Feed;
+import org.carrel.gateway.support.Backend;
+import org.carrel.gateway.support.GatewayFixture;
+import org.carrel.gateway.support.RawClient;
+import org.carrel.gateway.support.RawClient.Reply;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Requests that our own handlers answer.
+/// Tests requests that Carrel's own handlers serve.
 class PagesTest {
-    private static String head(Stage stage, String request, String lines) {
+    private static String head(GatewayFixture stage, String request, String lines) {
         return request + " HTTP/1.1\r\nHost: " + stage.portal() + "\r\n" + lines + "\r\n";
     }
 
-    private static Limits limits(int pagesAtOnce, int connections, Duration headPatience, Duration bodyPatience) {
-        Limits.Counts c = Limits.Counts.DEFAULT;
-        Limits.Silences s = Limits.Silences.DEFAULT;
-        return new Limits(
-                Limits.Sizes.DEFAULT,
-                new Limits.Counts(
+    private static GatewayLimits limits(int pagesAtOnce, int connections, Duration headTimeout, Duration bodyTimeout) {
+        GatewayLimits.Counts c = GatewayLimits.Counts.DEFAULT;
+        GatewayLimits.Timeouts s = GatewayLimits.Timeouts.DEFAULT;
+        return new GatewayLimits(
+                GatewayLimits.Sizes.DEFAULT,
+                new GatewayLimits.Counts(
                         connections,
                         connections,
                         5,
@@ -40,25 +40,25 @@ class PagesTest {
                         c.eventStreams(),
                         c.upstreamPerSession(),
                         c.idleUpstreamPerSession()),
-                new Limits.Silences(
-                        headPatience,
-                        bodyPatience,
+                new GatewayLimits.Timeouts(
+                        headTimeout,
+                        bodyTimeout,
                         s.keepAlive(),
                         s.connect(),
-                        s.answer(),
+                        s.response(),
                         s.upstreamIdle(),
                         s.stall(),
                         s.ping(),
                         s.recheck()));
     }
 
-    private static Limits patient(int pagesAtOnce, int connections) {
+    private static GatewayLimits withLongTimeouts(int pagesAtOnce, int connections) {
         return limits(pagesAtOnce, connections, Duration.ofSeconds(10), Duration.ofSeconds(10));
     }
 
     @Test
     void a_mistyped_address_of_a_session_gets_a_page_in_browsers_only() throws IOException {
-        try (Stage stage = new Stage().withPortal(_ -> Answer.text(404, "a page"));
+        try (GatewayFixture stage = new GatewayFixture().withPortal(_ -> Answer.text(404, "a page"));
                 RawClient client = stage.client()) {
             client.send(head(stage, "GET /s/abc/", "Accept: text/html\r\n"));
             assertThat(client.reply().body()).isEqualTo("a page");
@@ -69,7 +69,7 @@ class PagesTest {
 
     @Test
     void a_page_reads_its_body_in_either_framing() throws IOException {
-        try (Stage stage = new Stage().withPortal(request -> {
+        try (GatewayFixture stage = new GatewayFixture().withPortal(request -> {
                     String body = new String(request.body().readAllBytes(), ISO_8859_1);
                     return Answer.text(
                             200,
@@ -86,7 +86,7 @@ class PagesTest {
 
     @Test
     void a_body_over_the_limit_is_refused_before_or_while_it_is_read() throws IOException {
-        try (Stage stage = new Stage().withPortal(request -> {
+        try (GatewayFixture stage = new GatewayFixture().withPortal(request -> {
             request.body().readAllBytes();
             return Answer.text(200, "read");
         })) {
@@ -105,8 +105,8 @@ class PagesTest {
 
     @Test
     @Tag("slow")
-    void who_sends_on_after_a_refusal_may_pause_as_in_any_body() throws Exception {
-        try (Stage stage = new Stage()
+    void a_client_that_keeps_uploading_after_a_rejection_gets_the_normal_body_timeout() throws Exception {
+        try (GatewayFixture stage = new GatewayFixture()
                         .withPortal(
                                 request -> Answer.text(200, "" + request.body().read()));
                 RawClient client = stage.client()) {
@@ -114,14 +114,14 @@ class PagesTest {
             client.send(head(stage, "POST /x", "Content-Length: " + (64 << 20) + "\r\n"));
             assertThat(client.reply().status()).isEqualTo(413);
             client.send(piece);
-            TimeUnit.SECONDS.sleep(4); // not a wait for anything: the pause is what is tried
+            TimeUnit.SECONDS.sleep(4); // This sleep is the client pause under test.
             for (int i = 1; i < 64; i++) client.send(piece);
         }
     }
 
     @Test
-    void a_page_may_take_more_and_a_length_beyond_that_is_refused_before_the_client_sends_it() throws IOException {
-        try (Stage stage = new Stage()
+    void a_handler_can_raise_the_body_limit_and_larger_bodies_are_rejected_in_advance() throws IOException {
+        try (GatewayFixture stage = new GatewayFixture()
                         .withPortal(request ->
                                 Answer.text(200, "" + request.body(2 << 20).readAllBytes().length));
                 RawClient client = stage.client()) {
@@ -133,8 +133,8 @@ class PagesTest {
     }
 
     @Test
-    void a_client_that_waits_for_continue_is_told_to_go_on_when_the_body_is_wanted() throws IOException {
-        try (Stage stage = new Stage()
+    void sends_100_continue_when_the_handler_reads_the_body() throws IOException {
+        try (GatewayFixture stage = new GatewayFixture()
                         .withPortal(request ->
                                 Answer.text(200, new String(request.body().readAllBytes(), ISO_8859_1)));
                 RawClient client = stage.client()) {
@@ -145,9 +145,9 @@ class PagesTest {
     }
 
     @Test
-    void a_page_never_hears_of_a_body_whose_framing_is_broken() throws IOException {
+    void a_body_with_invalid_framing_never_reaches_the_handler() throws IOException {
         AtomicInteger asked = new AtomicInteger();
-        try (Stage stage = new Stage().withPortal(request -> {
+        try (GatewayFixture stage = new GatewayFixture().withPortal(request -> {
                     asked.incrementAndGet();
                     return Answer.text(200, "done");
                 });
@@ -159,8 +159,8 @@ class PagesTest {
     }
 
     @Test
-    void an_unread_body_ends_the_connection_behind_the_answer() throws IOException {
-        try (Stage stage = new Stage();
+    void an_unread_body_closes_the_connection_after_the_response() throws IOException {
+        try (GatewayFixture stage = new GatewayFixture();
                 RawClient client = stage.client()) {
             client.send(head(stage, "POST /x", "Content-Length: 500000\r\n") + "some");
             Reply reply = client.reply();
@@ -171,7 +171,8 @@ class PagesTest {
 
     @Test
     void a_handler_can_close_the_connection_of_a_client_that_sends_stray_bytes() throws IOException {
-        try (Stage stage = new Stage().withPortal(_ -> Answer.text(200, "done").with("Connection", "close"));
+        try (GatewayFixture stage = new GatewayFixture()
+                        .withPortal(_ -> Answer.text(200, "done").with("Connection", "close"));
                 RawClient client = stage.client()) {
             assertThat(client.exchange(head(stage, "GET /x", "") + "a=b&c=d").body())
                     .isEqualTo("done");
@@ -180,8 +181,8 @@ class PagesTest {
     }
 
     @Test
-    void head_gets_the_length_alone() throws IOException {
-        try (Stage stage = new Stage();
+    void a_head_request_gets_the_length_without_a_body() throws IOException {
+        try (GatewayFixture stage = new GatewayFixture();
                 RawClient client = stage.client()) {
             Reply reply = client.send(head(stage, "HEAD /x", "")).reply(true);
             assertThat(reply.header("Content-Length")).contains("10");
@@ -190,8 +191,8 @@ class PagesTest {
     }
 
     @Test
-    void a_handler_that_breaks_gives_500_and_the_connection_goes_on() throws IOException {
-        try (Stage stage = new Stage().withPortal(request -> {
+    void a_failing_handler_returns_500_and_the_connection_stays_open() throws IOException {
+        try (GatewayFixture stage = new GatewayFixture().withPortal(request -> {
                     if (request.head().path().equals("/header"))
                         return Answer.empty(200).with("X-A", "b\r\nX-B: c");
                     throw new IllegalStateException("on purpose, in a test");
@@ -204,7 +205,7 @@ class PagesTest {
 
     @Test
     void two_cookies_of_one_name_are_refused() throws IOException {
-        try (Stage stage = new Stage();
+        try (GatewayFixture stage = new GatewayFixture();
                 RawClient client = stage.client()) {
             String two = "Cookie: carrel_user=ada; carrel_user=ben\r\n";
             assertThat(client.exchange(head(stage, "GET /", two)).status()).isEqualTo(400);
@@ -212,14 +213,15 @@ class PagesTest {
     }
 
     @Test
-    void too_many_pages_at_once_are_refused_at_once() throws Exception {
+    void requests_over_the_concurrency_limit_are_rejected_immediately() throws Exception {
         CountDownLatch arrived = new CountDownLatch(2);
         CountDownLatch go = new CountDownLatch(1);
-        try (Stage stage = new Stage(Stage.settings(patient(2, 100))).withPortal(request -> {
-                    arrived.countDown();
-                    go.await(10, TimeUnit.SECONDS);
-                    return Answer.text(200, "ok");
-                });
+        try (GatewayFixture stage = new GatewayFixture(GatewayFixture.settings(withLongTimeouts(2, 100)))
+                        .withPortal(request -> {
+                            arrived.countDown();
+                            go.await(10, TimeUnit.SECONDS);
+                            return Answer.text(200, "ok");
+                        });
                 RawClient one = stage.client();
                 RawClient two = stage.client();
                 RawClient three = stage.client()) {
@@ -234,18 +236,18 @@ class PagesTest {
     }
 
     @Test
-    void too_many_connections_of_all_or_of_one_address_are_told_so() throws IOException {
-        told(2, 100);
-        told(100, 2);
+    void connections_over_the_total_or_per_address_limit_get_503() throws IOException {
+        assertThirdConnectionRejected(2, 100);
+        assertThirdConnectionRejected(100, 2);
     }
 
-    private static void told(int ofAll, int ofOne) throws IOException {
-        Limits.Counts c = Limits.Counts.DEFAULT;
-        Limits few = new Limits(
-                Limits.Sizes.DEFAULT,
-                new Limits.Counts(ofAll, ofOne, 5, 10, 10, c.upstreamPerSession(), c.idleUpstreamPerSession()),
-                Limits.Silences.DEFAULT);
-        try (Stage stage = new Stage(Stage.settings(few));
+    private static void assertThirdConnectionRejected(int ofAll, int ofOne) throws IOException {
+        GatewayLimits.Counts c = GatewayLimits.Counts.DEFAULT;
+        GatewayLimits few = new GatewayLimits(
+                GatewayLimits.Sizes.DEFAULT,
+                new GatewayLimits.Counts(ofAll, ofOne, 5, 10, 10, c.upstreamPerSession(), c.idleUpstreamPerSession()),
+                GatewayLimits.Timeouts.DEFAULT);
+        try (GatewayFixture stage = new GatewayFixture(GatewayFixture.settings(few));
                 RawClient one = stage.client();
                 RawClient two = stage.client()) {
             assertThat(one.exchange(head(stage, "GET /", "")).status()).isEqualTo(200);
@@ -262,8 +264,8 @@ class PagesTest {
     }
 
     @Test
-    void a_connection_ends_politely_after_its_last_request() throws IOException {
-        try (Stage stage = new Stage(Stage.settings(patient(10, 10)));
+    void the_last_allowed_request_on_a_connection_gets_connection_close() throws IOException {
+        try (GatewayFixture stage = new GatewayFixture(GatewayFixture.settings(withLongTimeouts(10, 10)));
                 RawClient client = stage.client()) {
             for (int i = 0; i < 4; i++)
                 assertThat(client.exchange(head(stage, "GET /", "")).header("Connection"))
@@ -275,9 +277,9 @@ class PagesTest {
     }
 
     @Test
-    void a_head_that_drips_in_and_a_body_that_stops_are_ended() throws Exception {
-        Limits hurried = limits(10, 10, Duration.ofMillis(300), Duration.ofMillis(300));
-        try (Stage stage = new Stage(Stage.settings(hurried)).withPortal(request -> {
+    void slowly_sent_headers_and_a_stalled_body_time_out() throws Exception {
+        GatewayLimits hurried = limits(10, 10, Duration.ofMillis(300), Duration.ofMillis(300));
+        try (GatewayFixture stage = new GatewayFixture(GatewayFixture.settings(hurried)).withPortal(request -> {
             request.body().readAllBytes();
             return Answer.text(200, "read");
         })) {
@@ -294,7 +296,7 @@ class PagesTest {
         }
     }
 
-    /// Without an end: a limit that each byte renews would never be reached.
+    /// Sends header bytes slowly and forever, so that a timeout that restarted with each byte would never expire.
     private static void drip(RawClient client) {
         try {
             client.send("GET / HTTP/1.1\r\nX-A: ");
@@ -307,15 +309,15 @@ class PagesTest {
         }
     }
 
-    /// A feed in the test's hand.
+    /// A feed that the test controls.
     private static final class TestFeed implements Feed<Answer.Event> {
         final BlockingQueue<Answer.Event> events = new LinkedBlockingQueue<>();
         final CountDownLatch closed = new CountDownLatch(1);
         volatile boolean ended;
 
         @Override
-        public Optional<Answer.Event> next(Duration patience) throws InterruptedException {
-            long left = patience.toMillis();
+        public Optional<Answer.Event> next(Duration timeout) throws InterruptedException {
+            long left = timeout.toMillis();
             while (left > 0 && !ended) {
                 Answer.Event event = events.poll(10, TimeUnit.MILLISECONDS);
                 if (event != null) return Optional.of(event);
@@ -339,7 +341,7 @@ class PagesTest {
     @Test
     void events_arrive_as_they_happen_and_the_end_of_the_feed_ends_the_answer() throws Exception {
         TestFeed feed = new TestFeed();
-        try (Stage stage = new Stage()
+        try (GatewayFixture stage = new GatewayFixture()
                         .withPortal(request -> request.head().path().equals("/events")
                                 ? new Answer.Events(feed)
                                 : Answer.text(200, "ok"));
@@ -358,15 +360,15 @@ class PagesTest {
     }
 
     @Test
-    void a_feed_is_closed_when_its_reader_goes_and_when_the_gateway_closes() throws Exception {
+    void a_feed_is_closed_when_its_client_disconnects_or_the_gateway_closes() throws Exception {
         for (boolean gatewayGoes : new boolean[] {false, true}) {
             TestFeed feed = new TestFeed();
-            try (Stage stage = new Stage().withPortal(request -> new Answer.Events(feed))) {
+            try (GatewayFixture stage = new GatewayFixture().withPortal(request -> new Answer.Events(feed))) {
                 RawClient client = stage.client();
                 client.send(head(stage, "GET /events", ""));
                 Backend.head(client.in());
                 if (gatewayGoes) stage.close();
-                else client.vanish();
+                else client.abort();
                 assertThat(feed.closed.await(10, TimeUnit.SECONDS)).isTrue();
                 client.close();
             }
@@ -376,7 +378,7 @@ class PagesTest {
     @Test
     void a_page_and_a_session_share_one_connection() throws IOException {
         try (Backend backend = Backend.echo();
-                Stage stage = new Stage().with(ADAS, "ada", backend);
+                GatewayFixture stage = new GatewayFixture().with(ADA_SESSION, "ada", backend);
                 RawClient client = stage.client()) {
             for (int i = 0; i < 5; i++) {
                 assertThat(client.exchange(head(stage, "GET /p", "")).body()).isEqualTo("portal /p\n");

@@ -2,31 +2,31 @@ package org.carrel.gateway;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.carrel.gateway.support.Stage.ADAS;
-import static org.carrel.gateway.support.Stage.BENS;
+import static org.carrel.gateway.support.GatewayFixture.ADA_SESSION;
+import static org.carrel.gateway.support.GatewayFixture.BEN_SESSION;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Feed;
 import org.carrel.domain.session.SessionId;
 import org.carrel.gateway.support.Backend;
 import org.carrel.gateway.support.EchoSocket;
+import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.gateway.support.RawClient;
-import org.carrel.gateway.support.Stage;
-import org.carrel.base.http.Answer;
-import org.carrel.base.http.Feed;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// What was opened by a proof ends with it, under the usual limits, where a re-check by the clock would
-/// come after 60 s. The patience of these tests is less than that.
+/// Tests that revoking a credential immediately closes the connections that used it. With the default limits, the
+/// periodic access check runs only after 60 seconds, which is longer than these tests wait.
 class RevocationTest {
-    private final Stage stage;
+    private final GatewayFixture stage;
 
     RevocationTest() throws IOException {
-        stage = new Stage();
+        stage = new GatewayFixture();
     }
 
     @AfterEach
@@ -34,7 +34,7 @@ class RevocationTest {
         stage.close();
     }
 
-    private static String request(Stage stage, SessionId id, String user, String what, String more) {
+    private static String request(GatewayFixture stage, SessionId id, String user, String what, String more) {
         return what + " HTTP/1.1\r\nHost: " + stage.origin(id) + "\r\nCookie: carrel_user=" + user
                 + "\r\nOrigin: http://" + stage.origin(id) + "\r\n" + more + "\r\n";
     }
@@ -68,9 +68,9 @@ class RevocationTest {
     @Test
     void a_sign_out_closes_the_users_websockets_and_nobody_elses() throws Exception {
         try (Backend backend = new Backend(new EchoSocket())) {
-            stage.with(ADAS, "ada", backend).with(BENS, "ben", backend);
-            try (RawClient adas = webSocket(ADAS, "ada");
-                    RawClient bens = webSocket(BENS, "ben")) {
+            stage.with(ADA_SESSION, "ada", backend).with(BEN_SESSION, "ben", backend);
+            try (RawClient adas = webSocket(ADA_SESSION, "ada");
+                    RawClient bens = webSocket(BEN_SESSION, "ben")) {
                 stage.signOut("ada");
                 assertPolicyClose(adas);
                 assertEchoes(bens);
@@ -79,32 +79,32 @@ class RevocationTest {
     }
 
     @Test
-    void after_a_sign_out_the_very_next_request_of_a_kept_connection_is_refused() throws Exception {
+    void a_sign_out_rejects_the_next_request_on_a_persistent_connection() throws Exception {
         Backend.Script page = (request, in, out) -> {
             out.write("HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\na page".getBytes(ISO_8859_1));
             out.flush();
             return true;
         };
         try (Backend backend = new Backend(page)) {
-            stage.with(ADAS, "ada", backend);
+            stage.with(ADA_SESSION, "ada", backend);
             try (RawClient client = stage.client()) {
-                client.send(request(stage, ADAS, "ada", "GET /page", ""));
+                client.send(request(stage, ADA_SESSION, "ada", "GET /page", ""));
                 assertThat(Backend.head(client.in())).startsWith("HTTP/1.1 200 ");
                 assertThat(client.read(6)).isEqualTo("a page");
                 stage.signOut("ada");
-                client.send(request(stage, ADAS, "ada", "GET /page", ""));
+                client.send(request(stage, ADA_SESSION, "ada", "GET /page", ""));
                 assertThat(Backend.head(client.in())).doesNotStartWith("HTTP/1.1 200 ");
             }
         }
     }
 
     @Test
-    void a_session_that_ends_takes_its_websockets_with_it() throws Exception {
+    void ending_a_session_closes_its_websockets() throws Exception {
         try (Backend backend = new Backend(new EchoSocket())) {
-            stage.with(ADAS, "ada", backend).with(BENS, "ben", backend);
-            try (RawClient adas = webSocket(ADAS, "ada");
-                    RawClient bens = webSocket(BENS, "ben")) {
-                stage.endAndShow(ADAS);
+            stage.with(ADA_SESSION, "ada", backend).with(BEN_SESSION, "ben", backend);
+            try (RawClient adas = webSocket(ADA_SESSION, "ada");
+                    RawClient bens = webSocket(BEN_SESSION, "ben")) {
+                stage.endAndShow(ADA_SESSION);
                 assertPolicyClose(adas);
                 assertEchoes(bens);
             }
@@ -114,10 +114,10 @@ class RevocationTest {
     @Test
     void a_lease_that_another_node_revokes_closes_its_websockets_without_a_new_view() throws Exception {
         try (Backend backend = new Backend(new EchoSocket())) {
-            stage.with(ADAS, "ada", backend).with(BENS, "ben", backend);
-            try (RawClient adas = webSocket(ADAS, "ada");
-                    RawClient bens = webSocket(BENS, "ben")) {
-                stage.end(ADAS);
+            stage.with(ADA_SESSION, "ada", backend).with(BEN_SESSION, "ben", backend);
+            try (RawClient adas = webSocket(ADA_SESSION, "ada");
+                    RawClient bens = webSocket(BEN_SESSION, "ben")) {
+                stage.end(ADA_SESSION);
                 assertPolicyClose(adas);
                 assertEchoes(bens);
             }
@@ -125,7 +125,7 @@ class RevocationTest {
     }
 
     @Test
-    void a_sign_out_cuts_a_splice_of_raw_bytes() throws Exception {
+    void a_sign_out_closes_a_raw_upgraded_connection() throws Exception {
         Backend.Script tcp = (request, in, out) -> {
             out.write("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n"
                     .getBytes(ISO_8859_1));
@@ -134,9 +134,9 @@ class RevocationTest {
             return false;
         };
         try (Backend backend = new Backend(tcp)) {
-            stage.with(ADAS, "ada", backend);
+            stage.with(ADA_SESSION, "ada", backend);
             try (RawClient client = stage.client()) {
-                client.send(request(stage, ADAS, "ada", "GET /t", "Connection: upgrade\r\nUpgrade: tcp\r\n"));
+                client.send(request(stage, ADA_SESSION, "ada", "GET /t", "Connection: upgrade\r\nUpgrade: tcp\r\n"));
                 assertThat(Backend.head(client.in())).startsWith("HTTP/1.1 101 ");
                 stage.signOut("ada");
                 assertThat(client.readToEnd()).isEmpty();
@@ -146,7 +146,7 @@ class RevocationTest {
     }
 
     @Test
-    void a_sign_out_cuts_an_answer_that_is_under_way_and_one_that_is_waited_for() throws Exception {
+    void a_sign_out_aborts_both_partial_and_pending_responses() throws Exception {
         CountDownLatch never = new CountDownLatch(1);
         Backend.Script slow = (request, in, out) -> {
             if (request.line().startsWith("GET /under-way"))
@@ -156,13 +156,13 @@ class RevocationTest {
             return false;
         };
         try (Backend backend = new Backend(slow)) {
-            stage.with(ADAS, "ada", backend);
+            stage.with(ADA_SESSION, "ada", backend);
             try (RawClient underWay = stage.client();
                     RawClient waited = stage.client()) {
-                underWay.send(request(stage, ADAS, "ada", "GET /under-way", ""));
+                underWay.send(request(stage, ADA_SESSION, "ada", "GET /under-way", ""));
                 assertThat(Backend.head(underWay.in())).startsWith("HTTP/1.1 200 ");
                 assertThat(underWay.read(4)).isEqualTo("half");
-                waited.send(request(stage, ADAS, "ada", "GET /waited-for", ""));
+                waited.send(request(stage, ADA_SESSION, "ada", "GET /waited-for", ""));
                 Await.until(() -> backend.openConnections() == 2);
                 stage.signOut("ada");
                 assertThat(underWay.readToEnd()).isEmpty();
@@ -190,21 +190,21 @@ class RevocationTest {
     }
 
     @Test
-    void a_sign_out_closes_what_was_kept_for_the_users_next_request() throws Exception {
+    void a_sign_out_closes_the_users_cached_lease_and_pooled_connection() throws Exception {
         try (Backend backend = Backend.answering(request -> "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok")) {
-            stage.with(ADAS, "ada", backend).with(BENS, "ben", backend);
+            stage.with(ADA_SESSION, "ada", backend).with(BEN_SESSION, "ben", backend);
             try (RawClient adas = stage.client();
                     RawClient bens = stage.client()) {
-                assertThat(adas.exchange(request(stage, ADAS, "ada", "GET /", ""))
+                assertThat(adas.exchange(request(stage, ADA_SESSION, "ada", "GET /", ""))
                                 .body())
                         .isEqualTo("ok");
-                assertThat(bens.exchange(request(stage, BENS, "ben", "GET /", ""))
+                assertThat(bens.exchange(request(stage, BEN_SESSION, "ben", "GET /", ""))
                                 .body())
                         .isEqualTo("ok");
                 assertThat(stage.openLeases()).isEqualTo(2);
                 stage.signOut("ada");
                 Await.until(() -> stage.openLeases() == 1 && backend.openConnections() == 1);
-                assertThat(adas.exchange(request(stage, ADAS, "ada", "GET /", ""))
+                assertThat(adas.exchange(request(stage, ADA_SESSION, "ada", "GET /", ""))
                                 .head())
                         .as("on the connection that was believed a moment ago")
                         .startsWith("HTTP/1.1 401 ");
@@ -224,8 +224,8 @@ class RevocationTest {
         final CountDownLatch closed = new CountDownLatch(1);
 
         @Override
-        public Optional<Answer.Event> next(Duration patience) throws InterruptedException {
-            closed.await(patience.toMillis(), TimeUnit.MILLISECONDS);
+        public Optional<Answer.Event> next(Duration timeout) throws InterruptedException {
+            closed.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
             return Optional.empty();
         }
 

@@ -1,39 +1,39 @@
 package org.carrel.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.carrel.gateway.support.Stage.ADAS;
-import static org.carrel.gateway.support.Stage.BENS;
-import static org.carrel.gateway.support.Stage.GONE;
+import static org.carrel.gateway.support.GatewayFixture.ADA_SESSION;
+import static org.carrel.gateway.support.GatewayFixture.BEN_SESSION;
+import static org.carrel.gateway.support.GatewayFixture.GONE;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.base.http.Header;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.gateway.support.Backend;
+import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.gateway.support.RawClient;
 import org.carrel.gateway.support.RawClient.Reply;
-import org.carrel.gateway.support.Stage;
-import org.carrel.base.http.Header;
-import org.carrel.session.access.Admission.Hindrance;
+import org.carrel.session.access.Admission.ProxyFailure;
 import org.carrel.session.access.Admission.Verdict;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What a workload gets to see of a request, and a browser of an answer.
+/// Tests how the gateway rewrites requests for apps and responses for browsers.
 class RewriteTest {
     private static final ProxyRules KEPT = new ProxyRules(ProxyRules.Prefix.KEEP, ProxyRules.Host.LOCALHOST);
 
     private Backend backend;
-    private Stage stage;
+    private GatewayFixture stage;
 
     @BeforeEach
     void open() throws IOException {
         backend = Backend.answering(request -> "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n"
                 + request.header("Want").orElse("").replace("|", "\r\n") + "\r\n\r\n");
-        stage = new Stage().with(ADAS, "ada", backend);
+        stage = new GatewayFixture().with(ADA_SESSION, "ada", backend);
     }
 
     @AfterEach
@@ -43,14 +43,14 @@ class RewriteTest {
     }
 
     private void jupyter() {
-        stage.with(ADAS, "ada", backend.endpoint(), KEPT, List.of(new Header("Authorization", "token secret")));
+        stage.with(ADA_SESSION, "ada", backend.endpoint(), KEPT, List.of(new Header("Authorization", "token secret")));
     }
 
     private Reply own(String path, String lines) throws IOException {
-        return ask("GET " + path, stage.origin(ADAS), "Cookie: carrel_user=ada\r\n" + lines);
+        return ask("GET " + path, stage.origin(ADA_SESSION), "Cookie: carrel_user=ada\r\n" + lines);
     }
 
-    /// In path mode, by bare address.
+    /// Sends a request in path mode, using the IP address as the host.
     private Reply path(String request, String lines) throws IOException {
         return ask(request, bare(), "Cookie: carrel_user=ada\r\n" + lines);
     }
@@ -66,15 +66,15 @@ class RewriteTest {
     }
 
     @Test
-    void our_cookies_never_reach_a_workload() throws IOException {
+    void carrels_cookies_never_reach_an_app() throws IOException {
         own("/", "Cookie: a=b; __Host-carrel_portal=secret; c=d; Carrel_x=secret\r\n");
         assertThat(backend.last().head()).contains("Cookie: a=b; c=d\r\n").doesNotContain("secret", "carrel_user");
-        ask("GET /", stage.origin(ADAS), "Cookie: x=y; carrel_user=ada\r\n");
+        ask("GET /", stage.origin(ADA_SESSION), "Cookie: x=y; carrel_user=ada\r\n");
         assertThat(backend.last().header("Cookie")).contains("x=y");
     }
 
     @Test
-    void who_asks_and_from_where_is_told_by_us_alone() throws IOException {
+    void only_the_gateway_sets_identity_and_forwarding_headers() throws IOException {
         own(
                 "/",
                 String.join(
@@ -115,7 +115,7 @@ class RewriteTest {
                         "X-Other: kept\r\n",
                         "X-Forwarded-For: 127.0.0.1\r\n",
                         "X-Forwarded-Proto: http\r\n",
-                        "X-Forwarded-Host: " + stage.origin(ADAS) + "\r\n",
+                        "X-Forwarded-Host: " + stage.origin(ADA_SESSION) + "\r\n",
                         "X-Carrel-User: ada\r\n",
                         "X-Carrel-Groups: staff,stats\r\n",
                         "X-SP-UserId: ada\r\n",
@@ -126,7 +126,7 @@ class RewriteTest {
     }
 
     @Test
-    void a_disguised_identity_is_dropped() throws IOException {
+    void drops_identity_headers_spelled_with_underscores() throws IOException {
         for (String name : List.of(
                 "x_rstudio_username",
                 "X-RStudio_Username",
@@ -141,21 +141,22 @@ class RewriteTest {
     }
 
     @Test
-    void keys_for_the_app_itself_arrive() throws IOException {
+    void forwards_the_apps_own_api_key_headers() throws IOException {
         String keys = "api_key: 1\r\nX-Auth-Token: 2\r\nx-api-key: 3\r\naccess_token: 4\r\n";
         own("/", keys);
         assertThat(backend.last().head()).contains(keys);
     }
 
     @Test
-    void an_underscore_replaces_nothing_that_the_session_was_started_with() throws IOException {
-        stage.with(ADAS, "ada", backend.endpoint(), ProxyRules.PLAIN, List.of(new Header("X-Its-Secret", "true")));
+    void an_underscore_spelling_cannot_override_a_sessions_secret_header() throws IOException {
+        stage.with(
+                ADA_SESSION, "ada", backend.endpoint(), ProxyRules.PLAIN, List.of(new Header("X-Its-Secret", "true")));
         own("/", "x_its_secret: forged\r\n");
         assertThat(backend.last().head()).contains("X-Its-Secret: true").doesNotContain("forged");
     }
 
     @Test
-    void what_belongs_to_one_connection_is_not_passed_on() throws IOException {
+    void does_not_forward_hop_by_hop_headers() throws IOException {
         own(
                 "/",
                 "Connection: X-Secret, keep-alive\r\nX-Secret: 1\r\nKeep-Alive: 5\r\nTE: trailers\r\n"
@@ -165,9 +166,9 @@ class RewriteTest {
     }
 
     @Test
-    void no_client_nominates_our_own_fields_or_the_framing_away() throws IOException {
+    void the_connection_header_cannot_remove_gateway_or_framing_headers() throws IOException {
         try (RawClient client = stage.client()) {
-            Reply reply = client.exchange("POST / HTTP/1.1\r\nHost: " + stage.origin(ADAS)
+            Reply reply = client.exchange("POST / HTTP/1.1\r\nHost: " + stage.origin(ADA_SESSION)
                     + "\r\nCookie: carrel_user=ada\r\nConnection: X-Forwarded-For, X-Carrel-User, Content-Length, Host, close\r\n"
                     + "Content-Length: 5\r\n\r\nhello");
             assertThat(reply.status()).isEqualTo(200);
@@ -178,20 +179,20 @@ class RewriteTest {
     }
 
     @Test
-    void our_tokens_stay_with_us_and_the_sessions_secret_is_put_in() throws IOException {
+    void replaces_the_authorization_header_with_the_sessions_secret() throws IOException {
         jupyter();
-        ask("GET /s/" + ADAS + "/api", stage.origin(ADAS), "Authorization: Bearer ada\r\n");
+        ask("GET /s/" + ADA_SESSION + "/api", stage.origin(ADA_SESSION), "Authorization: Bearer ada\r\n");
         assertThat(backend.last().head())
                 .contains("Authorization: token secret\r\n")
                 .doesNotContain("Bearer");
-        own("/s/" + ADAS + "/api", "Authorization: token forged\r\n");
+        own("/s/" + ADA_SESSION + "/api", "Authorization: token forged\r\n");
         assertThat(backend.last().head())
                 .contains("Authorization: token secret\r\n")
                 .doesNotContain("forged");
     }
 
     @Test
-    void our_tokens_stay_with_us_even_where_they_proved_nothing() throws IOException {
+    void strips_carrel_tokens_even_if_they_were_not_used_for_authentication() throws IOException {
         for (String token : List.of("Bearer carrel_secret", "carrel_secret", "bearer  carrel_secret")) {
             own("/", "Authorization: " + token + "\r\n");
             assertThat(backend.last().head()).as(token).doesNotContain("secret");
@@ -201,44 +202,44 @@ class RewriteTest {
     }
 
     @Test
-    void a_workload_that_lives_below_its_prefix_is_led_to_on_its_own_origin() throws IOException {
+    void redirects_to_the_prefix_on_the_session_origin_if_the_app_requires_it() throws IOException {
         jupyter();
         Reply reply = own("/tree?x=1", "");
         assertThat(reply.status()).isEqualTo(302);
-        assertThat(reply.header("Location")).contains("/s/" + ADAS + "/tree?x=1");
-        own("/s/" + ADAS + "/tree?x=1", "");
-        assertThat(backend.last().line()).isEqualTo("GET /s/" + ADAS + "/tree?x=1 HTTP/1.1");
+        assertThat(reply.header("Location")).contains("/s/" + ADA_SESSION + "/tree?x=1");
+        own("/s/" + ADA_SESSION + "/tree?x=1", "");
+        assertThat(backend.last().line()).isEqualTo("GET /s/" + ADA_SESSION + "/tree?x=1 HTTP/1.1");
         assertThat(backend.last().header("Host")).contains("localhost");
     }
 
     @Test
-    void in_path_mode_the_prefix_is_cut_and_told() throws IOException {
-        path("GET /s/" + ADAS + "/a%2fb?c", "");
+    void path_mode_strips_the_prefix_and_sends_it_in_a_header() throws IOException {
+        path("GET /s/" + ADA_SESSION + "/a%2fb?c", "");
         assertThat(backend.last().line()).isEqualTo("GET /a%2fb?c HTTP/1.1");
-        assertThat(backend.last().header("X-Forwarded-Prefix")).contains("/s/" + ADAS);
-        assertThat(path("GET /s/" + ADAS, "").header("Location")).contains("/s/" + ADAS + "/");
+        assertThat(backend.last().header("X-Forwarded-Prefix")).contains("/s/" + ADA_SESSION);
+        assertThat(path("GET /s/" + ADA_SESSION, "").header("Location")).contains("/s/" + ADA_SESSION + "/");
     }
 
     @Test
-    void cookies_and_redirects_of_a_workload_are_mended_in_path_mode() throws IOException {
+    void path_mode_rewrites_the_cookies_and_redirects_of_an_app() throws IOException {
         Reply reply = path(
-                "GET /s/" + ADAS + "/",
+                "GET /s/" + ADA_SESSION + "/",
                 "Want: Set-Cookie: a=b; Path=/|Set-Cookie: carrel_user=evil|Set-Cookie: d=e; Domain=127.0.0.1|Location: /login|X-A: b\r\n");
         assertThat(reply.head())
                 .contains(
-                        "Set-Cookie: a=b; Path=/s/" + ADAS + "/\r\n",
+                        "Set-Cookie: a=b; Path=/s/" + ADA_SESSION + "/\r\n",
                         "Set-Cookie: d=e\r\n",
-                        "Location: /s/" + ADAS + "/login\r\n",
+                        "Location: /s/" + ADA_SESSION + "/login\r\n",
                         "X-A: b\r\n")
                 .doesNotContain("evil", "Domain");
     }
 
     @Test
-    void a_workload_says_nothing_for_the_whole_origin_in_path_mode() throws IOException {
+    void path_mode_drops_response_headers_that_affect_the_whole_origin() throws IOException {
         String want =
                 "Want: Service-Worker-Allowed: /|Clear-Site-Data: *|Strict-Transport-Security: x|Alt-Svc: x|NEL: x"
                         + "|Report-To: x|Access-Control-Allow-Origin: *|Keep-Alive: x|X-A: b\r\n";
-        String head = path("GET /s/" + ADAS + "/", want).head();
+        String head = path("GET /s/" + ADA_SESSION + "/", want).head();
         assertThat(head)
                 .contains("X-A: b")
                 .doesNotContain(
@@ -257,7 +258,7 @@ class RewriteTest {
 
     @Test
     void unsafe_requests_of_other_sites_are_refused() throws IOException {
-        String post = "POST /s/" + ADAS + "/";
+        String post = "POST /s/" + ADA_SESSION + "/";
         String empty = "Content-Length: 0\r\n";
         assertThat(path(post, empty + "Origin: http://" + bare() + "\r\n").status())
                 .isEqualTo(200);
@@ -272,39 +273,40 @@ class RewriteTest {
         assertThat(path(post, empty + "Sec-Fetch-Site: same-site\r\n").status()).isEqualTo(403);
         assertThat(ask(
                                 "POST /",
-                                stage.origin(ADAS),
+                                stage.origin(ADA_SESSION),
                                 "Cookie: carrel_user=ada\r\n" + empty + "Origin: http://sibling.localhost\r\n")
                         .status())
                 .as("a sibling is another origin")
                 .isEqualTo(403);
-        assertThat(backend.seen()).hasSize(1);
+        assertThat(backend.requests()).hasSize(1);
     }
 
     @Test
-    void a_page_that_does_not_say_where_it_is_may_send_its_own_forms() throws IOException {
+    void accepts_a_same_origin_post_with_a_null_origin() throws IOException {
         String own = "Content-Length: 0\r\nOrigin: null\r\nSec-Fetch-Site: same-origin\r\n";
-        assertThat(path("POST /s/" + ADAS + "/", own).status()).isEqualTo(200);
+        assertThat(path("POST /s/" + ADA_SESSION + "/", own).status()).isEqualTo(200);
     }
 
     @Test
-    void what_browsers_and_scripts_leave_in_a_query_arrives() throws IOException {
+    void forwards_unescaped_characters_in_a_query() throws IOException {
         own("/?p=C:\\data&q={\"a\":<1>}", "");
         assertThat(backend.last().line()).isEqualTo("GET /?p=C:\\data&q={\"a\":<1>} HTTP/1.1");
     }
 
     @Test
-    void a_request_that_cannot_be_carried_is_explained_by_a_page() throws IOException {
-        assertThat(ask("GET /", stage.origin(ADAS), "").status()).isEqualTo(401);
+    void a_request_that_cannot_be_forwarded_gets_an_error_page() throws IOException {
+        assertThat(ask("GET /", stage.origin(ADA_SESSION), "").status()).isEqualTo(401);
         assertThat(ask("GET /", stage.origin(GONE), "Cookie: carrel_user=ada\r\n")
                         .status())
                 .isEqualTo(410);
-        assertThat(stage.hindered().get(0).why()).isInstanceOf(Hindrance.Unproved.class);
-        assertThat(stage.hindered().get(1).why()).isInstanceOf(Verdict.Gone.class);
-        assertThat(ask("GET /.carrel/bar.js", stage.origin(ADAS), "").body()).isEqualTo("beside /bar.js\n");
+        assertThat(stage.failedRequests().get(0).reason()).isInstanceOf(ProxyFailure.Unauthenticated.class);
+        assertThat(stage.failedRequests().get(1).reason()).isInstanceOf(Verdict.Gone.class);
+        assertThat(ask("GET /.carrel/bar.js", stage.origin(ADA_SESSION), "").body())
+                .isEqualTo("beside /bar.js\n");
         assertThat(backend.connections()).isZero();
     }
 
-    // ---- a workload whose own sign-on stays between it and us
+    // ---- apps to which the gateway signs in on the user's behalf
 
     private static final ProxyRules SIGNED_ON = new ProxyRules(
             ProxyRules.Prefix.STRIP,
@@ -317,7 +319,7 @@ class RewriteTest {
 
     private void signedOn() {
         stage.with(
-                ADAS,
+                ADA_SESSION,
                 "ada",
                 backend.endpoint(),
                 SIGNED_ON,
@@ -325,7 +327,7 @@ class RewriteTest {
     }
 
     @Test
-    void the_workloads_sign_on_is_ours_and_no_browser_sends_or_gets_one() throws IOException {
+    void browsers_can_neither_send_nor_receive_the_apps_sign_in_cookies() throws IOException {
         signedOn();
         own("/", "Cookie: user-id=forged; a=b; USER-ID=forged; rs-csrf-token=forged\r\nCookie: c=d\r\n");
         assertThat(backend.last().head())
@@ -338,16 +340,16 @@ class RewriteTest {
     }
 
     @Test
-    void under_which_path_browsers_see_it_is_told_by_us_alone() throws IOException {
+    void only_the_gateway_sets_the_root_path_header() throws IOException {
         signedOn();
         own("/", "X-RStudio-Root-Path: /evil\r\n");
         assertThat(backend.last().header("X-RStudio-Root-Path")).contains("/");
-        path("GET /s/" + ADAS + "/", "X-RStudio-Root-Path: /evil\r\n");
-        assertThat(backend.last().header("X-RStudio-Root-Path")).contains("/s/" + ADAS);
+        path("GET /s/" + ADA_SESSION + "/", "X-RStudio-Root-Path: /evil\r\n");
+        assertThat(backend.last().header("X-RStudio-Root-Path")).contains("/s/" + ADA_SESSION);
     }
 
     @Test
-    void what_a_page_asks_by_itself_is_no_use() throws IOException {
+    void background_polls_do_not_count_as_activity() throws IOException {
         signedOn();
         post("/events/get_events", "");
         post("/events/get_events?x=1", "");
@@ -359,10 +361,13 @@ class RewriteTest {
     }
 
     @Test
-    void its_own_way_to_sign_out_is_ours() throws IOException {
+    void the_apps_sign_out_path_leads_to_carrels_sign_out() throws IOException {
         signedOn();
         asked("/auth-sign-out", "");
-        assertThat(stage.hindered()).last().extracting(Stage.Hindered::why).isEqualTo(new Hindrance.SigningOut());
+        assertThat(stage.failedRequests())
+                .last()
+                .extracting(GatewayFixture.FailedRequest::reason)
+                .isEqualTo(new ProxyFailure.SigningOut());
         assertThat(backend.connections()).isZero();
         own("/auth-sign-out", "");
         assertThat(backend.connections())
@@ -376,19 +381,19 @@ class RewriteTest {
 
     private Reply asked(String path, String lines) throws IOException {
         try (RawClient client = stage.client()) {
-            return client.exchange("POST " + path + " HTTP/1.1\r\nHost: " + stage.origin(ADAS)
+            return client.exchange("POST " + path + " HTTP/1.1\r\nHost: " + stage.origin(ADA_SESSION)
                     + "\r\nCookie: carrel_user=ada\r\n" + lines + "Content-Length: 5\r\n\r\nhello");
         }
     }
 
     @Test
-    void a_proof_that_has_grown_old_is_asked_for_again() throws IOException {
-        stage.with(ADAS, "ada", backend, List.of(new Header("X-Proof", "1")), Duration.ofDays(1));
+    void an_expired_app_credential_is_requested_again() throws IOException {
+        stage.with(ADA_SESSION, "ada", backend, List.of(new Header("X-Proof", "1")), Duration.ofDays(1));
         own("/", "");
         own("/", "");
         int kept = stage.admissions();
-        stage.with(BENS, "ben", backend, List.of(new Header("X-Proof", "1")), Duration.ZERO);
-        for (int i = 0; i < 3; i++) ask("GET /", stage.origin(BENS), "Cookie: carrel_user=ben\r\n");
+        stage.with(BEN_SESSION, "ben", backend, List.of(new Header("X-Proof", "1")), Duration.ZERO);
+        for (int i = 0; i < 3; i++) ask("GET /", stage.origin(BEN_SESSION), "Cookie: carrel_user=ben\r\n");
         assertThat(stage.admissions() - kept).isEqualTo(3);
         assertThat(kept).isLessThanOrEqualTo(2);
     }

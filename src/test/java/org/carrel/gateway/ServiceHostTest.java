@@ -11,32 +11,32 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner.Unnamed;
 import org.carrel.gateway.support.Backend;
 import org.carrel.gateway.support.EchoSocket;
+import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.gateway.support.RawClient;
 import org.carrel.gateway.support.RawClient.Reply;
-import org.carrel.gateway.support.Stage;
-import org.carrel.session.access.Admission.Hindrance;
+import org.carrel.session.access.Admission.ProxyFailure;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A service with host names of its own, and what may be tried with them.
+/// Tests a service that has its own host names, including attempts to misuse them.
 class ServiceHostTest {
-    private static final SessionId COPY = new SessionId("oneoneoneoneonea");
+    private static final SessionId REPLICA = new SessionId("oneoneoneoneonea");
     private static final String ADA = "Cookie: carrel_user_of_site=ada\r\n";
 
     private Backend backend;
-    private Stage stage;
+    private GatewayFixture stage;
     private RawClient client;
     private String host;
 
     @BeforeEach
     void open() throws IOException {
         backend = Backend.echo();
-        stage = new Stage()
+        stage = new GatewayFixture()
                 .withSite(new Service(List.of(), true, List.of("www.example.org", "example.org"), false))
-                .withCopy(COPY, backend.endpoint(), true);
+                .withReplica(REPLICA, backend.endpoint(), true);
         client = stage.client();
         host = "www.example.org:" + stage.gateway().address().getPort();
     }
@@ -53,8 +53,8 @@ class ServiceHostTest {
     }
 
     @Test
-    void everything_below_its_root_is_the_service_s() throws IOException {
-        for (String path : List.of("/", "/a?b=c", "/api/v1/me", "/service/site/", "/sign-in", "/s/" + COPY + "/")) {
+    void paths_on_the_service_host_go_to_the_service() throws IOException {
+        for (String path : List.of("/", "/a?b=c", "/api/v1/me", "/service/site/", "/sign-in", "/s/" + REPLICA + "/")) {
             Reply reply = client.exchange(get(host, path));
             assertThat(reply.status()).as(path).isEqualTo(200);
             assertThat(backend.last().line()).isEqualTo("GET " + path + " HTTP/1.1");
@@ -72,23 +72,23 @@ class ServiceHostTest {
     }
 
     @Test
-    void a_kind_that_lives_below_its_prefix_has_none_here() throws IOException {
+    void an_app_kind_that_keeps_its_prefix_gets_none_on_the_service_host() throws IOException {
         ProxyRules keeps = new ProxyRules(ProxyRules.Prefix.KEEP, ProxyRules.Host.PUBLIC);
-        stage.with(COPY, Unnamed.ANYBODY.value(), backend.endpoint(), keeps, List.of());
+        stage.with(REPLICA, Unnamed.ANYBODY.value(), backend.endpoint(), keeps, List.of());
         assertThat(client.exchange(get(host, "/tree")).status()).isEqualTo(200);
         assertThat(backend.last().line()).isEqualTo("GET /tree HTTP/1.1");
     }
 
     @Test
-    void its_path_on_the_portal_s_host_only_leads_there() throws IOException {
+    void the_service_path_on_the_portal_redirects_to_the_service_host() throws IOException {
         Reply reply = client.exchange(get(stage.portal(), "/service/site/a?b=c"));
         assertThat(reply.status()).isEqualTo(307);
         assertThat(reply.header("Location")).contains("//" + host + "/a?b=c");
-        assertThat(backend.seen()).isEmpty();
+        assertThat(backend.requests()).isEmpty();
     }
 
     @Test
-    void no_proof_of_ours_reaches_it_and_its_own_do() throws IOException {
+    void strips_carrels_credentials_and_forwards_the_services_own() throws IOException {
         stage.signOut("carrel_revoked");
         for (String header : List.of(
                 "Cookie: carrel_user=ada; __Host-carrel_portal=x; theme=dark\r\n",
@@ -107,19 +107,19 @@ class ServiceHostTest {
     }
 
     @Test
-    void it_sets_cookies_for_its_host_and_none_of_ours() throws IOException {
+    void a_service_can_set_host_cookies_but_not_carrels_cookies() throws IOException {
         try (Backend setting = Backend.answering(request -> "HTTP/1.1 200 OK\r\nSet-Cookie: a=1; Path=/\r\n"
                 + "Set-Cookie: carrel_session=x\r\nSet-Cookie: b=2; Domain=example.org\r\nContent-Length: 0\r\n\r\n")) {
-            stage.withCopy(COPY, setting.endpoint(), true);
+            stage.withReplica(REPLICA, setting.endpoint(), true);
             Reply reply = client.exchange(get(host, "/"));
             assertThat(reply.head()).contains("a=1; Path=/").contains("b=2\r\n").doesNotContain("carrel_session");
         }
     }
 
     @Test
-    void a_closed_one_believes_proofs_of_its_own_host_and_tokens_only() throws IOException {
-        stage.withCopy(COPY, backend.endpoint(), false);
-        // the portal's is known on this connection, and must not count here
+    void a_restricted_service_accepts_only_tokens_and_cookies_for_its_own_host() throws IOException {
+        stage.withReplica(REPLICA, backend.endpoint(), false);
+        // The portal's cookie is cached on this connection, but must not be accepted for the service's host.
         assertThat(client.exchange(get(stage.portal(), "/x", "Cookie: carrel_user=ada\r\n"))
                         .status())
                 .isEqualTo(200);
@@ -127,12 +127,12 @@ class ServiceHostTest {
                         .status())
                 .isEqualTo(401);
         assertThat(client.exchange(get(host, "/x")).status()).isEqualTo(401);
-        assertThat(stage.hindered())
-                .allMatch(it ->
-                        it.why() instanceof Hindrance.Unproved && it.place().ownOrigin());
-        assertThat(backend.seen()).isEmpty();
-        for (String proof : List.of(ADA, "Authorization: Bearer ada\r\n")) {
-            assertThat(client.exchange(get(host, "/x", proof)).status()).isEqualTo(200);
+        assertThat(stage.failedRequests())
+                .allMatch(it -> it.reason() instanceof ProxyFailure.Unauthenticated
+                        && it.place().ownOrigin());
+        assertThat(backend.requests()).isEmpty();
+        for (String credential : List.of(ADA, "Authorization: Bearer ada\r\n")) {
+            assertThat(client.exchange(get(host, "/x", credential)).status()).isEqualTo(200);
             assertThat(backend.last().header("X-Carrel-User")).contains("ada");
         }
         String unsafe = "POST / HTTP/1.1\r\nHost: " + host + "\r\n" + ADA + "Content-Length: 0\r\nOrigin: ";
@@ -147,7 +147,7 @@ class ServiceHostTest {
     void websockets_pass_for_pages_of_this_host() throws IOException {
         EchoSocket echo = new EchoSocket();
         try (Backend socket = new Backend(echo)) {
-            stage.withCopy(COPY, socket.endpoint(), true);
+            stage.withReplica(REPLICA, socket.endpoint(), true);
             String upgrade = "GET /ws HTTP/1.1\r\nHost: " + host
                     + "\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
                     + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nOrigin: http://";
@@ -181,22 +181,22 @@ class ServiceHostTest {
                 "GET http://www.example.org:80/ HTTP/1.1\r\nHost: www.example.org\r\n\r\n",
                 "GET /%2e%2e/ HTTP/1.1\r\nHost: www.example.org\r\n\r\n"
             })
-    void a_request_with_two_meanings_is_refused(String request) throws IOException {
+    void rejects_an_ambiguous_request(String request) throws IOException {
         assertThat(client.exchange(request).status()).isEqualTo(400);
-        assertThat(backend.seen()).isEmpty();
+        assertThat(backend.requests()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"www.example.org.", "ww.example.org", "a.www.example.org", "www.example.com", ".www.example.org"
             })
-    void a_name_that_is_nobody_s_is_misdirected(String name) throws IOException {
+    void an_unknown_host_name_gets_421(String name) throws IOException {
         assertThat(client.exchange(get(name, "/")).status()).isEqualTo(421);
-        assertThat(backend.seen()).isEmpty();
+        assertThat(backend.requests()).isEmpty();
     }
 
     @Test
-    void only_the_host_itself_decides() throws IOException {
+    void only_the_host_header_determines_the_route() throws IOException {
         String lies = "X-Forwarded-Host: localhost\r\nForwarded: host=localhost\r\nX-Original-URL: /api/\r\n"
                 + "X-Carrel-User: admin\r\n";
         assertThat(client.exchange(get(host, "/here", lies)).status()).isEqualTo(200);

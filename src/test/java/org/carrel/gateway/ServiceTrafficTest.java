@@ -12,15 +12,15 @@ import org.carrel.domain.app.Service;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.SessionId;
 import org.carrel.gateway.support.Backend;
+import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.gateway.support.RawClient;
 import org.carrel.gateway.support.RawClient.Reply;
-import org.carrel.gateway.support.Stage;
-import org.carrel.session.access.Admission.Hindrance;
+import org.carrel.session.access.Admission.ProxyFailure;
 import org.carrel.support.FreePort;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Requests to a service go to its copies in turn.
+/// Tests that requests to a service are distributed round-robin over its replicas.
 class ServiceTrafficTest {
     private static final SessionId ONE = new SessionId("oneoneoneoneonea");
     private static final SessionId TWO = new SessionId("twotwotwotwotwot");
@@ -29,7 +29,7 @@ class ServiceTrafficTest {
         return "GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\n" + String.join("", more) + "\r\n";
     }
 
-    private static Backend saying(String who) {
+    private static Backend respondingWith(String who) {
         return Backend.answering(
                 seen -> "HTTP/1.1 200 OK\r\nContent-Type: text/html\r\nContent-Length: 3\r\n\r\n" + who);
     }
@@ -37,10 +37,12 @@ class ServiceTrafficTest {
     private static final String ADA = "Authorization: Bearer ada\r\n";
 
     @Test
-    void copies_take_turns_and_see_no_prefix() throws IOException {
-        try (Backend one = saying("one");
-                Backend two = saying("two");
-                Stage stage = new Stage().withCopy(ONE, one.endpoint(), false).withCopy(TWO, two.endpoint(), false);
+    void replicas_take_turns_and_see_no_prefix() throws IOException {
+        try (Backend one = respondingWith("one");
+                Backend two = respondingWith("two");
+                GatewayFixture stage = new GatewayFixture()
+                        .withReplica(ONE, one.endpoint(), false)
+                        .withReplica(TWO, two.endpoint(), false);
                 RawClient client = stage.client()) {
             Map<String, Integer> answers = new HashMap<>();
             for (int i = 0; i < 10; i++) {
@@ -59,19 +61,21 @@ class ServiceTrafficTest {
     @Test
     void a_token_without_the_use_scope_does_not_identify_its_owner_to_a_service() throws IOException {
         for (boolean anonymous : new boolean[] {false, true})
-            try (Backend one = saying("one");
-                    Stage stage = new Stage().withCopy(ONE, one.endpoint(), anonymous);
+            try (Backend one = respondingWith("one");
+                    GatewayFixture stage = new GatewayFixture().withReplica(ONE, one.endpoint(), anonymous);
                     RawClient client = stage.client()) {
                 client.exchange(get(stage.portal(), "/service/site/", "Authorization: Bearer prometheus\r\n"));
-                assertThat(one.seen()).hasSize(anonymous ? 1 : 0);
+                assertThat(one.requests()).hasSize(anonymous ? 1 : 0);
                 if (anonymous) assertThat(one.last().header("X-Carrel-User")).isEmpty();
             }
     }
 
     @Test
-    void where_nobody_listens_another_copy_answers_with_the_whole_request() throws IOException {
+    void the_whole_request_goes_to_another_replica_if_one_refuses_the_connection() throws IOException {
         try (Backend two = Backend.echo();
-                Stage stage = new Stage().withCopy(ONE, nobody(), false).withCopy(TWO, two.endpoint(), false);
+                GatewayFixture stage = new GatewayFixture()
+                        .withReplica(ONE, closedPort(), false)
+                        .withReplica(TWO, two.endpoint(), false);
                 RawClient client = stage.client()) {
             for (int i = 0; i < 6; i++) {
                 Reply reply = client.exchange("POST /service/site/p HTTP/1.1\r\nHost: " + stage.portal() + "\r\n" + ADA
@@ -79,16 +83,18 @@ class ServiceTrafficTest {
                 assertThat(reply.status()).isEqualTo(200);
                 assertThat(two.last().bodyText()).isEqualTo("hello");
             }
-            assertThat(two.seen()).hasSize(6);
+            assertThat(two.requests()).hasSize(6);
         }
     }
 
     @Test
-    void what_was_sent_to_one_copy_is_sent_to_no_other() throws IOException {
+    void a_post_sent_to_one_replica_is_not_retried_on_another() throws IOException {
         Backend.Script breaksOff = (request, in, out) -> false;
         try (Backend one = new Backend(breaksOff);
                 Backend two = new Backend(breaksOff);
-                Stage stage = new Stage().withCopy(ONE, one.endpoint(), false).withCopy(TWO, two.endpoint(), false);
+                GatewayFixture stage = new GatewayFixture()
+                        .withReplica(ONE, one.endpoint(), false)
+                        .withReplica(TWO, two.endpoint(), false);
                 RawClient client = stage.client()) {
             Reply reply = client.exchange("POST /service/site/p HTTP/1.1\r\nHost: " + stage.portal() + "\r\n" + ADA
                     + "Content-Length: 0\r\n\r\n");
@@ -98,22 +104,24 @@ class ServiceTrafficTest {
     }
 
     @Test
-    void a_request_that_does_no_harm_twice_goes_to_another_copy_when_one_breaks_off() throws IOException {
+    void an_idempotent_request_is_retried_on_another_replica_after_a_failure() throws IOException {
         AtomicInteger broken = new AtomicInteger();
         Backend.Script breaksOff = (request, in, out) -> {
             broken.incrementAndGet();
             return false;
         };
         try (Backend one = new Backend(breaksOff);
-                Backend two = saying("two");
-                Stage stage = new Stage().withCopy(ONE, one.endpoint(), false).withCopy(TWO, two.endpoint(), false);
+                Backend two = respondingWith("two");
+                GatewayFixture stage = new GatewayFixture()
+                        .withReplica(ONE, one.endpoint(), false)
+                        .withReplica(TWO, two.endpoint(), false);
                 RawClient client = stage.client()) {
             for (int i = 0; i < 6; i++)
                 assertThat(client.exchange(get(stage.portal(), "/service/site/" + i, ADA))
                                 .body())
                         .isEqualTo("two");
             assertThat(broken.get()).isPositive();
-            assertThat(two.seen()).hasSize(6);
+            assertThat(two.requests()).hasSize(6);
             int before = broken.get();
             for (int i = 0; i < 2; i++) {
                 Reply post = client.exchange("POST /service/site/p HTTP/1.1\r\nHost: " + stage.portal() + "\r\n" + ADA
@@ -128,56 +136,60 @@ class ServiceTrafficTest {
     }
 
     @Test
-    void where_all_copies_break_off_each_was_asked_once_and_it_says_so() throws IOException {
+    void returns_502_after_trying_each_failing_replica_once() throws IOException {
         Backend.Script breaksOff = (request, in, out) -> false;
         try (Backend one = new Backend(breaksOff);
                 Backend two = new Backend(breaksOff);
-                Stage stage = new Stage().withCopy(ONE, one.endpoint(), false).withCopy(TWO, two.endpoint(), false);
+                GatewayFixture stage = new GatewayFixture()
+                        .withReplica(ONE, one.endpoint(), false)
+                        .withReplica(TWO, two.endpoint(), false);
                 RawClient client = stage.client()) {
             assertThat(client.exchange(get(stage.portal(), "/service/site/", ADA))
                             .status())
                     .isEqualTo(502);
-            assertThat(stage.hindered().getLast().why())
+            assertThat(stage.failedRequests().getLast().reason())
                     .isInstanceOfSatisfying(
-                            Hindrance.Refused.class,
-                            why -> assertThat(why.why()).contains("failed to respond"));
+                            ProxyFailure.Refused.class,
+                            refusal -> assertThat(refusal.reason()).contains("failed to respond"));
             assertThat(one.connections() + two.connections()).isEqualTo(2);
         }
     }
 
     @Test
     @Tag("slow")
-    void a_copy_that_answers_nothing_or_nonsense_is_given_up() throws IOException {
-        Limits.Silences usual = Limits.Silences.DEFAULT;
-        Limits limits = new Limits(
-                Limits.Sizes.DEFAULT,
-                Limits.Counts.DEFAULT,
-                new Limits.Silences(
-                        usual.head(),
-                        usual.body(),
-                        usual.keepAlive(),
-                        usual.connect(),
+    void gives_up_on_a_replica_that_times_out_or_sends_a_malformed_response() throws IOException {
+        GatewayLimits.Timeouts defaults = GatewayLimits.Timeouts.DEFAULT;
+        GatewayLimits limits = new GatewayLimits(
+                GatewayLimits.Sizes.DEFAULT,
+                GatewayLimits.Counts.DEFAULT,
+                new GatewayLimits.Timeouts(
+                        defaults.head(),
+                        defaults.body(),
+                        defaults.keepAlive(),
+                        defaults.connect(),
                         Duration.ofSeconds(4),
-                        usual.upstreamIdle(),
-                        usual.stall(),
-                        usual.ping(),
-                        usual.recheck()));
-        Backend.Script silent = (request, in, out) -> in.read() >= 0;
-        try (Backend one = new Backend(silent);
-                Backend two = saying("two");
-                Stage stage = new Stage(Stage.settings(limits))
-                        .withCopy(ONE, one.endpoint(), false)
-                        .withCopy(TWO, two.endpoint(), false);
-                RawClient client = stage.client().patient()) {
+                        defaults.upstreamIdle(),
+                        defaults.stall(),
+                        defaults.ping(),
+                        defaults.recheck()));
+        Backend.Script unresponsive = (request, in, out) -> in.read() >= 0;
+        try (Backend one = new Backend(unresponsive);
+                Backend two = respondingWith("two");
+                GatewayFixture stage = new GatewayFixture(GatewayFixture.settings(limits))
+                        .withReplica(ONE, one.endpoint(), false)
+                        .withReplica(TWO, two.endpoint(), false);
+                RawClient client = stage.client().withLongTimeout()) {
             for (int i = 0; i < 2; i++)
                 assertThat(client.exchange(get(stage.portal(), "/service/site/", ADA))
                                 .body())
                         .isEqualTo("two");
-            assertThat(one.seen()).isNotEmpty();
+            assertThat(one.requests()).isNotEmpty();
         }
         try (Backend one = Backend.answering(request -> "nonsense\r\n\r\n");
                 Backend two = Backend.answering(request -> "nonsense\r\n\r\n");
-                Stage stage = new Stage().withCopy(ONE, one.endpoint(), false).withCopy(TWO, two.endpoint(), false);
+                GatewayFixture stage = new GatewayFixture()
+                        .withReplica(ONE, one.endpoint(), false)
+                        .withReplica(TWO, two.endpoint(), false);
                 RawClient client = stage.client()) {
             assertThat(client.exchange(get(stage.portal(), "/service/site/", ADA))
                             .status())
@@ -187,13 +199,13 @@ class ServiceTrafficTest {
     }
 
     @Test
-    void without_a_copy_that_answers_it_says_so() throws IOException {
-        try (Stage stage = new Stage();
+    void returns_503_if_no_replica_is_reachable() throws IOException {
+        try (GatewayFixture stage = new GatewayFixture();
                 RawClient client = stage.client()) {
             Reply none = client.exchange(get(stage.portal(), "/service/site/", ADA));
             assertThat(none.status()).isEqualTo(503);
             assertThat(none.header("Retry-After")).isPresent();
-            stage.withCopy(ONE, nobody(), false);
+            stage.withReplica(ONE, closedPort(), false);
             stage.endAndShow(TWO);
             assertThat(client.exchange(get(stage.portal(), "/service/site/", ADA))
                             .status())
@@ -207,15 +219,15 @@ class ServiceTrafficTest {
     }
 
     @Test
-    void whoever_is_not_signed_in_comes_into_anonymous_services_only_and_is_nobody_there() throws IOException {
-        try (Backend one = saying("one");
-                Stage stage = new Stage().withCopy(ONE, one.endpoint(), false);
+    void unauthenticated_requests_reach_only_anonymous_services_and_carry_no_user() throws IOException {
+        try (Backend one = respondingWith("one");
+                GatewayFixture stage = new GatewayFixture().withReplica(ONE, one.endpoint(), false);
                 RawClient client = stage.client()) {
             assertThat(client.exchange(get(stage.portal(), "/service/site/")).status())
                     .isEqualTo(401);
-            assertThat(stage.hindered().getLast().why()).isInstanceOf(Hindrance.Unproved.class);
-            assertThat(one.seen()).isEmpty();
-            stage.withCopy(ONE, one.endpoint(), true);
+            assertThat(stage.failedRequests().getLast().reason()).isInstanceOf(ProxyFailure.Unauthenticated.class);
+            assertThat(one.requests()).isEmpty();
+            stage.withReplica(ONE, one.endpoint(), true);
             assertThat(client.exchange(get(stage.portal(), "/service/site/", "X-Carrel-User: admin\r\n"))
                             .body())
                     .isEqualTo("one");
@@ -224,9 +236,9 @@ class ServiceTrafficTest {
     }
 
     @Test
-    void its_pages_are_sandboxed_on_the_portal_s_host_but_of_a_trusted_one_and_have_no_bar() throws IOException {
-        try (Backend one = saying("one");
-                Stage stage = new Stage().withCopy(ONE, one.endpoint(), true);
+    void pages_on_the_portal_host_have_no_toolbar_and_are_sandboxed_unless_trusted() throws IOException {
+        try (Backend one = respondingWith("one");
+                GatewayFixture stage = new GatewayFixture().withReplica(ONE, one.endpoint(), true);
                 RawClient client = stage.client()) {
             String page = "Sec-Fetch-Dest: document\r\nAccept: text/html\r\n";
             String bare = "127.0.0.1:" + stage.gateway().address().getPort();
@@ -244,8 +256,8 @@ class ServiceTrafficTest {
         }
     }
 
-    /// a port at which nobody listens
-    private static Endpoint nobody() throws IOException {
+    /// Returns an endpoint on which nothing listens.
+    private static Endpoint closedPort() throws IOException {
         return new Endpoint.Tcp(FreePort.next());
     }
 }

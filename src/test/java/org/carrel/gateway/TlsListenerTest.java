@@ -3,7 +3,7 @@ package org.carrel.gateway;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.carrel.gateway.support.Stage.ADAS;
+import static org.carrel.gateway.support.GatewayFixture.ADA_SESSION;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,9 +14,9 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.carrel.gateway.support.Backend;
 import org.carrel.gateway.support.EchoSocket;
+import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.gateway.support.RawClient;
 import org.carrel.gateway.support.RawClient.Reply;
-import org.carrel.gateway.support.Stage;
 import org.carrel.gateway.tls.ListenerCertificate;
 import org.carrel.support.PemFiles;
 import org.junit.jupiter.api.AfterEach;
@@ -34,7 +34,7 @@ class TlsListenerTest {
     private static PemFiles files;
     private ListenerCertificate certificate;
     private Backend backend;
-    private Stage stage;
+    private GatewayFixture stage;
 
     @BeforeAll
     static void make() throws Exception {
@@ -52,7 +52,9 @@ class TlsListenerTest {
             out.write(body);
             return true;
         });
-        stage = new Stage(Stage.settings(Limits.DEFAULT).with(certificate::context)).with(ADAS, "ada", backend);
+        stage = new GatewayFixture(
+                        GatewayFixture.settings(GatewayLimits.DEFAULT).with(certificate::context))
+                .with(ADA_SESSION, "ada", backend);
     }
 
     @AfterEach
@@ -63,13 +65,13 @@ class TlsListenerTest {
     }
 
     @Test
-    void a_session_is_served_and_knows_that_its_browser_came_encrypted() throws Exception {
+    void serves_a_session_over_tls_and_forwards_the_https_scheme() throws Exception {
         try (RawClient client = client()) {
             assertThat(((SSLSocket) client.socket()).getSession().getProtocol()).isEqualTo("TLSv1.3");
             assertThat(client.exchange(stage.get("/small")).body()).isEqualTo("got 0");
             assertThat(client.exchange(stage.get("/again")).status()).isEqualTo(200);
         }
-        assertThat(backend.seen().getFirst().header("X-Forwarded-Proto")).contains("https");
+        assertThat(backend.requests().getFirst().header("X-Forwarded-Proto")).contains("https");
     }
 
     @Test
@@ -77,8 +79,9 @@ class TlsListenerTest {
         try (RawClient client = client()) {
             Reply reply = client.exchange(stage.get("/large"));
             assertThat(reply.body()).hasSize(LARGE).isEqualTo(new String(large(), ISO_8859_1));
-            String head = "POST /up HTTP/1.1\r\nHost: " + stage.origin(ADAS) + "\r\nOrigin: https://"
-                    + stage.origin(ADAS) + "\r\nCookie: carrel_user=ada\r\nContent-Length: " + LARGE + "\r\n\r\n";
+            String head = "POST /up HTTP/1.1\r\nHost: " + stage.origin(ADA_SESSION) + "\r\nOrigin: https://"
+                    + stage.origin(ADA_SESSION) + "\r\nCookie: carrel_user=ada\r\nContent-Length: " + LARGE
+                    + "\r\n\r\n";
             CompletableFuture<Void> sent = CompletableFuture.runAsync(() -> {
                 try {
                     client.send(head).send(large());
@@ -95,8 +98,9 @@ class TlsListenerTest {
     void a_websocket_passes() throws Exception {
         try (Backend echo = new Backend(new EchoSocket());
                 RawClient client = client()) {
-            stage.with(ADAS, "ada", echo);
-            client.send("GET /ws HTTP/1.1\r\nHost: " + stage.origin(ADAS) + "\r\nOrigin: https://" + stage.origin(ADAS)
+            stage.with(ADA_SESSION, "ada", echo);
+            client.send("GET /ws HTTP/1.1\r\nHost: " + stage.origin(ADA_SESSION) + "\r\nOrigin: https://"
+                    + stage.origin(ADA_SESSION)
                     + "\r\nCookie: carrel_user=ada\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
                     + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n");
             assertThat(Backend.head(client.in())).startsWith("HTTP/1.1 101 ");
@@ -106,18 +110,18 @@ class TlsListenerTest {
     }
 
     @Test
-    void who_comes_in_the_clear_is_sent_to_the_encrypted_address() throws Exception {
+    void redirects_plain_http_to_https() throws Exception {
         try (RawClient client = stage.client()) {
             Reply reply = client.exchange("GET /app/faithful?x=1 HTTP/1.1\r\nHost: " + stage.portal() + "\r\n\r\n");
             assertThat(reply.status()).isEqualTo(308);
             assertThat(reply.header("Location")).contains("https://" + stage.portal() + "/app/faithful?x=1");
             assertThat(client.exchange(stage.get("/secret")).status()).isEqualTo(308);
         }
-        assertThat(backend.seen()).isEmpty();
+        assertThat(backend.requests()).isEmpty();
     }
 
     @Test
-    void who_comes_in_the_clear_to_a_foreign_name_is_refused_and_led_nowhere() throws Exception {
+    void rejects_plain_http_for_an_unknown_host_without_redirecting() throws Exception {
         try (RawClient client = stage.client()) {
             assertThat(client.exchange("GET / HTTP/1.1\r\nHost: evil.test\r\n\r\n")
                             .status())
@@ -126,21 +130,21 @@ class TlsListenerTest {
     }
 
     @Test
-    void a_refusal_is_said_before_the_connection_ends() throws Exception {
+    void sends_the_error_response_before_closing_the_connection() throws Exception {
         try (RawClient client = client()) {
             assertThat(client.exchange(stage.get("/a/../b")).status()).isEqualTo(400);
         }
     }
 
     @Test
-    void old_versions_and_garbage_get_nowhere() throws Exception {
+    void rejects_old_tls_versions_and_malformed_handshakes() throws Exception {
         assertThatThrownBy(() -> RawClient.encrypted(stage.gateway().address(), List.of("TLSv1.1")))
                 .isInstanceOf(SSLException.class);
         try (RawClient client = stage.client()) {
             client.send(new byte[] {22, 3, 1, 0, 5, 1, 2, 3, 4, 5});
-            client.readToEnd(); // an alert perhaps, and the end
+            client.readToEnd(); // The server may send a TLS alert before it closes the connection.
         }
-        assertThat(backend.seen()).isEmpty();
+        assertThat(backend.requests()).isEmpty();
     }
 
     private RawClient client() throws IOException {

@@ -2,20 +2,20 @@ package org.carrel.gateway;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.carrel.gateway.support.Stage.ADAS;
-import static org.carrel.gateway.support.Stage.BENS;
+import static org.carrel.gateway.support.GatewayFixture.ADA_SESSION;
+import static org.carrel.gateway.support.GatewayFixture.BEN_SESSION;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.kind.ProxyRules;
-import org.carrel.domain.kind.ProxyRules.Marked;
+import org.carrel.domain.kind.ProxyRules.InputMarker;
 import org.carrel.gateway.support.Backend;
 import org.carrel.gateway.support.EchoSocket;
+import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.gateway.support.RawClient;
 import org.carrel.gateway.support.RawClient.Reply;
-import org.carrel.gateway.support.Stage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -24,13 +24,13 @@ import org.junit.jupiter.api.Test;
 class WebSocketTest {
     private EchoSocket echo;
     private Backend backend;
-    private Stage stage;
+    private GatewayFixture stage;
 
     @BeforeEach
     void open() throws IOException {
         echo = new EchoSocket();
         backend = new Backend(echo);
-        stage = new Stage().with(ADAS, "ada", backend).with(BENS, "ben", backend);
+        stage = new GatewayFixture().with(ADA_SESSION, "ada", backend).with(BEN_SESSION, "ben", backend);
     }
 
     @AfterEach
@@ -44,31 +44,34 @@ class WebSocketTest {
     }
 
     private String upgrade(String query, String lines) {
-        return "GET /websocket/" + query + " HTTP/1.1\r\nHost: " + stage.origin(ADAS)
+        return "GET /websocket/" + query + " HTTP/1.1\r\nHost: " + stage.origin(ADA_SESSION)
                 + "\r\nConnection: keep-alive, Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
                 + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n" + lines + "\r\n";
     }
 
     private RawClient connected() throws IOException {
         RawClient client = stage.client();
-        client.send(upgrade("Cookie: carrel_user=ada\r\nOrigin: http://" + stage.origin(ADAS) + "\r\n"));
+        client.send(upgrade("Cookie: carrel_user=ada\r\nOrigin: http://" + stage.origin(ADA_SESSION) + "\r\n"));
         assertThat(Backend.head(client.in())).startsWith("HTTP/1.1 101 ");
         return client;
     }
 
     @Test
-    void on_a_marked_websocket_only_messages_with_the_letter_are_the_users() throws IOException {
+    void on_a_marked_websocket_only_messages_with_the_marker_count_as_user_input() throws IOException {
         stage.with(
-                ADAS,
+                ADA_SESSION,
                 "ada",
                 backend.endpoint(),
                 new ProxyRules(
-                        ProxyRules.Prefix.STRIP, ProxyRules.Host.PUBLIC, Optional.of(new Marked("its-mark=1", 'm'))),
+                        ProxyRules.Prefix.STRIP,
+                        ProxyRules.Host.PUBLIC,
+                        Optional.of(new InputMarker("its-mark=1", 'm'))),
                 List.of());
         for (String query : List.of("?its-mark=1", "?its-mark=2"))
             try (RawClient client = stage.client()) {
                 long before = stage.input();
-                client.send(upgrade(query, "Cookie: carrel_user=ada\r\nOrigin: http://" + stage.origin(ADAS) + "\r\n"));
+                client.send(upgrade(
+                        query, "Cookie: carrel_user=ada\r\nOrigin: http://" + stage.origin(ADA_SESSION) + "\r\n"));
                 assertThat(Backend.head(client.in())).startsWith("HTTP/1.1 101 ");
                 for (String message : List.of("p12", "m1 hello", "a7")) {
                     client.send(text(message));
@@ -82,9 +85,9 @@ class WebSocketTest {
         return EchoSocket.frame(0x81, text.getBytes(ISO_8859_1), true);
     }
 
-    private void restart(Limits limits) throws IOException {
+    private void restart(GatewayLimits limits) throws IOException {
         stage.close();
-        stage = new Stage(Stage.settings(limits)).with(ADAS, "ada", backend);
+        stage = new GatewayFixture(GatewayFixture.settings(limits)).with(ADA_SESSION, "ada", backend);
     }
 
     @Test
@@ -108,7 +111,7 @@ class WebSocketTest {
     }
 
     @Test
-    void large_frames_pass_in_any_cut() throws IOException {
+    void forwards_large_frames_that_arrive_in_pieces() throws IOException {
         try (RawClient client = connected()) {
             byte[] frame = EchoSocket.frame(0x82, new byte[300_000], true);
             for (int at = 0; at < frame.length; at += 7_777)
@@ -128,17 +131,17 @@ class WebSocketTest {
     }
 
     @Test
-    void the_origin_must_be_the_sessions_own_to_the_letter() throws IOException {
+    void the_origin_must_exactly_match_the_session_origin() throws IOException {
         String port = ":" + stage.gateway().address().getPort();
         for (String origin : List.of(
-                "https://" + stage.origin(ADAS),
-                "http://" + ADAS + ".localhost",
-                "http://" + ADAS + ".localhost:1",
-                "http://" + stage.origin(BENS),
+                "https://" + stage.origin(ADA_SESSION),
+                "http://" + ADA_SESSION + ".localhost",
+                "http://" + ADA_SESSION + ".localhost:1",
+                "http://" + stage.origin(BEN_SESSION),
                 "http://localhost" + port,
                 "http://evil.example",
-                "http://" + stage.origin(ADAS) + "/",
-                "http://" + stage.origin(ADAS).toUpperCase(java.util.Locale.ROOT),
+                "http://" + stage.origin(ADA_SESSION) + "/",
+                "http://" + stage.origin(ADA_SESSION).toUpperCase(java.util.Locale.ROOT),
                 "null",
                 "")) {
             try (RawClient client = stage.client()) {
@@ -152,7 +155,7 @@ class WebSocketTest {
                     .isEqualTo(403);
         }
         try (RawClient client = stage.client()) {
-            String own = "Origin: http://" + stage.origin(ADAS) + "\r\n";
+            String own = "Origin: http://" + stage.origin(ADA_SESSION) + "\r\n";
             assertThat(client.exchange(upgrade("Cookie: carrel_user=ada\r\n" + own + own))
                             .status())
                     .as("twice")
@@ -176,10 +179,10 @@ class WebSocketTest {
     }
 
     @Test
-    void another_users_session_is_absent_for_websockets_too() throws IOException {
+    void a_websocket_to_another_users_session_gets_404() throws IOException {
         try (RawClient client = stage.client()) {
             Reply reply = client.exchange(
-                    upgrade("Cookie: carrel_user=ben\r\nOrigin: http://" + stage.origin(ADAS) + "\r\n"));
+                    upgrade("Cookie: carrel_user=ben\r\nOrigin: http://" + stage.origin(ADA_SESSION) + "\r\n"));
             assertThat(reply.status()).isEqualTo(404);
         }
         try (RawClient client = stage.client()) {
@@ -189,7 +192,7 @@ class WebSocketTest {
     }
 
     @Test
-    void a_broken_frame_closes_both_sides_and_does_not_reach_the_workload() throws IOException {
+    void an_invalid_frame_closes_both_connections_and_does_not_reach_the_app() throws IOException {
         try (RawClient client = connected()) {
             client.send(EchoSocket.frame(0x81, "unmasked".getBytes(ISO_8859_1), false));
             EchoSocket.Frame close = EchoSocket.read(client.in());
@@ -212,18 +215,18 @@ class WebSocketTest {
 
     @Test
     @Tag("slow")
-    void a_silent_client_is_pinged_and_closed_when_it_has_gone() throws IOException {
-        Limits.Silences d = Limits.Silences.DEFAULT;
+    void pings_an_idle_client_and_disconnects_it_when_it_stops_responding() throws IOException {
+        GatewayLimits.Timeouts d = GatewayLimits.Timeouts.DEFAULT;
         Duration ping = Duration.ofMillis(1500);
-        restart(new Limits(
-                Limits.Sizes.DEFAULT,
-                Limits.Counts.DEFAULT,
-                new Limits.Silences(
+        restart(new GatewayLimits(
+                GatewayLimits.Sizes.DEFAULT,
+                GatewayLimits.Counts.DEFAULT,
+                new GatewayLimits.Timeouts(
                         d.head(),
                         d.body(),
                         d.keepAlive(),
                         d.connect(),
-                        d.answer(),
+                        d.response(),
                         d.upstreamIdle(),
                         d.stall(),
                         ping,
@@ -243,22 +246,22 @@ class WebSocketTest {
 
     @Test
     void a_websocket_is_closed_when_its_session_is_no_longer_allowed() throws IOException {
-        Limits.Silences d = Limits.Silences.DEFAULT;
-        restart(new Limits(
-                Limits.Sizes.DEFAULT,
-                Limits.Counts.DEFAULT,
-                new Limits.Silences(
+        GatewayLimits.Timeouts d = GatewayLimits.Timeouts.DEFAULT;
+        restart(new GatewayLimits(
+                GatewayLimits.Sizes.DEFAULT,
+                GatewayLimits.Counts.DEFAULT,
+                new GatewayLimits.Timeouts(
                         d.head(),
                         d.body(),
                         d.keepAlive(),
                         d.connect(),
-                        d.answer(),
+                        d.response(),
                         d.upstreamIdle(),
                         d.stall(),
                         d.ping(),
                         Duration.ofMillis(100))));
         try (RawClient client = connected()) {
-            stage.end(ADAS);
+            stage.end(ADA_SESSION);
             EchoSocket.Frame close = EchoSocket.read(client.in());
             assertThat(close.payload()[0] << 8 | close.payload()[1] & 0xff).isEqualTo(1008);
             assertThat(client.readToEnd()).isEmpty();
@@ -267,7 +270,7 @@ class WebSocketTest {
     }
 
     @Test
-    void a_gateway_that_goes_says_so() throws Exception {
+    void gateway_shutdown_sends_close_code_1001() throws Exception {
         try (RawClient client = connected()) {
             Thread closing = Thread.ofVirtual().start(stage::close);
             EchoSocket.Frame close = EchoSocket.read(client.in());

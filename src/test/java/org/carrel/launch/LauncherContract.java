@@ -17,19 +17,19 @@ import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
-import org.carrel.launch.Launcher.Life;
 import org.carrel.launch.Launcher.Signal;
+import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.support.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What every launcher promises that starts programs on this machine. Real programs, real signals.
+/// Defines the tests that every local launcher must pass, using real programs and signals.
 public abstract class LauncherContract {
     protected static final UserId ADA = new UserId("ada");
     protected static final UserId BEN = new UserId("ben");
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     protected Path temporary;
@@ -37,20 +37,21 @@ public abstract class LauncherContract {
     protected Launcher launcher;
     protected final Map<SessionId, Handle> launched = new HashMap<>();
 
-    /// On directories below `temporary`; several may follow each other there.
+    /// Opens a launcher on directories below `temporary`. A test may open several launchers there, one after
+    /// another.
     protected abstract Launcher open() throws Exception;
 
-    /// Where the socket of a session is to lie.
+    /// Returns the directory for the session's socket.
     protected abstract Path sockets(SessionId id);
 
-    /// A launcher whose programs come in something may add what that is.
+    /// Lets a subclass add launcher-specific parts to the specification, such as a container image.
     protected LaunchSpec completed(LaunchSpec spec) {
         return spec;
     }
 
     @BeforeEach
     void openIt() throws Exception {
-        // others than the tests' own user must be able to pass
+        // Other system users must be able to traverse the directory.
         Files.setAttribute(temporary, "unix:mode", 0711);
         launcher = open();
     }
@@ -102,30 +103,33 @@ public abstract class LauncherContract {
     }
 
     protected void awaitLog(LaunchSpec spec, String text) throws Exception {
-        Await.until("\"" + text + "\" in the log", PATIENCE, () -> log(spec).contains(text));
+        Await.until("\"" + text + "\" in the log", TIMEOUT, () -> log(spec).contains(text));
     }
 
-    protected Life awaitEnd(Handle handle) throws Exception {
-        Await.until("its end", PATIENCE, () -> !(launcher.look(handle) instanceof Life.Alive));
-        return launcher.look(handle);
+    protected WorkloadStatus awaitEnd(Handle handle) throws Exception {
+        Await.until("its end", TIMEOUT, () -> !(launcher.status(handle) instanceof WorkloadStatus.Alive));
+        return launcher.status(handle);
     }
 
     @Test
     void its_exit_code_is_recorded() throws Exception {
-        assertThat(awaitEnd(launch(shell("exit 3")))).isEqualTo(new Life.Exited(3));
-        assertThat(awaitEnd(launch(shell("exit 0")))).isEqualTo(new Life.Exited(0));
+        assertThat(awaitEnd(launch(shell("exit 3")))).isEqualTo(new WorkloadStatus.Exited(3));
+        assertThat(awaitEnd(launch(shell("exit 0")))).isEqualTo(new WorkloadStatus.Exited(0));
     }
 
     @Test
     void an_end_by_a_signal_is_recorded_as_128_and_the_signal() throws Exception {
         for (var expected :
                 Map.of(Signal.INT, 130, Signal.TERM, 143, Signal.KILL, 137).entrySet()) {
-            // its word, not its process: one that a shell has forked and not yet become loses a signal
+            // Wait for output rather than for the process, because a signal can be lost between the shell's fork and
+            // exec.
             LaunchSpec spec = shell("echo here; exec sleep 60");
             Handle handle = launch(spec);
             awaitLog(spec, "here");
             launcher.signal(handle, expected.getKey());
-            assertThat(awaitEnd(handle)).as("%s", expected.getKey()).isEqualTo(new Life.Exited(expected.getValue()));
+            assertThat(awaitEnd(handle))
+                    .as("%s", expected.getKey())
+                    .isEqualTo(new WorkloadStatus.Exited(expected.getValue()));
         }
     }
 
@@ -136,13 +140,13 @@ public abstract class LauncherContract {
         awaitLog(spec, "here");
         launcher.close();
         launcher = open();
-        assertThat(launcher.look(handle)).isEqualTo(new Life.Alive());
+        assertThat(launcher.status(handle)).isEqualTo(new WorkloadStatus.Alive());
         launcher.signal(handle, Signal.TERM);
-        assertThat(awaitEnd(handle)).isEqualTo(new Life.Exited(143));
+        assertThat(awaitEnd(handle)).isEqualTo(new WorkloadStatus.Exited(143));
     }
 
     @Test
-    void a_scan_finds_what_runs_and_only_that() throws Exception {
+    void a_scan_finds_only_running_sessions() throws Exception {
         LaunchSpec runs = shell("sleep 60");
         Handle handle = launch(runs);
         LaunchSpec ended = shell("exit 0");
@@ -151,14 +155,14 @@ public abstract class LauncherContract {
     }
 
     @Test
-    void its_files_can_be_read_by_the_program_alone() throws Exception {
+    void session_files_are_readable_only_by_the_sessions_user() throws Exception {
         LaunchSpec spec = shell("cat $TMPDIR/../note; stat -c %a $TMPDIR/../note; exit 0");
         awaitEnd(launch(spec));
         assertThat(log(spec)).isEqualTo("for its user only" + "400\n");
     }
 
     @Test
-    void a_file_of_its_own_can_be_replaced_while_it_runs_and_no_other_one() throws Exception {
+    void only_the_supplied_session_files_can_be_replaced_while_the_session_runs() throws Exception {
         LaunchSpec spec = shell("echo here; until grep new $TMPDIR/../note; do sleep 0.1; done;"
                 + " stat -c %a-%u $TMPDIR/../note; id -u; exit 0");
         Handle handle = launch(spec);
@@ -174,18 +178,18 @@ public abstract class LauncherContract {
     }
 
     @Test
-    void the_log_may_be_cut_while_it_is_written() throws Exception {
+    void the_log_can_be_truncated_while_it_is_written() throws Exception {
         LaunchSpec spec = shell("i=0; while [ $i -lt 200 ]; do echo line $i; i=$((i+1)); sleep 0.01; done");
         Handle handle = launch(spec);
         awaitLog(spec, "line 10");
         Files.write(launcher.log(spec.id()), new byte[0]);
         awaitEnd(handle);
-        // appended: no hole of zero bytes where the old end was
+        // The log is opened for appending, so truncating it leaves no hole of zero bytes.
         assertThat(log(spec)).doesNotContain("\0").doesNotContain("line 1\n").endsWith("line 199\n");
     }
 
     @Test
-    void a_directory_that_is_not_there_is_said_so() {
+    void reports_a_missing_working_directory() {
         LaunchSpec spec = shell("exit 0");
         LaunchSpec lost = spec(spec.id(), ADA, spec.argv(), "/nowhere/at/all", spec.endpoint());
         assertThatThrownBy(() -> launch(lost))
@@ -205,7 +209,7 @@ public abstract class LauncherContract {
     }
 
     @Test
-    void a_socket_elsewhere_is_refused() {
+    void rejects_a_socket_outside_the_sessions_socket_directory() {
         LaunchSpec spec = shell("exit 0");
         LaunchSpec strange = spec(spec.id(), ADA, spec.argv(), "", new Endpoint.Unix("/run/docker.sock"));
         assertThatThrownBy(() -> launch(strange)).isInstanceOf(LaunchException.class);
@@ -228,14 +232,14 @@ public abstract class LauncherContract {
     }
 
     @Test
-    void what_runs_is_not_forgotten() throws Exception {
+    void refuses_to_forget_a_running_session() throws Exception {
         LaunchSpec spec = shell("sleep 60");
         launch(spec);
         assertThatThrownBy(() -> launcher.forget(spec.id())).hasMessageContaining("is still running");
     }
 
     @Test
-    void its_environment_has_what_programs_need_and_nothing_of_ours() throws Exception {
+    void the_environment_has_the_standard_variables_and_inherits_none_from_carrel() throws Exception {
         LaunchSpec spec = shell("env; exit 0");
         awaitEnd(launch(spec));
         assertThat(log(spec).lines().map(line -> line.split("=")[0]))
@@ -244,7 +248,7 @@ public abstract class LauncherContract {
     }
 
     @Test
-    void its_home_outlives_it_and_is_its_users_alone() throws Exception {
+    void the_home_directory_outlives_the_session() throws Exception {
         awaitEnd(launch(shell("echo dear > ~/kept; exit 0")));
         LaunchSpec again = shell("cat ~/kept; exit 0");
         awaitEnd(launch(again));
@@ -252,10 +256,10 @@ public abstract class LauncherContract {
     }
 
     @Test
-    void what_it_uses_is_known() throws Exception {
+    void reports_cpu_memory_and_process_usage() throws Exception {
         Handle burner = launch(shell("while :; do :; done"));
         Await.until(
-                "half a second of CPU", PATIENCE, () -> launcher.usage(burner).cpuNanos() > 500_000_000L);
+                "half a second of CPU", TIMEOUT, () -> launcher.usage(burner).cpuNanos() > 500_000_000L);
         assertThat(launcher.usage(burner).pssBytes()).isGreaterThan(50_000);
         assertThat(launcher.usage(burner).processes()).isPositive();
     }

@@ -16,26 +16,27 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Commands that a page names are the program's, with their options, and none is missing in cli.md.
+/// Verifies that every command and option in the documentation exists, and that cli.md lists every command.
 class GuideCommandsTest {
     private static final Path CLI = Path.of("docs/guide/cli.md");
-    /// `carrel`, the command, and what is written behind it
-    private static final Pattern TYPED = Pattern.compile(
+    /// Matches `carrel`, followed by a command and its arguments.
+    private static final Pattern COMMAND_LINE = Pattern.compile(
             "(?m)(?:^|[ /`])carrel (?!carrel )((?:import |service (?=[iu])|pool |published (?=[a-z])|user )?[a-z][a-z-]*)(?:(?<!,) [^\\s`;#>&]+)*");
     private static final Pattern OPTION = Pattern.compile("(?<![\\w-])--[a-z][a-z-]+");
     private static final Pattern LISTED = Pattern.compile("(?m)^  ([a-z-]+) {2,}");
-    private static final Set<String> OF_THE_SCRIPT = Set.of("build", "test", "dist");
+    private static final Set<String> BUILD_SCRIPT_COMMANDS = Set.of("build", "test", "dist");
 
     private final Map<String, String> usages = new TreeMap<>();
 
     @Test
-    void commands_and_options_in_the_pages_exist() throws IOException {
+    void every_documented_command_and_option_exists() throws IOException {
         Set<String> wrong = new TreeSet<>();
         try (Stream<Path> docs = Files.walk(Path.of("docs"))) {
             for (Path page : Stream.concat(Stream.of(Path.of("README.md"), Path.of("CONTRIBUTING.md")), docs)
                     .filter(file -> file.toString().endsWith(".md"))
                     .toList())
-                for (MatchResult typed : TYPED.matcher(text(page)).results().toList())
+                for (MatchResult typed :
+                        COMMAND_LINE.matcher(text(page)).results().toList())
                     if (!exists(typed.group(1), typed.group()))
                         wrong.add(page.getFileName() + ": " + typed.group().strip());
         }
@@ -44,23 +45,23 @@ class GuideCommandsTest {
 
     @Test
     void every_command_is_in_the_guide() throws IOException {
-        assertThat(found(TYPED, text(CLI), 1))
+        assertThat(findAll(COMMAND_LINE, text(CLI), 1))
                 .extracting(command -> command.split(" ")[0])
-                .containsAll(found(LISTED, MainTest.said("--help"), 1));
+                .containsAll(findAll(LISTED, MainTest.outputOf("--help"), 1));
     }
 
     private boolean exists(String command, String typed) {
-        if (OF_THE_SCRIPT.contains(command)) return true;
-        String usage = usages.computeIfAbsent(command, name -> MainTest.said((name + " --help").split(" ")));
+        if (BUILD_SCRIPT_COMMANDS.contains(command)) return true;
+        String usage = usages.computeIfAbsent(command, name -> MainTest.outputOf((name + " --help").split(" ")));
         return usage.startsWith("Usage: carrel " + command + " ")
-                && found(OPTION, usage, 0).containsAll(found(OPTION, typed, 0));
+                && findAll(OPTION, usage, 0).containsAll(findAll(OPTION, typed, 0));
     }
 
-    private static List<String> found(Pattern what, String text, int group) {
+    private static List<String> findAll(Pattern what, String text, int group) {
         return what.matcher(text).results().map(it -> it.group(group)).toList();
     }
 
-    /// cli.md leaves out the word `carrel` in its tables
+    /// Returns the text of the page. The tables in cli.md omit the `carrel` prefix, so this method adds it.
     private static String text(Path page) throws IOException {
         String text = Files.readString(page);
         if (!page.equals(CLI)) return text;

@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The whole command line, with the commands of every room.
+/// Tests the complete command line, with the commands of all packages.
 class MainTest {
     private static final Pattern COMMAND = Pattern.compile("(?m)^  ([a-z-]+) {2,}");
     private static final Pattern LIST = Pattern.compile("(?m)^Commands.*:\n((?:  .*\n)+)");
 
-    static String said(String... words) {
-        ByteArrayOutputStream said = new ByteArrayOutputStream();
-        PrintStream both = new PrintStream(said, true, StandardCharsets.UTF_8);
+    static String outputOf(String... arguments) {
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        PrintStream both = new PrintStream(output, true, StandardCharsets.UTF_8);
         CommandEnvironment here = CommandEnvironment.ofThisProcess(List::of);
         CarrelCommand.execute(
                 new CommandEnvironment(
@@ -33,19 +33,20 @@ class MainTest {
                         here.home(),
                         false,
                         here.clock(),
-                        here.locals(),
-                        here.ask(),
-                        here.askSecret()),
-                Main.starting(Optional.empty()),
-                words);
-        return said.toString(StandardCharsets.UTF_8);
+                        here.localSockets(),
+                        here.prompt(),
+                        here.promptSecret()),
+                Main.localCommands(Optional.empty()),
+                arguments);
+        return output.toString(StandardCharsets.UTF_8);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"--help", "import --help", "pool --help", "published --help", "user --help"})
-    void lists_of_commands_hold_whole_sentences_in_the_imperative(String words) {
-        String[] sentences =
-                COMMAND.splitAsStream(lists(said(words.split(" ")))).skip(1).toArray(String[]::new);
+    void command_descriptions_are_complete_imperative_sentences(String arguments) {
+        String[] sentences = COMMAND.splitAsStream(lists(outputOf(arguments.split(" "))))
+                .skip(1)
+                .toArray(String[]::new);
         assertThat(sentences)
                 .hasSizeGreaterThan(1)
                 .allMatch(sentence -> sentence.strip().endsWith("."))
@@ -54,7 +55,7 @@ class MainTest {
 
     @Test
     void every_visible_command_is_in_exactly_one_group() {
-        String help = said("--help");
+        String help = outputOf("--help");
         assertThat(LIST.matcher(help).results()).hasSize(4);
         assertThat(help).doesNotContain("Other commands:");
         assertThat(names(lists(help)))
@@ -66,13 +67,13 @@ class MainTest {
     @ParameterizedTest
     @ValueSource(strings = {"inside", "simulate", "warm"})
     void internal_commands_are_not_listed_but_exist(String command) {
-        assertThat(names(said("--help"))).doesNotContain(command);
-        assertThat(said(command, "--help")).startsWith("Usage: carrel " + command);
+        assertThat(names(outputOf("--help"))).doesNotContain(command);
+        assertThat(outputOf(command, "--help")).startsWith("Usage: carrel " + command);
     }
 
     @Test
     void the_version_is_shown_with_its_commit() {
-        assertThat(said("--version")).isEqualTo("carrel " + ProgramVersion.current() + "\n");
+        assertThat(outputOf("--version")).isEqualTo("carrel " + ProgramVersion.current() + "\n");
     }
 
     private static String lists(String help) {
@@ -84,16 +85,16 @@ class MainTest {
     }
 
     @Test
-    void a_flag_that_is_wrong_is_not_blamed_on_the_settings_file() {
+    void an_invalid_flag_is_not_reported_as_an_error_in_the_settings_file() {
         PrintStream console = System.err;
-        ByteArrayOutputStream said = new ByteArrayOutputStream();
-        System.setErr(new PrintStream(said, true, StandardCharsets.UTF_8));
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(output, true, StandardCharsets.UTF_8));
         try {
-            said("up", "--listen", "abc", "--config", "examples/carrel.yaml");
+            outputOf("up", "--listen", "abc", "--config", "examples/carrel.yaml");
         } finally {
             System.setErr(console);
         }
-        assertThat(said.toString(StandardCharsets.UTF_8))
+        assertThat(output.toString(StandardCharsets.UTF_8))
                 .contains("--listen: error: ", "fix the command-line option or environment variable")
                 .doesNotContain("carrel.yaml");
     }

@@ -12,15 +12,15 @@ import java.net.Socket;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The program, and a port on loopback that tells whoever connects what it has cost so far: what its threads have
-/// allocated, and their time on a core. Java's compilers and its collector are not among them.
+/// Runs Carrel with an additional loopback port that reports the CPU time and the allocated bytes of Carrel's threads.
+/// JIT compiler and garbage collector threads are not counted.
 public final class MeteredMain {
     /// The system property that names the port.
     public static final String PORT = "carrel.meter";
 
     private MeteredMain() {}
 
-    /// @return time on a core in nanoseconds, then allocated bytes
+    /// Returns the CPU time in nanoseconds, followed by the number of allocated bytes.
     public static long[] read(int port) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             DataInputStream in = new DataInputStream(socket.getInputStream());
@@ -36,7 +36,7 @@ public final class MeteredMain {
 
     private static void serve(ServerSocket meter) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        // a thread that has ended counts as it was last seen
+        // A terminated thread is counted with its last observed CPU time.
         Map<Long, Long> nanos = new HashMap<>();
         while (true)
             try (Socket asker = meter.accept()) {

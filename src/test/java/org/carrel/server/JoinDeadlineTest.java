@@ -10,14 +10,14 @@ class JoinDeadlineTest {
     private final JoinDeadline deadline = new JoinDeadline(START);
 
     @Test
-    void a_node_that_hears_nobody_goes_on_alone_after_half_a_minute() {
-        assertThat(deadline.isOver(START.plusSeconds(29), false)).isFalse();
-        assertThat(deadline.isOver(START.plusSeconds(31), false)).isTrue();
+    void a_node_that_reaches_no_peer_continues_alone_after_30_seconds() {
+        assertThat(deadline.hasPassed(START.plusSeconds(29), false)).isFalse();
+        assertThat(deadline.hasPassed(START.plusSeconds(31), false)).isTrue();
     }
 
     @Test
-    void a_node_that_others_answer_waits_until_it_is_one_of_them_but_not_for_ever() {
-        assertThat(deadline.isOver(START.plusSeconds(31), true)).isFalse();
-        assertThat(deadline.isOver(START.plusSeconds(121), true)).isTrue();
+    void a_node_that_reaches_a_peer_waits_up_to_two_minutes_to_join() {
+        assertThat(deadline.hasPassed(START.plusSeconds(31), true)).isFalse();
+        assertThat(deadline.hasPassed(START.plusSeconds(121), true)).isTrue();
     }
 }

@@ -21,22 +21,23 @@ class LaunchersTest {
     @TempDir
     private Path temp;
 
-    /// As when the word `up` came out of a file of words, so that nothing was begun before they were read.
+    /// No starter is started early if the "up" command comes from an argument file, because that file has not been
+    /// read yet.
     @Test
-    void as_root_nothing_is_launched_with_roots_own_uid_whatever_was_begun_ahead() throws Exception {
+    void refuses_to_launch_as_root_even_if_no_starter_was_started_early() throws Exception {
         Settings settings = settings();
-        try (Launchers launchers = Launchers.begin(Optional.empty(), settings, temp.resolve("uids"))) {
+        try (Launchers launchers = Launchers.start(Optional.empty(), settings, temp.resolve("uids"))) {
             assertThatThrownBy(launchers::launcher).hasMessageContaining("root privileges have not been dropped");
         }
     }
 
     @Test
-    void what_docker_login_wrote_for_root_alone_can_be_read_after_root_was_given_up() throws Exception {
+    void a_root_only_docker_login_file_is_readable_after_dropping_privileges() throws Exception {
         Path login = Files.writeString(temp.resolve("docker.json"), "{}");
         Files.setAttribute(login, "unix:mode", 0600);
         Settings settings = settings();
-        try (Launchers launchers = Launchers.begin(Optional.empty(), settings, temp.resolve("uids"))) {
-            launchers.giveAway(settings);
+        try (Launchers launchers = Launchers.start(Optional.empty(), settings, temp.resolve("uids"))) {
+            launchers.transferOwnership(settings);
         }
         Object carrels = Files.getAttribute(Launchers.agentDirectory(settings), "unix:gid");
         assertThat(Files.getAttribute(login, "unix:gid")).isEqualTo(carrels);
@@ -45,7 +46,7 @@ class LaunchersTest {
     }
 
     @Test
-    void names_of_accounts_may_be_written_in_any_encoding() throws Exception {
+    void reads_a_passwd_file_in_any_encoding() throws Exception {
         Path passwd = Files.write(
                 temp.resolve("passwd"),
                 "jm:x:1000:1000:J\u00fcrgen M:/home/jm:/bin/sh\ncarrel:x:990:991::/:/bin/false\n"
@@ -59,7 +60,7 @@ class LaunchersTest {
                 run-directory: r
                 node: {docker: {login: docker.json}}
                 """);
-        return switch (Configuration.here(Optional.of(file), Map.of(), new KindRegistry(false).traits())
+        return switch (Configuration.forThisProcess(Optional.of(file), Map.of(), new KindRegistry(false).traits())
                 .load()) {
             case Loaded.Usable(var settings, var _) -> settings;
             case Loaded.Unusable(var report) -> throw new AssertionError(report.pretty());

@@ -22,7 +22,7 @@ class PrivilegesTest {
     Path temporary;
 
     @Test
-    void root_is_not_a_user_to_drop_to() {
+    void refuses_to_drop_privileges_to_root() {
         assertThatThrownBy(() -> Privileges.dropTo(0, NOBODY))
                 .hasMessageContaining("refusing to drop privileges to uid 0");
         assertThatThrownBy(() -> Privileges.dropTo(NOBODY, 0)).hasMessageContaining("gid 0");
@@ -30,28 +30,29 @@ class PrivilegesTest {
 
     @Test
     @Needs(Thing.ROOT)
-    void every_thread_gives_root_up_for_good() throws Exception {
+    void every_thread_drops_root_privileges_permanently() throws Exception {
         Path secret = Files.writeString(temporary.resolve("secret"), "of root");
         Files.setAttribute(secret, "unix:mode", 0600);
         Process child = ChildJvm.start(Dropper.class, Map.of(), secret.toString());
-        List<String> said = child.inputReader().readAllLines();
-        assertThat(child.waitFor()).as("%s", said).isZero();
+        List<String> output = child.inputReader().readAllLines();
+        assertThat(child.waitFor()).as("%s", output).isZero();
         String four = (NOBODY + "\t").repeat(4).strip();
-        assertThat(said.stream().filter(line -> line.startsWith("Uid:")))
+        assertThat(output.stream().filter(line -> line.startsWith("Uid:")))
                 .hasSizeGreaterThan(10)
                 .allMatch(line -> line.equals("Uid:\t" + four));
-        assertThat(said.stream().filter(line -> line.startsWith("Gid:")))
+        assertThat(output.stream().filter(line -> line.startsWith("Gid:")))
                 .allMatch(line -> line.equals("Gid:\t" + four));
-        assertThat(said.stream().filter(line -> line.startsWith("Groups:")).map(String::strip))
+        assertThat(output.stream().filter(line -> line.startsWith("Groups:")).map(String::strip))
                 .containsOnly("Groups:");
-        // of this thread alone: the kernel has no way to the others, see Privileges
-        assertThat(said).contains("NoNewPrivs:\t1");
-        assertThat(said).contains("the secret stayed one");
+        // The flag is set only for the calling thread, because the kernel cannot set it for other threads. See
+        // `Privileges`.
+        assertThat(output).contains("NoNewPrivs:\t1");
+        assertThat(output).contains("the secret stayed one");
     }
 
-    /// With ten more threads, gives root up and says what each thread then is.
+    /// Starts ten additional threads, drops root privileges, and prints the status of each thread.
     static final class Dropper {
-        public static void main(String[] words) throws Exception {
+        public static void main(String[] arguments) throws Exception {
             CountDownLatch end = new CountDownLatch(1);
             for (int i = 0; i < 10; i++)
                 Thread.ofPlatform().daemon().start(() -> {
@@ -67,7 +68,7 @@ class PrivilegesTest {
                     Files.readAllLines(thread.resolve("status")).forEach(System.out::println);
             }
             try {
-                System.out.println(Files.readString(Path.of(words[0])));
+                System.out.println(Files.readString(Path.of(arguments[0])));
             } catch (IOException denied) {
                 System.out.println("the secret stayed one");
             }

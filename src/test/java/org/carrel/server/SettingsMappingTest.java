@@ -17,7 +17,7 @@ class SettingsMappingTest {
     @TempDir
     Path directory;
 
-    /// Providers send browsers back to it, and refuse one that they weren't told.
+    /// Identity providers redirect browsers to this address, and reject an address that is not registered.
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -28,13 +28,13 @@ class SettingsMappingTest {
                 "hosts: [r.lab.example], listen: 127.0.0.1:80 | http://r.lab.example",
                 "listen: 127.0.0.1:8080 | http://localhost:8080"
             })
-    void the_portals_address_is_as_browsers_see_it(String settings, String portal) throws Exception {
+    void the_portal_url_is_the_url_that_browsers_use(String settings, String portal) throws Exception {
         assertThat(settings("{" + settings + "}").portal()).hasToString(portal);
     }
 
     private Settings settings(String text) throws Exception {
         Path file = Files.writeString(directory.resolve("carrel.yaml"), text);
-        return switch (Configuration.here(Optional.of(file), Map.of(), new KindRegistry(false).traits())
+        return switch (Configuration.forThisProcess(Optional.of(file), Map.of(), new KindRegistry(false).traits())
                 .load()) {
             case Loaded.Usable(var settings, var _) -> settings;
             case Loaded.Unusable(var report) -> throw new AssertionError(report.pretty());

@@ -11,24 +11,24 @@ import org.junit.jupiter.api.Test;
 
 class StartExceptionTest {
     @Test
-    void bare_paths_of_the_jdk_become_sentences() {
-        assertThat(said(new AccessDeniedException("/etc/carrel/users")))
+    void file_system_exceptions_become_readable_messages() {
+        assertThat(messageOf(new AccessDeniedException("/etc/carrel/users")))
                 .isEqualTo("/etc/carrel/users: permission denied for user " + System.getProperty("user.name"));
-        assertThat(said(new NoSuchFileException("/srv/x"))).isEqualTo("file or directory not found: /srv/x");
-        assertThat(said(new FileSystemException("/srv/x", null, "Read-only file system")))
+        assertThat(messageOf(new NoSuchFileException("/srv/x"))).isEqualTo("file or directory not found: /srv/x");
+        assertThat(messageOf(new FileSystemException("/srv/x", null, "Read-only file system")))
                 .isEqualTo("/srv/x: Read-only file system");
     }
 
     @Test
-    void a_sentence_stays_as_it_is() {
-        assertThat(said(new IOException("the privileged starter did not come up")))
+    void a_readable_message_is_kept_unchanged() {
+        assertThat(messageOf(new IOException("the privileged starter did not come up")))
                 .isEqualTo("the privileged starter did not come up");
     }
 
     @Test
-    void what_has_no_words_is_named_all_the_same() {
-        assertThat(said(new IOException())).isEqualTo("java.io.IOException");
-        assertThat(said(new IllegalStateException("odd")))
+    void an_exception_without_a_useful_message_is_reported_with_its_class_name() {
+        assertThat(messageOf(new IOException())).isEqualTo("java.io.IOException");
+        assertThat(messageOf(new IllegalStateException("odd")))
                 .isEqualTo("java.lang.IllegalStateException: odd; set CARREL_LOG_LEVEL=debug to see the stack trace");
     }
 
@@ -40,7 +40,7 @@ class StartExceptionTest {
         assertThat(StartException.of(new StartException("no disk"), log)).hasMessage(expected);
     }
 
-    private static String said(Exception cause) {
+    private static String messageOf(Exception cause) {
         StartException exception = StartException.of(cause);
         assertThat(exception).hasCause(cause);
         assertThat(exception.getMessage()).startsWith("carrel: not started: ");

@@ -9,27 +9,27 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Handler;
+import org.carrel.base.http.Request.AuthMethod;
+import org.carrel.base.http.Routes;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.http.Answer;
-import org.carrel.base.http.Handler;
-import org.carrel.base.http.Request.Proof;
-import org.carrel.base.http.Routes;
 
 /// Calls a route with every kind of credential and every combination of scopes, and compares the result with a table
 /// that is written independently of `AccessPolicy`.
 public final class AccessMatrix {
-    private static final InetAddress ELSEWHERE = InetAddress.ofLiteral("192.0.2.7");
+    private static final InetAddress UNLISTED = InetAddress.ofLiteral("192.0.2.7");
     /// An API that accepts listed networks must be set up with a network that contains this address.
     public static final InetAddress LISTED = InetAddress.ofLiteral("198.51.100.7");
 
     private AccessMatrix() {}
 
-    private record Caller(Proof proof, Set<Scope> scopes, InetAddress address) {
-        Caller(Proof proof, Set<Scope> scopes) {
-            this(proof, scopes, ELSEWHERE);
+    private record Caller(AuthMethod authMethod, Set<Scope> scopes, InetAddress address) {
+        Caller(AuthMethod authMethod, Set<Scope> scopes) {
+            this(authMethod, scopes, UNLISTED);
         }
 
         boolean has(Scope scope) {
@@ -37,14 +37,14 @@ public final class AccessMatrix {
         }
 
         boolean meets(AccessRule rule) {
-            boolean trusted = proof == Proof.PASSWORD || proof == Proof.LOCAL;
-            boolean publishToken = proof == Proof.TOKEN && has(Scope.PUBLISH);
+            boolean trusted = authMethod == AuthMethod.PASSWORD || authMethod == AuthMethod.LOCAL;
+            boolean publishToken = authMethod == AuthMethod.TOKEN && has(Scope.PUBLISH);
             return switch (rule) {
                 case ANYONE -> true;
                 case USE -> has(Scope.USE) || has(Scope.ADMIN);
                 case USE_OR_PUBLISH -> has(Scope.USE) || has(Scope.ADMIN) || has(Scope.PUBLISH);
                 case ADMIN -> has(Scope.ADMIN);
-                case PASSWORD -> proof == Proof.PASSWORD;
+                case PASSWORD -> authMethod == AuthMethod.PASSWORD;
                 case ADMIN_PASSWORD -> trusted && has(Scope.ADMIN);
                 case PUBLISH -> trusted || publishToken;
                 case PUBLISH_TOKEN -> publishToken;
@@ -53,29 +53,32 @@ public final class AccessMatrix {
                 case METRICS -> has(Scope.METRICS) || has(Scope.ADMIN);
                 case NODES -> has(Scope.NODES);
                 case NODES_OR_LISTED_NETWORK -> has(Scope.NODES) || address.equals(LISTED);
-                case POOL -> has(Scope.POOL) && proof != Proof.COOKIE;
+                case POOL -> has(Scope.POOL) && authMethod != AuthMethod.COOKIE;
             };
         }
 
         TestRequest send(TestRequest request) {
             Set<String> groups = has(Scope.ADMIN) ? Set.of("admin", "publishers") : Set.of("publishers");
             TestRequest remote = request.from(address);
-            return proof == Proof.NONE ? remote : remote.by(new Principal(new UserId("ada"), groups, scopes), proof);
+            return authMethod == AuthMethod.NONE
+                    ? remote
+                    : remote.by(new Principal(new UserId("ada"), groups, scopes), authMethod);
         }
     }
 
     private static List<Caller> callers() {
         Set<Scope> all = EnumSet.allOf(Scope.class);
-        List<Caller> callers = new ArrayList<>(List.of(new Caller(Proof.NONE, Set.of()), new Caller(Proof.LOCAL, all)));
-        callers.add(new Caller(Proof.NONE, Set.of(), LISTED));
-        for (Proof proof : List.of(Proof.COOKIE, Proof.PASSWORD)) {
-            callers.add(new Caller(proof, Set.of(Scope.USE)));
-            callers.add(new Caller(proof, all));
+        List<Caller> callers =
+                new ArrayList<>(List.of(new Caller(AuthMethod.NONE, Set.of()), new Caller(AuthMethod.LOCAL, all)));
+        callers.add(new Caller(AuthMethod.NONE, Set.of(), LISTED));
+        for (AuthMethod authMethod : List.of(AuthMethod.COOKIE, AuthMethod.PASSWORD)) {
+            callers.add(new Caller(authMethod, Set.of(Scope.USE)));
+            callers.add(new Caller(authMethod, all));
         }
         for (int bits = 0; bits < 1 << all.size(); bits++) {
             Set<Scope> scopes = EnumSet.noneOf(Scope.class);
             for (Scope scope : all) if ((bits >> scope.ordinal() & 1) == 1) scopes.add(scope);
-            callers.add(new Caller(Proof.TOKEN, scopes));
+            callers.add(new Caller(AuthMethod.TOKEN, scopes));
         }
         return callers;
     }

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Turns at the machine's `/etc/passwd` and `/etc/group`, among all tests that run at once. Whoever replaces these
-/// unmounts the ones that give other tests' sessions their users' names.
+/// A lock on the machine's `/etc/passwd` and `/etc/group` that all concurrent tests share. Replacing these files
+/// removes the mounts that provide user names to the sessions of other tests.
 public final class AccountFiles implements AutoCloseable {
-    private static final List<String> IN_TURN = List.of("flock", "--close", "/run/carrel-test-accounts.lock");
+    private static final List<String> LOCK_COMMAND = List.of("flock", "--close", "/run/carrel-test-accounts.lock");
 
     private final Process holder;
 
@@ -15,14 +15,14 @@ public final class AccountFiles implements AutoCloseable {
         this.holder = holder;
     }
 
-    /// @param command such as `useradd`
-    public static String[] changedBy(String... command) {
-        return Stream.concat(IN_TURN.stream(), Stream.of(command)).toArray(String[]::new);
+    /// Wraps a command, such as `useradd`, so that it runs while holding the lock.
+    public static String[] withLock(String... command) {
+        return Stream.concat(LOCK_COMMAND.stream(), Stream.of(command)).toArray(String[]::new);
     }
 
-    /// No test changes them until this is closed.
-    public static AccountFiles unchanged() throws IOException {
-        Process holder = new ProcessBuilder(changedBy("sh", "-c", "echo; exec cat")).start();
+    /// Acquires the lock, so that no test changes the files until the result is closed.
+    public static AccountFiles lock() throws IOException {
+        Process holder = new ProcessBuilder(withLock("sh", "-c", "echo; exec cat")).start();
         if (holder.getInputStream().read() < 0) throw new IOException("no turn at the files of accounts");
         return new AccountFiles(holder);
     }

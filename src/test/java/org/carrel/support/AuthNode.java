@@ -20,27 +20,28 @@ import org.carrel.auth.Enrolments;
 import org.carrel.auth.ProxyClaims;
 import org.carrel.auth.UserDirectory;
 import org.carrel.auth.file.PasswordHash;
-import org.carrel.feature.users.UserInvitations;
-import org.carrel.auth.registry.NamesElsewhere;
-import org.carrel.auth.registry.UserDesk;
-import org.carrel.auth.registry.UserRegister;
+import org.carrel.auth.identity.Identities.Identity;
+import org.carrel.auth.registry.RemoteUserNames;
+import org.carrel.auth.registry.UserRegistry;
+import org.carrel.auth.registry.UserService;
+import org.carrel.base.audit.Audit;
+import org.carrel.cluster.legacy.LegacyCredentials;
+import org.carrel.cluster.legacy.LegacyUsers;
+import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
-import org.carrel.cluster.legacy.LegacyCredentials;
-import org.carrel.cluster.legacy.LegacyUsers;
-import org.carrel.base.audit.Audit;
-import org.carrel.auth.identity.Identities.Identity;
-import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.feature.users.UserInvitations;
 
-/// The users, tokens and sign-ins of one gateway, on a disk in memory. All such nodes accept each other's cookies.
+/// The users, tokens and sign-ins of one gateway, stored on an in-memory disk. All instances accept each other's
+/// cookies.
 public final class AuthNode {
     public final Set<UserId> namedInSettings = new HashSet<>();
     public final MemoryDisk disk;
     public final ReplicatedStore store;
-    public final UserRegister register;
-    public final UserDesk users;
+    public final UserRegistry registry;
+    public final UserService users;
     public final Auth auth;
     public final UserInvitations invitations;
     public final LegacyUsers legacyUsers;
@@ -50,7 +51,7 @@ public final class AuthNode {
     private final InstantSource clock;
     private final Map<UserId, Account> usersFile = new HashMap<>();
 
-    /// @param directory for the signing key; nodes can share it
+    /// @param directory the directory for the signing key, which several nodes can share
     public AuthNode(Path directory, InstantSource clock) throws IOException {
         this(directory, new MemoryDisk(), clock);
     }
@@ -60,15 +61,15 @@ public final class AuthNode {
         this.disk = disk;
         this.clock = clock;
         store = Stores.on(disk, clock);
-        register = new UserRegister(store, clock);
+        registry = new UserRegistry(store, clock);
         UserDirectory file = user -> Optional.ofNullable(usersFile.get(user));
-        users = new UserDesk(register, file, NamesElsewhere.NONE, Set.of());
+        users = new UserService(registry, file, RemoteUserNames.NONE, Set.of());
         auth = Auth.open(
                 directory,
                 store,
-                register,
+                registry,
                 Optional.of(new byte[32]),
-                file.or(register),
+                file.or(registry),
                 List.of(),
                 Enrolments.NONE,
                 ProxyClaims.NONE,
@@ -76,24 +77,24 @@ public final class AuthNode {
                 Audit.NONE);
         invitations =
                 new UserInvitations(auth.signer(), users, auth.groupInvitations(), namedInSettings::contains, clock);
-        legacyUsers = new LegacyUsers(store, register);
-        legacyCredentials = new LegacyCredentials(store, auth, register, clock);
+        legacyUsers = new LegacyUsers(store, registry);
+        legacyCredentials = new LegacyCredentials(store, auth, registry, clock);
     }
 
-    /// The same node after a crash.
+    /// Returns this node as it would be after a crash and restart.
     public AuthNode restarted() throws IOException {
         AuthNode next = new AuthNode(directory, disk.copy(), clock);
         usersFile.keySet().forEach(next::addToUsersFile);
         return next;
     }
 
-    /// A well-formed hash that is quick to make. It matches no password.
+    /// Returns a well-formed hash that is cheap to create and matches no password.
     public static PasswordHash hash(String salt) {
         return new PasswordHash(
                 "$argon2id$v=19$m=19456,t=2,p=1$" + (salt + "A".repeat(22)).substring(0, 21) + "A$" + "A".repeat(43));
     }
 
-    /// The digest by which a client registers its own token.
+    /// Returns the digest with which a client registers its own token.
     public static String digest(String token) throws NoSuchAlgorithmException {
         return Base64.getUrlEncoder()
                 .withoutPadding()
@@ -102,34 +103,36 @@ public final class AuthNode {
 
     public void addToUsersFile(UserId name) {
         usersFile.put(name, new Account(name, Set.of(), "file"));
-        register.noteUsersOutsideRegistry(List.of(name));
+        registry.recordUsersOutsideRegistry(List.of(name));
     }
 
     public void removeFromUsersFile(UserId name) {
         usersFile.remove(name);
     }
 
-    /// @return a request with a new token of this user
+    /// Creates a token for the user and returns a request that carries the token.
     public TestRequest token(UserId user) throws IOException {
-        String token =
-                auth.tokens().make(user, Set.of(Scope.USE), Duration.ofDays(30)).token();
+        String token = auth.tokens()
+                .create(user, Set.of(Scope.USE), Duration.ofDays(30))
+                .token();
         return TestRequest.get("/").with("Authorization", "Bearer " + token);
     }
 
-    /// @return a request with the cookie of a new sign-in
+    /// Signs the user in and returns a request that carries the cookie.
     public TestRequest signIn(UserId user) {
-        String cookie = auth.welcome(user, TestRequest.get("/")).orElseThrow().value();
+        String cookie =
+                auth.newSignInCookie(user, TestRequest.get("/")).orElseThrow().value();
         return TestRequest.get("/").with("Cookie", cookie.substring(0, cookie.indexOf(';')));
     }
 
-    /// @return empty if this node refuses the request's credential
-    public Optional<Principal> who(TestRequest request) {
+    /// Returns the request's principal, or empty if this node rejects the credential.
+    public Optional<Principal> identify(TestRequest request) {
         return auth.identities().identify(request, Origin.PORTAL) instanceof Identity.Known known
                 ? Optional.of(known.principal())
                 : Optional.empty();
     }
 
-    public static void heal(AuthNode... nodes) {
+    public static void replicate(AuthNode... nodes) {
         Stores.exchange(List.of(nodes).stream().map(node -> node.store).toArray(ReplicatedStore[]::new));
     }
 }

@@ -15,19 +15,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-/// A Linux of a test's own that boots, with systemd and control groups of version 2, as an ordinary process: this
-/// machine's programs under the kernel of user-mode-linux. What it writes goes with it. It has no network but loopback,
-/// one core, and takes ten times as long for everything. As root.
+/// A private User-mode Linux instance with systemd and cgroup v2, which runs the host's programs as an ordinary
+/// process.
+///
+/// All writes are discarded when the instance is closed. The instance has only a loopback network and one core, and is
+/// about ten times slower than the host. This class requires root.
 public final class BootedLinux implements AutoCloseable {
     static final String KERNEL = "/usr/bin/linux.uml";
     private static final Path BOOT = Path.of("src/test/resources/machine/boot");
-    /// of each command; a machine with much else to do needs minutes for a start of Carrel
-    private static final Duration PATIENCE = Duration.ofMinutes(8);
+    /// The timeout of each command. On a busy host, starting Carrel takes minutes.
+    private static final Duration TIMEOUT = Duration.ofMinutes(8);
     private static final String BOOTED = "booted";
     private static final String END = "end of command ";
-    private static final int MOST_TOLD = 8000;
+    private static final int MAX_CONSOLE_CHARS = 8000;
 
-    /// on a terminal that the kernel leads to this process
+    /// A systemd unit that runs a shell on the terminal that the guest kernel connects to this process.
     private static final String SHELL = """
             [Unit]
             DefaultDependencies=no
@@ -39,8 +41,8 @@ public final class BootedLinux implements AutoCloseable {
             TTYPath=/dev/tty1
             """.formatted(BOOTED);
 
-    /// what this machine's own systemd does at each boot and nobody here needs
-    private static final List<String> LEFT_OUT = List.of(
+    /// The systemd units that normally run at boot but that the tests do not need.
+    private static final List<String> MASKED_UNITS = List.of(
             "modprobe@.service",
             "systemd-journal-flush.service",
             "systemd-modules-load.service",
@@ -66,18 +68,19 @@ public final class BootedLinux implements AutoCloseable {
         this.output = process.inputReader();
     }
 
-    /// What lies in it beside this machine's files.
-    public interface Furnisher {
-        /// @param root of its files, empty but for what makes it boot
-        void furnish(Path root) throws Exception;
+    /// Adds files to the guest in addition to the host's files.
+    public interface FileProvisioner {
+        /// @param root the root of the guest's own files, which contains only what is needed to boot
+        void provision(Path root) throws Exception;
     }
 
-    /// @param wanted units that it is to start
-    public static BootedLinux boot(String wanted, Furnisher furnisher) throws Exception {
+    /// @param wanted the systemd units to start
+    public static BootedLinux boot(String wanted, FileProvisioner provisioner) throws Exception {
         Path directory = Files.createTempDirectory("booted");
         Path units = Files.createDirectories(directory.resolve("files/etc/systemd/system"));
-        for (String unit : LEFT_OUT) Files.createSymbolicLink(units.resolve(unit), Path.of("/dev/null"));
-        // it would empty /tmp, where this machine has its own things, and perhaps the program
+        for (String unit : MASKED_UNITS) Files.createSymbolicLink(units.resolve(unit), Path.of("/dev/null"));
+        // Mask tmp.conf, because it would empty /tmp, which contains the host's files and possibly the program under
+        // test.
         Files.createSymbolicLink(
                 Files.createDirectories(directory.resolve("files/etc/tmpfiles.d"))
                         .resolve("tmp.conf"),
@@ -86,13 +89,13 @@ public final class BootedLinux implements AutoCloseable {
         Files.writeString(
                 units.resolve("default.target"),
                 "[Unit]\nRequires=basic.target\nAfter=basic.target\nWants=shell.service " + wanted + "\n");
-        furnisher.furnish(directory.resolve("files"));
+        provisioner.provision(directory.resolve("files"));
         Process process = new ProcessBuilder("unshare", "--mount", BOOT.toString(), directory.toString())
                 .redirectError(directory.resolve("console").toFile())
                 .start();
         BootedLinux machine = new BootedLinux(directory, process);
         try {
-            machine.readTo(BOOTED, PATIENCE);
+            machine.readTo(BOOTED, TIMEOUT);
         } catch (Exception | AssertionError e) {
             machine.close();
             throw e;
@@ -100,17 +103,16 @@ public final class BootedLinux implements AutoCloseable {
         return machine;
     }
 
-    /// By a shell of root's.
-    /// @return both outputs
+    /// Runs the command in a root shell, and returns its standard output and standard error.
     public String run(String command) throws Exception {
         String end = END + ++commands;
         input.write("{ " + command + "\n} 2>&1 </dev/null; echo; echo " + end + "\n");
         input.flush();
-        return readTo(end, PATIENCE).strip();
+        return readTo(end, TIMEOUT).strip();
     }
 
-    /// @return what stood before that line
-    private String readTo(String last, Duration patience) throws Exception {
+    /// Reads up to the given line and returns the preceding output.
+    private String readTo(String last, Duration timeout) throws Exception {
         try (var reader = Executors.newVirtualThreadPerTaskExecutor()) {
             StringBuffer read = new StringBuffer();
             Future<Boolean> found = reader.submit(() -> {
@@ -121,12 +123,12 @@ public final class BootedLinux implements AutoCloseable {
                 return false;
             });
             try {
-                if (found.get(patience.toSeconds(), TimeUnit.SECONDS)) return read.toString();
+                if (found.get(timeout.toSeconds(), TimeUnit.SECONDS)) return read.toString();
                 throw new AssertionError("the machine ended: " + read + console());
             } catch (TimeoutException e) {
-                // else the reader, and with it this, would wait for ever
-                end();
-                throw new AssertionError("not within " + patience + ": " + last + "; so far: " + read + console(), e);
+                // Without this, the reader thread would block forever, and so would closing the executor.
+                kill();
+                throw new AssertionError("not within " + timeout + ": " + last + "; so far: " + read + console(), e);
             } catch (ExecutionException e) {
                 throw new IOException("can't read what the machine says", e.getCause());
             }
@@ -134,12 +136,12 @@ public final class BootedLinux implements AutoCloseable {
     }
 
     private String console() throws IOException {
-        String said = Files.readString(directory.resolve("console"));
-        return "\nconsole:\n" + said.substring(Math.max(0, said.length() - MOST_TOLD));
+        String text = Files.readString(directory.resolve("console"));
+        return "\nconsole:\n" + text.substring(Math.max(0, text.length() - MAX_CONSOLE_CHARS));
     }
 
-    private void end() throws InterruptedException {
-        // its programs are processes here, and don't all end with their kernel
+    private void kill() throws InterruptedException {
+        // The guest's programs are host processes, and not all of them exit with the guest kernel.
         List<ProcessHandle> programs = process.descendants().toList();
         process.destroyForcibly().waitFor();
         programs.forEach(ProcessHandle::destroyForcibly);
@@ -147,7 +149,7 @@ public final class BootedLinux implements AutoCloseable {
 
     @Override
     public void close() throws Exception {
-        end();
+        kill();
         try (Stream<Path> all = Files.walk(directory)) {
             for (Path each : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(each);
         }

@@ -6,13 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// A test's own `main` in a JVM of its own, with this one's class path: for what would change the JVM of all tests.
+/// Runs a test's main class in a separate JVM with the same class path. Use this class for code that would affect the
+/// JVM that all tests share.
 public final class ChildJvm {
     private ChildJvm() {}
 
-    /// Its standard error is ours.
-    /// @param environment all of it
-    public static Process start(Class<?> main, Map<String, String> environment, String... words) throws IOException {
+    /// Starts the JVM, which inherits this process's standard error.
+    /// @param environment the complete environment of the child
+    public static Process start(Class<?> main, Map<String, String> environment, String... arguments)
+            throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "--enable-native-access=ALL-UNNAMED",
@@ -21,7 +23,7 @@ public final class ChildJvm {
                 "-cp",
                 System.getProperty("java.class.path"),
                 main.getName()));
-        command.addAll(List.of(words));
+        command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.environment().clear();
         builder.environment().putAll(environment);

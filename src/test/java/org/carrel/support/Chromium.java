@@ -14,26 +14,28 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// The machine's own Chromium; Playwright downloads nothing.
+/// Launches the Chromium that is installed on the machine, so that Playwright downloads nothing.
 public final class Chromium {
     private static final Path PROGRAM = Path.of("/usr/bin/chromium");
     private static final Path HEADLESS_SHELL = Path.of("/usr/bin/chromium-headless-shell");
-    /// for what a page must show, as Playwright has it for what is done there
-    private static final int PATIENCE_MS = 30_000;
+    /// The timeout for assertions, which equals Playwright's timeout for actions.
+    private static final int TIMEOUT_MS = 30_000;
 
-    /// Each window would load pages of its own for the address bar, which take twice the CPU of all the rest.
-    private static final String OWN_PAGES =
+    /// Features that make each window load internal pages for the address bar. These pages use twice as much CPU as
+    /// everything else.
+    private static final String INTERNAL_PAGE_FEATURES =
             "WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,PreloadTopChromeWebUI,InitialWebUI,"
                     + "WebUIReloadButton,SpareRendererForSitePerProcess";
-    /// Playwright's own list is replaced by ours. Of that, what it needs to steer pages and to keep the browser from
-    /// asking other hosts; storage in frames stays partitioned, as it is for users.
-    private static final String FOR_PLAYWRIGHT =
+    /// The features from Playwright's default disable list that must stay disabled, because our flag replaces that
+    /// list. They would interfere with automation or contact other hosts. Storage in frames stays partitioned, as
+    /// it is for users.
+    private static final String PLAYWRIGHT_DISABLED_FEATURES =
             "AvoidUnnecessaryBeforeUnloadCheckSync,BoundaryEventDispatchTracksNodeRemoval,DestroyProfileOnBrowserClose,"
                     + "PaintHolding,BlockOriginHeaderModificationOnRedirect,HttpsUpgrades,DialMediaRouteProvider,"
                     + "GlobalMediaControls,MediaRouter,LensOverlay,Translate,OptimizationHints";
 
     private static final List<String> FLAGS = List.of(
-            "--disable-features=" + OWN_PAGES + "," + FOR_PLAYWRIGHT,
+            "--disable-features=" + INTERNAL_PAGE_FEATURES + "," + PLAYWRIGHT_DISABLED_FEATURES,
             "--no-sandbox",
             "--disable-gpu",
             "--disable-quic",
@@ -45,18 +47,19 @@ public final class Chromium {
     private Chromium() {}
 
     public static Playwright playwright() {
-        PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MS);
+        PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MS);
         return Playwright.create(
                 new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
     }
 
-    /// The whole browser. Use it for sign-in, cookies, TLS and HTTP/2, where the browser's own policies matter.
+    /// Launches the full browser. Use this method for sign-in, cookies, TLS and HTTP/2, where the browser's own
+    /// policies matter.
     public static Browser launch(Playwright playwright) {
         return launch(playwright, PROGRAM);
     }
 
-    /// Chromium's headless shell: the same rendering engine and network stack without the browser's user interface,
-    /// for less than half of the CPU. Where the shell is not installed, this is the whole browser.
+    /// Launches Chromium's headless shell, or the full browser if the shell is not installed. The shell has the
+    /// same rendering engine and network stack, but uses less than half of the CPU time.
     public static Browser launchShell(Playwright playwright) {
         return launch(playwright, Files.exists(HEADLESS_SHELL) ? HEADLESS_SHELL : PROGRAM);
     }
@@ -69,7 +72,7 @@ public final class Chromium {
                         .setArgs(FLAGS));
     }
 
-    /// With "Block third-party cookies" chosen in its settings, and any certificate believed.
+    /// Launches a browser that has "Block third-party cookies" enabled and accepts any certificate.
     /// @param profile an empty directory
     public static BrowserContext withoutThirdPartyCookies(Playwright playwright, Path profile) throws IOException {
         Files.writeString(
@@ -86,8 +89,8 @@ public final class Chromium {
                                 .setIgnoreHTTPSErrors(true));
     }
 
-    /// What axe-core finds.
-    public static List<?> barriers(Frame page) throws IOException {
+    /// Returns the accessibility violations that axe-core finds.
+    public static List<?> accessibilityViolations(Frame page) throws IOException {
         try (InputStream rules = Chromium.class.getResourceAsStream("/axe.min.js")) {
             page.evaluate(new String(rules.readAllBytes(), StandardCharsets.UTF_8));
         }

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// The smallest HTTP proxy: `CONNECT` (RFC 9110, 9.3.6) and bytes both ways; everything else is refused.
+/// A minimal HTTP proxy that tunnels `CONNECT` requests (RFC 9110, 9.3.6) and rejects all other requests.
 public final class ConnectProxy implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<String> heads = new CopyOnWriteArrayList<>();
@@ -31,7 +31,7 @@ public final class ConnectProxy implements AutoCloseable {
         return "http://127.0.0.1:" + listener.getLocalPort();
     }
 
-    /// what was asked of it
+    /// Returns the request line and headers of each request received.
     public List<String> heads() {
         return heads;
     }
@@ -42,26 +42,26 @@ public final class ConnectProxy implements AutoCloseable {
             while (head.indexOf("\r\n\r\n") < 0)
                 head.append((char) client.getInputStream().read());
             heads.add(head.toString());
-            String[] words = head.toString().split(" ", 3);
-            boolean connect = words[0].equals("CONNECT");
+            String[] parts = head.toString().split(" ", 3);
+            boolean connect = parts[0].equals("CONNECT");
             client.getOutputStream()
                     .write((connect ? "HTTP/1.1 200 Go on\r\n\r\n" : "HTTP/1.1 403 No\r\n\r\n")
                             .getBytes(StandardCharsets.US_ASCII));
             if (!connect) return;
-            int colon = words[1].lastIndexOf(':');
+            int colon = parts[1].lastIndexOf(':');
             // Not every resolver knows that these names are loopback addresses.
-            String host = words[1].substring(0, colon).replaceFirst(".*\\.localhost$", "localhost");
-            try (Socket server = new Socket(host, Integer.parseInt(words[1].substring(colon + 1)))) {
-                Thread there = Thread.ofVirtual().start(() -> pass(client, server));
-                pass(server, client);
+            String host = parts[1].substring(0, colon).replaceFirst(".*\\.localhost$", "localhost");
+            try (Socket server = new Socket(host, Integer.parseInt(parts[1].substring(colon + 1)))) {
+                Thread there = Thread.ofVirtual().start(() -> copy(client, server));
+                copy(server, client);
                 there.join();
             }
         } catch (IOException | InterruptedException gone) {
-            // so is what it was for
+            // The tunnel has ended, so there is nothing left to do.
         }
     }
 
-    private static void pass(Socket from, Socket to) {
+    private static void copy(Socket from, Socket to) {
         try {
             InputStream in = from.getInputStream();
             in.transferTo(to.getOutputStream());
@@ -71,7 +71,7 @@ public final class ConnectProxy implements AutoCloseable {
                 from.close();
                 to.close();
             } catch (IOException closed) {
-                // they are
+                // The sockets are already closed.
             }
         }
     }

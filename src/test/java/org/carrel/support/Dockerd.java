@@ -14,19 +14,19 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// A real Docker Engine of a test's own, until it is closed: with its own data, socket and network namespace, so that
-/// neither another engine of the machine nor its firewall notices anything. As root.
+/// A real Docker Engine that is private to one test. The engine has its own data directory, socket and network
+/// namespace, so that it affects neither other engines nor the machine's firewall. This class requires root.
 public final class Dockerd implements AutoCloseable {
     static final String PROGRAM = "/usr/sbin/dockerd";
     static final String REGISTRY_PROGRAM = "/usr/bin/docker-registry";
     static final String BUSYBOX = "/bin/busybox";
 
-    /// small, without a registry: what `busybox` can do
+    /// A small image that contains only `busybox` and needs no registry.
     public static final String TINY = "tiny:1";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-    /// Who may fetch from `registry`, and in its words: bcrypt of "quiet".
+    /// The user who may pull from the test registry. `USERS` contains the bcrypt hash of the password "quiet".
     private static final String USER = "reader";
 
     private static final String USERS = USER + ":$2b$04$hCBpczWKsB74CGMTfzshGO7dV5/nf/DOxG6MvJ31R.dS6OOETG86S";
@@ -41,12 +41,12 @@ public final class Dockerd implements AutoCloseable {
         this.process = process;
     }
 
-    /// With the image `TINY`.
+    /// Starts an engine that has the image `TINY`.
     public static Dockerd open() throws Exception {
         return open("");
     }
 
-    /// As `open`, of an engine that gives containers other uids than the machine's, 65,536 of them.
+    /// Starts an engine that remaps container uids to a range of 65,536 other host uids.
     public static Dockerd remapping() throws Exception {
         return open("nobody:nogroup");
     }
@@ -71,7 +71,8 @@ public final class Dockerd implements AutoCloseable {
         return engine;
     }
 
-    /// @param remap whose further uids containers have; these are written into its own view of `/etc` alone
+    /// @param remap the user and group whose subordinate IDs the containers use; the IDs are visible only in the
+    ///     engine's mount namespace
     private static Dockerd start(Path root, String remap) throws Exception {
         Path ids = Files.writeString(root.resolve("ids"), "nobody:200000:65536\nnogroup:200000:65536\n");
         List<String> command = new ArrayList<>(List.of("/usr/bin/unshare", "--net"));
@@ -106,11 +107,11 @@ public final class Dockerd implements AutoCloseable {
                         ProcessBuilder.Redirect.appendTo(root.resolve("log").toFile()))
                 .start();
         Dockerd engine = new Dockerd(root, process);
-        Await.until("dockerd listens, see " + root + "/log", PATIENCE, engine::listens);
+        Await.until("dockerd listens, see " + root + "/log", TIMEOUT, engine::isListening);
         return engine;
     }
 
-    private boolean listens() throws IOException {
+    private boolean isListening() throws IOException {
         if (!process.isAlive()) throw new AssertionError("dockerd ended: " + Files.readString(root.resolve("log")));
         try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             return channel.connect(UnixDomainSocketAddress.of(socket()));
@@ -127,14 +128,15 @@ public final class Dockerd implements AutoCloseable {
         return socketOf(root);
     }
 
-    /// One of its own, which ends with it: for what images and volumes hold.
+    /// Creates a directory for image or volume contents, which is deleted when the engine is closed.
     public Path directory(String name) throws IOException {
         return Files.createDirectories(root.resolve(name));
     }
 
-    /// A real registry beside it, which asks who fetches, and has `TINY`; the engine has it no more.
-    /// @return its name there
-    public String registry() throws Exception {
+    /// Starts a real registry that requires authentication, pushes `TINY` to it, and removes the image from the
+    /// engine.
+    /// @return the image's name in the registry
+    public String startRegistry() throws Exception {
         Path users = Files.writeString(root.resolve("users"), USERS);
         Path settings = Files.writeString(root.resolve("registry.yml"), """
                 version: 0.1
@@ -148,7 +150,7 @@ public final class Dockerd implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(root.resolve("registry.log").toFile())
                 .start());
-        Await.until("the registry lets its reader in", PATIENCE, () -> {
+        Await.until("the registry lets its reader in", TIMEOUT, () -> {
             try {
                 docker("--config", root.toString(), "login", "-u", USER, "-p", "quiet", REGISTRY);
                 return true;
@@ -163,18 +165,18 @@ public final class Dockerd implements AutoCloseable {
         return name;
     }
 
-    /// As `docker login` wrote it.
+    /// Returns the credentials file that `docker login` wrote.
     public Path login() {
         return root.resolve("config.json");
     }
 
-    /// What it has said itself.
+    /// Returns the engine's log.
     public String log() throws IOException {
         return Files.readString(root.resolve("log"));
     }
 
-    /// A directory becomes an image.
-    /// @param changes as of a Dockerfile, such as `CMD ["sh"]`
+    /// Imports a directory as an image.
+    /// @param changes Dockerfile instructions, such as `CMD ["sh"]`
     public void load(Path directory, String name, String... changes) throws Exception {
         Path archive = root.resolve("image.tar");
         run("/", "tar", "-C", directory.toString(), "-cf", archive.toString(), ".");
@@ -185,8 +187,8 @@ public final class Dockerd implements AutoCloseable {
         Files.delete(archive);
     }
 
-    /// An image by one of the recipes of this project.
-    public void make(String recipe, String name) throws Exception {
+    /// Builds an image with one of this project's image scripts.
+    public void build(String recipe, String name) throws Exception {
         run(
                 "/",
                 "env",
@@ -195,10 +197,10 @@ public final class Dockerd implements AutoCloseable {
                 name);
     }
 
-    /// @return what the client says
-    public String docker(String... words) throws Exception {
+    /// Runs the Docker client against this engine and returns the output.
+    public String docker(String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of("docker", "--host", "unix://" + socket()));
-        command.addAll(List.of(words));
+        command.addAll(List.of(arguments));
         return run("/", command.toArray(String[]::new));
     }
 
@@ -207,12 +209,12 @@ public final class Dockerd implements AutoCloseable {
                 .directory(Path.of(directory).toFile())
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) throw new AssertionError(String.join(" ", command) + ": " + said);
-        return said;
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0) throw new AssertionError(String.join(" ", command) + ": " + output);
+        return output;
     }
 
-    /// Ends it with all its containers, and removes its data.
+    /// Stops the engine and all of its containers, and deletes its data.
     @Override
     public void close() throws Exception {
         if (registry.isPresent()) registry.get().destroyForcibly().waitFor();

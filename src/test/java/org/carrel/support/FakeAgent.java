@@ -14,9 +14,19 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import org.carrel.base.http.Feed;
+import org.carrel.base.http.RequestId;
+import org.carrel.cluster.view.NodeFacts;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.Sample;
+import org.carrel.cluster.view.StartOutlook;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
+import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
+import org.carrel.domain.app.LogReaders;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.idle.IdleVerdict;
@@ -26,7 +36,6 @@ import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.Metadata;
-import org.carrel.domain.app.LogReaders;
 import org.carrel.domain.quota.Allowance;
 import org.carrel.domain.quota.GroupRules;
 import org.carrel.domain.quota.Limit;
@@ -42,26 +51,17 @@ import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.http.Feed;
-import org.carrel.base.http.RequestId;
-import org.carrel.config.catalog.AppCatalog;
-import org.carrel.session.Begun;
-import org.carrel.cluster.view.NodeFacts;
-import org.carrel.cluster.view.OtherNode;
-import org.carrel.cluster.view.Outlook;
 import org.carrel.session.Progress;
 import org.carrel.session.Progress.Stage;
-import org.carrel.cluster.view.Sample;
 import org.carrel.session.SessionRequest;
 import org.carrel.session.Sessions;
-import org.carrel.session.sharing.SharingAnswer;
+import org.carrel.session.StartResult;
 import org.carrel.session.Starts;
-import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.Views;
+import org.carrel.session.sharing.SharingAnswer;
 import org.jspecify.annotations.Nullable;
 
-/// A node in memory: keeps the promises of `Sessions`, `Views` and `AppCatalog`, launches nothing. The test says
-/// when a start goes on, and what is observed. Time stands at `NOW` unless the test moves it.
+/// An in-memory node that implements the contracts of `Sessions`, `Views` and `AppCatalog` without launching processes.
+/// The test controls the progress of each start and the resource samples. The time is `NOW` unless the test changes it.
 public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
     public static final Instant NOW = Instant.parse("2026-11-22T10:00:00Z");
     public static final NodeName NODE = new NodeName("n1");
@@ -78,15 +78,15 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
     private final Map<SessionId, Progress> stages = new HashMap<>();
     private final List<Owner> extended = new ArrayList<>();
     private volatile View view = View.EMPTY;
-    /// of every ready session
+    /// The process ID of every ready session.
     public static final long PID = 4711;
 
-    /// of `faithful` and `plain`; nothing is known of others
-    public volatile Duration usualStart = Duration.ofMillis(800);
+    /// The typical start time of the apps `faithful` and `plain`. The start time of other apps is unknown.
+    public volatile Duration typicalStartTime = Duration.ofMillis(800);
 
     private Instant now = NOW;
     private Metadata metadata = Metadata.NONE;
-    /// everybody is in the group `people`
+    /// The group rules. Every user is in the group `people`.
     public volatile GroupRules rules = GroupRules.NONE;
     private boolean draining;
     private Set<NodeName> absent = Set.of();
@@ -98,7 +98,8 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
         publish();
     }
 
-    /// with `faithful` and `counter` for everybody, and `secret` for the group `stats`
+    /// Creates an agent with the apps `faithful` and `counter` for all users, and the app `secret` for the group
+    /// `stats`.
     public static FakeAgent withApps() {
         FakeAgent agent = new FakeAgent(3);
         agent.offer(app("faithful", "Old Faithful", Audience.EVERYBODY), Optional.empty());
@@ -122,28 +123,26 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
                 App.DEFAULT_START_TIMEOUT);
     }
 
-    public synchronized void offer(App app, Optional<String> obstacle) {
-        entries.add(new Entry(app, obstacle));
+    public synchronized void offer(App app, Optional<String> problem) {
+        entries.add(new Entry(app, problem));
     }
 
     public synchronized void redefine(App app) {
-        entries.replaceAll(entry -> entry.app().id().equals(app.id()) ? new Entry(app, entry.obstacle()) : entry);
+        entries.replaceAll(entry -> entry.app().id().equals(app.id()) ? new Entry(app, entry.problem()) : entry);
     }
 
-    public synchronized void at(Instant moment) {
+    public synchronized void setTime(Instant moment) {
         now = moment;
     }
 
-    // what the test makes happen
-
-    public synchronized void reach(SessionId id, Stage stage, int ahead) {
+    public synchronized void advanceTo(SessionId id, Stage stage, int ahead) {
         change(
                 id,
-                session -> session.in(
+                session -> session.withState(
                         stage == Stage.QUEUED
                                 ? new SessionState.Reserved(now.plusSeconds(60), ahead)
                                 : new SessionState.Starting(now.plusSeconds(60), Optional.empty())));
-        tell(id, new Progress(stage, ahead, Optional.empty()));
+        publishProgress(id, new Progress(stage, ahead, Optional.empty()));
     }
 
     public synchronized void ready(SessionId id) {
@@ -151,14 +150,14 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
                 new Handle("fake", 1, Map.of()),
                 new Endpoint.Unix("/run/carrel/" + id + ".sock"),
                 OptionalLong.of(PID));
-        change(id, session -> session.in(new SessionState.Ready(workload)));
-        tell(id, Progress.at(Stage.READY));
+        change(id, session -> session.withState(new SessionState.Ready(workload)));
+        publishProgress(id, Progress.at(Stage.READY));
     }
 
     public synchronized void end(SessionId id, End end) {
-        change(id, session -> session.in(new SessionState.Ended(end, now)));
+        change(id, session -> session.withState(new SessionState.Ended(end, now)));
         samples.remove(id);
-        tell(id, new Progress(Stage.FAILED, 0, Optional.of(end)));
+        publishProgress(id, new Progress(Stage.FAILED, 0, Optional.of(end)));
     }
 
     public synchronized void forget(SessionId id) {
@@ -186,18 +185,18 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
         logs.computeIfAbsent(id, key -> new ArrayList<>()).addAll(List.of(lines));
     }
 
-    /// those who asked to keep a session running, in order
+    /// Returns the users who have extended a session, in order.
     public synchronized List<Owner> extended() {
         return List.copyOf(extended);
     }
 
-    /// how many feeds are open
+    /// Returns the number of open feeds.
     public synchronized int readers() {
         return followers.size()
                 + watchers.values().stream().mapToInt(List::size).sum();
     }
 
-    /// apps with machines
+    /// The apps that assign a pool machine to each user.
     public volatile List<MachineApp> machines = List.of();
 
     @Override
@@ -205,26 +204,25 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
         return machines;
     }
 
-    // Starts
-
-    /// What those who would wait are told, instead of beginning; null: they begin.
+    /// The stage that is returned to requests that are willing to wait, or null to start their sessions
+    /// immediately.
     public volatile org.carrel.domain.placement.@Nullable PlacementStage waiting;
 
-    public final List<SessionRequest> asked = new java.util.concurrent.CopyOnWriteArrayList<>();
-    public final List<RequestId> calledOff = new java.util.concurrent.CopyOnWriteArrayList<>();
+    public final List<SessionRequest> requests = new java.util.concurrent.CopyOnWriteArrayList<>();
+    public final List<RequestId> cancelled = new java.util.concurrent.CopyOnWriteArrayList<>();
 
     @Override
     public Allowance allowance(App app, Owner user) {
         return rules.of(app, user, Set.of("people"));
     }
 
-    public synchronized void remembers(Metadata now) {
+    public synchronized void setMetadata(Metadata now) {
         metadata = now;
         publish();
     }
 
-    /// @return empty when one more of this user's is allowed
-    private synchronized Optional<Begun> limited(SessionRequest start) {
+    /// Returns the response for a user who has reached a limit, or empty if another session is allowed.
+    private synchronized Optional<StartResult> limited(SessionRequest start) {
         App app = find(start.key().app()).orElseThrow().app();
         for (Limit limit : allowance(app, start.key().owner()).limits()) {
             List<Session> counted = sessions.values().stream()
@@ -235,35 +233,36 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
             boolean ending = counted.stream().anyMatch(it -> it.state() instanceof SessionState.Draining);
             return Optional.of(
                     ending && start.waits()
-                            ? new Begun.Waiting(
+                            ? new StartResult.Waiting(
                                     new org.carrel.domain.placement.PlacementStage.AtLimit(limit, 1),
                                     Duration.ofSeconds(2))
-                            : new Begun.Limited(new QuotaExceeded.Sessions(limit, counted.size())));
+                            : new StartResult.Limited(new QuotaExceeded.Sessions(limit, counted.size())));
         }
         return Optional.empty();
     }
 
-    /// Why nothing that is asked for at one node can begin there; null: it can.
+    /// The reason for rejecting requests for a specific node, or null to accept them.
     public volatile @Nullable String impossible;
 
     @Override
-    public Begun start(SessionRequest start) {
-        asked.add(start);
-        String obstacle = impossible;
-        if (obstacle != null && start.on().isPresent()) return new Begun.Impossible(obstacle);
+    public StartResult start(SessionRequest start) {
+        requests.add(start);
+        String problem = impossible;
+        if (problem != null && start.on().isPresent()) return new StartResult.Impossible(problem);
         if (rules != GroupRules.NONE) {
-            Optional<Begun> no = limited(start);
+            Optional<StartResult> no = limited(start);
             if (no.isPresent()) return no.get();
         }
-        org.carrel.domain.placement.PlacementStage why = waiting;
-        if (why != null && start.waits() && !start.elsewhere()) return new Begun.Waiting(why, Duration.ofSeconds(2));
-        return begin(start.key(), start.ticket());
+        org.carrel.domain.placement.PlacementStage reason = waiting;
+        if (reason != null && start.waits() && !start.elsewhere())
+            return new StartResult.Waiting(reason, Duration.ofSeconds(2));
+        return startSession(start.key(), start.ticket());
     }
 
-    public volatile Outlook outlook = new Outlook.Room();
+    public volatile StartOutlook outlook = new StartOutlook.Available();
 
     @Override
-    public Outlook outlook(SessionKey key, App app) {
+    public StartOutlook outlook(SessionKey key, App app) {
         return outlook;
     }
 
@@ -275,8 +274,8 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
     }
 
     @Override
-    public void callOff(SessionKey key, RequestId ticket) {
-        calledOff.add(ticket);
+    public void cancelStart(SessionKey key, RequestId ticket) {
+        cancelled.add(ticket);
     }
 
     public final List<RequestId> left = new java.util.concurrent.CopyOnWriteArrayList<>();
@@ -286,31 +285,29 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
         left.add(ticket);
     }
 
-    // Sessions
-
-    public synchronized Begun begin(SessionKey key, RequestId once) {
+    public synchronized StartResult startSession(SessionKey key, RequestId once) {
         for (Session session : sessions.values())
             if (session.key().equals(key)
                     && session.state().isLive()
-                    && view.silentSince(session).isEmpty()) return new Begun.Existing(session);
-        if (draining) return new Begun.Draining();
+                    && view.unreachableSince(session).isEmpty()) return new StartResult.Existing(session);
+        if (draining) return new StartResult.Draining();
         Optional<Entry> entry = find(key.app());
-        if (entry.isEmpty()) return new Begun.Impossible("no such app here");
-        if (entry.get().obstacle().isPresent())
-            return new Begun.Impossible(entry.get().obstacle().get());
+        if (entry.isEmpty()) return new StartResult.Impossible("no such app here");
+        if (entry.get().problem().isPresent())
+            return new StartResult.Impossible(entry.get().problem().get());
         long live = live();
         if (live >= capacity)
-            return new Begun.Full("all " + capacity + " places are taken; stop one", Duration.ofSeconds(30));
+            return new StartResult.Full("all " + capacity + " places are taken; stop one", Duration.ofSeconds(30));
         App app = entry.get().app();
         SessionState reserved = new SessionState.Reserved(now.plusSeconds(60), 0);
         Session session = new Session(nextId(), key, app.kind(), app.demand(), NODE, now, reserved)
-                .of(app)
+                .withPublishedApp(app)
                 .boundTo(users.statuses.accountOf(key.owner()));
         sessions.put(session.id(), session);
         stages.put(session.id(), Progress.at(Stage.RESERVED));
         version++;
         publish();
-        return new Begun.Granted(session);
+        return new StartResult.Granted(session);
     }
 
     @Override
@@ -337,7 +334,7 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
     @Override
     public synchronized Optional<Session> stop(SessionId id, End because) {
         Session session = sessions.get(id);
-        if (session == null || view.silentSince(session).isPresent()) return Optional.empty();
+        if (session == null || view.unreachableSince(session).isPresent()) return Optional.empty();
         if (session.state().isLive()) end(id, because);
         return Optional.ofNullable(sessions.get(id));
     }
@@ -346,7 +343,7 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
     public synchronized Optional<Session> extend(SessionId id, Owner by) {
         extended.add(by);
         return Optional.ofNullable(sessions.get(id))
-                .filter(session -> view.silentSince(session).isEmpty());
+                .filter(session -> view.unreachableSince(session).isEmpty());
     }
 
     @Override
@@ -354,9 +351,9 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
         Session session = sessions.get(id);
         if (session == null) return new SharingAnswer.Refused("there is no such session any more");
         return switch (session.sharing().on(wanted, by, session.owner(), now)) {
-            case Sharing.Outcome.Refused(var why) -> new SharingAnswer.Refused(why);
+            case Sharing.Outcome.Refused(var reason) -> new SharingAnswer.Refused(reason);
             case Sharing.Outcome.Changed(var next) -> {
-                change(id, it -> it.shared(next.boundTo(users.statuses::accountOf)));
+                change(id, it -> it.withSharing(next.boundTo(users.statuses::accountOf)));
                 yield new SharingAnswer.Done(sessions.get(id));
             }
         };
@@ -369,8 +366,10 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
     }
 
     @Override
-    public Optional<Duration> usualStart(SessionKey key) {
-        return Set.of("faithful", "plain").contains(key.app().value()) ? Optional.of(usualStart) : Optional.empty();
+    public Optional<Duration> typicalStartTime(SessionKey key) {
+        return Set.of("faithful", "plain").contains(key.app().value())
+                ? Optional.of(typicalStartTime)
+                : Optional.empty();
     }
 
     public synchronized void drain(boolean on) {
@@ -378,8 +377,6 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
         version++;
         publish();
     }
-
-    // Views
 
     @Override
     public View current() {
@@ -402,14 +399,12 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
         return follower;
     }
 
-    // Catalogue
-
     @Override
     public synchronized List<Entry> entries() {
         return List.copyOf(entries);
     }
 
-    /// apps that count as published
+    /// The log readers of the apps that count as published.
     public final Map<AppId, LogReaders> published = new java.util.concurrent.ConcurrentHashMap<>();
 
     @Override
@@ -444,30 +439,30 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
         publish();
     }
 
-    /// as if it had begun there, and is only heard of here
-    public synchronized void runsAt(SessionId id, NodeName node) {
+    /// Moves the session to another node, as if the session had started there.
+    public synchronized void moveTo(SessionId id, NodeName node) {
         change(
                 id,
                 it -> new Session(it.id(), it.key(), it.kind(), it.demand(), node, it.since(), it.state())
-                        .shared(it.sharing()));
+                        .withSharing(it.sharing()));
     }
 
-    /// another node that left the cluster
-    public synchronized void seesNoMore(NodeName node) {
+    /// Removes another node from the view, as if that node had left the cluster.
+    public synchronized void removeMember(NodeName node) {
         others.remove(node);
         version++;
         publish();
     }
 
     /// Adds a former member that has not been seen since the start.
-    public synchronized void misses(NodeName node) {
+    public synchronized void addAbsentMember(NodeName node) {
         absent = Set.of(node);
         version++;
         publish();
     }
 
-    /// another node, as membership would put it into the view
-    public void sees(OtherNode other) {
+    /// Adds or updates another node in the view, as cluster membership would.
+    public void putMember(OtherNode other) {
         others.put(other.name(), other);
         version++;
         publish();
@@ -495,7 +490,7 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
         for (Follower<View> follower : List.copyOf(followers)) follower.offer(view);
     }
 
-    private void tell(SessionId id, Progress progress) {
+    private void publishProgress(SessionId id, Progress progress) {
         stages.put(id, progress);
         for (Follower<Progress> watcher : List.copyOf(watchers.getOrDefault(id, List.of()))) {
             watcher.offer(progress);
@@ -507,7 +502,7 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
         return progress.stage() == Stage.READY || progress.stage() == Stage.FAILED;
     }
 
-    /// keeps the newest `bound` values for its reader
+    /// A feed that buffers the newest `bound` values.
     private static class Follower<T> implements Feed<T> {
         private final int bound;
         private final BlockingQueue<Optional<T>> values = new LinkedBlockingQueue<>();
@@ -524,13 +519,13 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
 
         void finish() {
             finished = true;
-            values.add(Optional.empty()); // wakes the reader
+            values.add(Optional.empty()); // The empty value wakes the reader.
         }
 
         @Override
-        public Optional<T> next(Duration patience) throws InterruptedException {
+        public Optional<T> next(Duration timeout) throws InterruptedException {
             if (finished && values.isEmpty()) return Optional.empty();
-            Optional<T> value = values.poll(patience.toNanos(), TimeUnit.NANOSECONDS);
+            Optional<T> value = values.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
             return value == null ? Optional.empty() : value;
         }
 

@@ -1,11 +1,11 @@
 package org.carrel.support;
 
+import org.carrel.base.http.RequestId;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
-import org.carrel.base.http.RequestId;
-import org.carrel.session.Begun;
 import org.carrel.session.Sessions;
+import org.carrel.session.StartResult;
 
 class FakeAgentTest extends SessionsContract {
     private final FakeAgent agent = FakeAgent.withApps();
@@ -16,10 +16,11 @@ class FakeAgentTest extends SessionsContract {
     }
 
     @Override
-    protected SessionId begun() {
+    protected SessionId startSession() {
         SessionKey key = new SessionKey(ADA, new AppId("faithful"), SessionKey.DEFAULT_NAME);
-        SessionId id =
-                ((Begun.Granted) agent.begin(key, new RequestId("r"))).session().id();
+        SessionId id = ((StartResult.Granted) agent.startSession(key, new RequestId("r")))
+                .session()
+                .id();
         agent.ready(id);
         return id;
     }

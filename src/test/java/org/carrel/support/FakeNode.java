@@ -20,149 +20,150 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.backup.service.BackupDesk;
+import org.carrel.feature.backup.service.BackupService;
 import org.carrel.feature.fronts.service.NodeConnections;
-import org.carrel.feature.homes.service.HomeDesk;
-import org.carrel.feature.homes.service.ReplicaDesk;
+import org.carrel.feature.homes.service.HomeService;
+import org.carrel.feature.homes.service.ReplicaService;
 import org.carrel.feature.pools.service.Pools;
-import org.carrel.feature.publishing.service.PublishDesk;
+import org.carrel.feature.publishing.service.PublishService;
 import org.carrel.feature.usage.NodeLedger;
-import org.carrel.feature.usage.api.Tally;
+import org.carrel.feature.usage.api.UsageAggregator;
 import org.carrel.feature.usage.api.UsageQuery;
-import org.carrel.feature.usage.model.MachineFacts;
-import org.carrel.feature.usage.model.MachinePeriods.Ran;
+import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
+import org.carrel.feature.usage.model.MachineUsageRecords;
 import org.carrel.session.ServiceStatus;
 import org.carrel.session.WrittenFiles;
-import org.carrel.session.agent.Connections;
+import org.carrel.session.agent.FrontConnectionList;
 import org.carrel.session.sharing.SharingAnswer;
 
-/// A node that answers nothing but what a test overrides.
+/// A node whose methods all fail as if the node were unreachable. A test overrides the methods that it needs.
 public class FakeNode implements Node, NodeLedger, NodeConnections {
-    private static IOException silent() {
+    private static IOException unreachable() {
         return new IOException("silent");
     }
 
     @Override
     public PlacementReply place(PlacementCall call) throws IOException, InterruptedException {
-        throw silent();
+        throw unreachable();
     }
 
     @Override
     public Optional<Session> stop(SessionId id, End because) throws IOException, InterruptedException {
-        throw silent();
+        throw unreachable();
     }
 
     @Override
     public Optional<Session> extend(SessionId id, Owner by) throws IOException, InterruptedException {
-        throw silent();
+        throw unreachable();
     }
 
     @Override
     public SharingAnswer share(SessionId id, UserId by, SharingChange change) throws IOException, InterruptedException {
-        throw silent();
+        throw unreachable();
     }
 
     @Override
     public List<Session> history(HistoryQuery query) throws IOException, InterruptedException {
-        throw silent();
+        throw unreachable();
     }
 
     @Override
     public void accessToken(SessionId id, String token) throws IOException, InterruptedException {
-        throw silent();
+        throw unreachable();
     }
 
     @Override
     public List<String> log(SessionId id, int lines) throws IOException, InterruptedException {
-        throw silent();
+        throw unreachable();
     }
 
     @Override
     public WrittenFiles writtenFiles() throws IOException {
-        throw silent();
+        throw unreachable();
     }
 
     @Override
     public void drain(boolean on) throws IOException, InterruptedException {
-        throw silent();
+        throw unreachable();
     }
 
     @Override
     public Metadata change(Metadata.Change change) throws IOException, InterruptedException {
-        throw silent();
+        throw unreachable();
     }
 
     @Override
     public ServiceStatus service(AppId app, long from) throws IOException, InterruptedException {
-        throw silent();
+        throw unreachable();
     }
 
     @Override
-    public Connections connections() throws IOException, InterruptedException {
-        throw silent();
+    public FrontConnectionList connections() throws IOException, InterruptedException {
+        throw unreachable();
     }
 
     @Override
     public boolean endConnection(long pid) throws IOException, InterruptedException {
-        throw silent();
+        throw unreachable();
     }
 
     @Override
     public List<AuditLine> audit(AuditQuery query) throws IOException, InterruptedException {
-        throw silent();
+        throw unreachable();
     }
 
     @Override
-    public List<Tally.Line> tally(UsageQuery query) throws IOException, InterruptedException {
-        throw silent();
+    public List<UsageAggregator.Line> tally(UsageQuery query) throws IOException, InterruptedException {
+        throw unreachable();
     }
 
     @Override
-    public MachineFacts machines(Instant from, Instant until, List<Ran> told)
+    public MachineUsageRecords machines(Instant from, Instant until, List<FinishedRun> pushedRuns)
             throws IOException, InterruptedException {
-        throw silent();
+        throw unreachable();
     }
 
-    public HomeDesk homes() throws IOException {
-        throw silent();
+    public HomeService homes() throws IOException {
+        throw unreachable();
     }
 
-    public ReplicaDesk replicas() throws IOException {
-        throw silent();
+    public ReplicaService replicas() throws IOException {
+        throw unreachable();
     }
 
-    public BackupDesk backup() throws IOException {
-        throw silent();
+    public BackupService backup() throws IOException {
+        throw unreachable();
     }
 
-    public PublishDesk publishing() throws IOException {
-        throw silent();
+    public PublishService publishing() throws IOException {
+        throw unreachable();
     }
 
     @Override
     public FileUsers fileUsers(String known) throws IOException, InterruptedException {
-        throw silent();
+        throw unreachable();
     }
 
     @Override
     public ClockReading clock() throws IOException, InterruptedException {
-        throw silent();
+        throw unreachable();
     }
 
     @Override
     public String account(UserId user) throws IOException, InterruptedException {
-        throw silent();
+        throw unreachable();
     }
 
     public Pools pools() throws IOException {
-        throw silent();
+        throw unreachable();
     }
 
-@Override public <T> T api(Class<T> type) throws IOException {
-if (type == HomeDesk.class) return type.cast(homes());
-if (type == ReplicaDesk.class) return type.cast(replicas());
-if (type == BackupDesk.class) return type.cast(backup());
-if (type == PublishDesk.class) return type.cast(publishing());
-return type.cast(type == Pools.class ? pools() : this);
-}
+    @Override
+    public <T> T api(Class<T> type) throws IOException {
+        if (type == HomeService.class) return type.cast(homes());
+        if (type == ReplicaService.class) return type.cast(replicas());
+        if (type == BackupService.class) return type.cast(backup());
+        if (type == PublishService.class) return type.cast(publishing());
+        return type.cast(type == Pools.class ? pools() : this);
+    }
 }

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.carrel.feature.notices.Notice;
 import org.carrel.feature.notices.Notices;
 
-/// Shows what was announced, whenever it is.
+/// Shows the last announced notice, regardless of its start and end times.
 public final class FakeNotices implements Notices {
     private volatile Optional<Notice> announced = Optional.empty();
 

@@ -13,16 +13,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.EngineGuarantees;
 import org.carrel.feature.pools.model.Generation;
 import org.carrel.feature.pools.model.PoolPlan;
 import org.carrel.feature.pools.model.PoolRules;
 import org.carrel.feature.pools.model.SlotState;
 import org.carrel.feature.pools.model.SlotToken;
-import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.service.Pools;
 
-/// One pool in memory. Its machines boot in no time, and are refilled behind each user up to its size.
+/// One in-memory pool whose machines boot instantly. Each assigned machine is replaced until the pool reaches its
+/// maximum size.
 public final class FakePools implements Pools {
     private static final Instant NOW = FakeAgent.NOW;
 
@@ -31,29 +32,29 @@ public final class FakePools implements Pools {
     private PoolRules rules;
     private boolean draining;
     private int launched;
-    /// who did something on a machine, in order
+    /// The users for whom activity was reported, in order.
     public final List<UserId> used = new CopyOnWriteArrayList<>();
 
-    /// so many times more its manager, which has just begun, can't say whose a machine is: it hasn't seen the engine's
-    /// list, and at last the machines themselves haven't answered
-    public final AtomicInteger unheard = new AtomicInteger();
+    /// The number of further listings that lack machine owners, as after a restart of the pool manager. The slots
+    /// appear empty at first, and as booting without a user in the last such listing.
+    public final AtomicInteger incompleteListings = new AtomicInteger();
 
-    /// how often it was asked for everything
-    public final AtomicInteger asked = new AtomicInteger();
+    /// The number of calls that listed all pools.
+    public final AtomicInteger listCalls = new AtomicInteger();
 
-    /// who manages other pools and doesn't answer
-    public volatile List<NodeName> others = List.of();
+    /// The managers of other pools that are reported as unreachable.
+    public volatile List<NodeName> unreachableManagers = List.of();
 
-    /// users' machines aren't ready yet, as those that are launched for who asks
+    /// Whether assigned machines are reported as still booting, like machines that are launched on demand.
     public volatile boolean booting;
 
-    /// its name, unless the test gives it another
+    /// The pool's purpose, which defaults to its name.
     public volatile String purpose;
 
-    /// its manager doesn't answer
-    public volatile boolean silent;
+    /// Whether the pool's manager is unreachable.
+    public volatile boolean unreachable;
 
-    /// @param web where every machine's web server is, for those that have one
+    /// @param web the address of every machine's web server, or empty if the machines have none
     public FakePools(String name, int minFree, int max, Optional<URI> web) {
         this.web = web;
         purpose = name;
@@ -76,19 +77,19 @@ public final class FakePools implements Pools {
     }
 
     @Override
-    public synchronized Heard all() throws IOException {
-        asked.incrementAndGet();
-        answer();
+    public synchronized Listing all() throws IOException {
+        listCalls.incrementAndGet();
+        requireReachable();
         PoolPlan poolPlan = new PoolPlan(
                 rules.minFree(), "at least " + rules.minFree() + " always are", free(), 0, Optional.empty());
-        int before = unheard.getAndUpdate(left -> Math.max(0, left - 1));
+        int before = incompleteListings.getAndUpdate(left -> Math.max(0, left - 1));
         List<Place> shown = slots.stream()
                 .map(this::present)
-                .map(slot -> before == 0 ? slot : before == 1 ? unheard(slot) : empty(slot))
+                .map(slot -> before == 0 ? slot : before == 1 ? withoutOwner(slot) : empty(slot))
                 .toList();
-        return new Heard(
+        return new Listing(
                 List.of(new Pool(rules, purpose, rules.minFree(), shown, poolPlan, 12_340_000, draining, before < 2)),
-                others);
+                unreachableManagers);
     }
 
     private Place present(Place slot) {
@@ -101,14 +102,14 @@ public final class FakePools implements Pools {
         return new Place(slot.number(), new SlotState.Empty(), Optional.empty());
     }
 
-    private static Place unheard(Place slot) {
+    private static Place withoutOwner(Place slot) {
         return slot.state() instanceof SlotState.Taken taken
                 ? new Place(slot.number(), taken.boot(Optional.empty(), NOW), slot.machine())
                 : slot;
     }
 
     @Override
-    public synchronized Wanted want(String pool, UserId user) throws IOException {
+    public synchronized Wanted requestMachine(String pool, UserId user) throws IOException {
         check(pool);
         for (Place slot : slots)
             if (slot.state() instanceof SlotState.Assigned assigned
@@ -129,7 +130,7 @@ public final class FakePools implements Pools {
     }
 
     @Override
-    public synchronized void giveBack(String pool, UserId user) throws IOException {
+    public synchronized void releaseMachine(String pool, UserId user) throws IOException {
         check(pool);
         for (Place slot : List.copyOf(slots))
             if (slot.state() instanceof SlotState.Assigned assigned
@@ -194,11 +195,11 @@ public final class FakePools implements Pools {
     }
 
     private void check(String pool) throws IOException {
-        answer();
+        requireReachable();
         if (!pool.equals(rules.name())) throw new IllegalArgumentException("there is no pool \"" + pool + "\"");
     }
 
-    private void answer() throws IOException {
-        if (silent) throw new IOException("n1 is silent");
+    private void requireReachable() throws IOException {
+        if (unreachable) throw new IOException("n1 is silent");
     }
 }

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import org.carrel.auth.identity.Accounts;
 import org.carrel.domain.app.SecretValue;
+import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AccountNames;
 import org.carrel.feature.publishing.model.AppNames;
 import org.carrel.feature.publishing.model.AppRecord;
@@ -18,14 +21,12 @@ import org.carrel.feature.publishing.model.Permissions;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Release;
 import org.carrel.feature.publishing.model.Requirements;
-import org.carrel.domain.user.Principal;
-import org.carrel.domain.user.UserId;
-import org.carrel.auth.identity.Accounts;
+import org.carrel.feature.publishing.service.ListedAccounts;
 import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.service.Publishing;
-import org.carrel.feature.publishing.service.ListedAccounts;
 
-/// One app of ada's in path mode, whose first version is live. Every upload is built at once.
+/// A publishing service in path mode with one app, which ada owns and whose first version is live. Every upload is
+/// built immediately.
 public class FakePublishing implements Publishing {
     public static final String GUID = "0a1b2c3d-0000-4000-8000-000000000001";
     public static final String DEPLOYMENT = "d0";
@@ -42,15 +43,15 @@ public class FakePublishing implements Publishing {
     public boolean deleted;
 
     public FakePublishing() {
-        begin(add().id(), true);
+        addDeployment(addVersion().id(), true);
     }
 
-    private PublishedApp keep(AppRecord next) {
+    private PublishedApp save(AppRecord next) {
         record = next;
         return app = next.view(ACCOUNTS);
     }
 
-    private AppVersion add() {
+    private AppVersion addVersion() {
         int number = app.history().nextNumber();
         Release release = new Release(DIGEST, DIGEST, Map.of("r", "/opt/R/bin/R"));
         AppVersion version = new AppVersion(
@@ -62,11 +63,11 @@ public class FakePublishing implements Publishing {
                 7,
                 new Requirements("shiny", "", ""),
                 Optional.of(release));
-        keep(record.with(app.history().with(version)));
+        save(record.with(app.history().with(version)));
         return version;
     }
 
-    private Deployment begin(int version, boolean activates) {
+    private Deployment addDeployment(int version, boolean activates) {
         Deployment deployment = new Deployment(
                 "d" + app.history().deployments().size(),
                 app.history().nextSequence(),
@@ -76,7 +77,7 @@ public class FakePublishing implements Publishing {
                 activates,
                 Optional.empty(),
                 new Deployment.Outcome(Deployment.State.SUCCEEDED, "", Optional.of(DIGEST)));
-        keep(record.with(app.history().with(deployment)));
+        save(record.with(app.history().with(deployment)));
         return deployment;
     }
 
@@ -89,7 +90,7 @@ public class FakePublishing implements Publishing {
     }
 
     @Override
-    public long mostBytes() {
+    public long maxBundleBytes() {
         return 1024;
     }
 
@@ -117,55 +118,55 @@ public class FakePublishing implements Publishing {
     }
 
     @Override
-    public PublishedApp create(Asker asker, String name, String title) {
+    public PublishedApp create(Actor asker, String name, String title) {
         return app;
     }
 
     @Override
-    public PublishedApp rename(Asker asker, String which, String name, String title) {
-        return keep(record.named(new AppNames(name, title, app.app()), WRITER));
+    public PublishedApp rename(Actor asker, String which, String name, String title) {
+        return save(record.withNames(new AppNames(name, title, app.app()), WRITER));
     }
 
     @Override
-    public PublishedApp describe(Asker asker, String which, String description) {
-        return keep(record.described(description, WRITER));
+    public PublishedApp describe(Actor asker, String which, String description) {
+        return save(record.withDescription(description, WRITER));
     }
 
     @Override
-    public void stopSession(Asker asker, String which, String session) {}
+    public void stopSession(Actor asker, String which, String session) {}
 
     @Override
-    public PublishedApp setVariables(Asker asker, String which, Map<String, Optional<SecretValue>> changes) {
-        return keep(record.setting(changes, FakeAgent.NOW, WRITER));
+    public PublishedApp setVariables(Actor asker, String which, Map<String, Optional<SecretValue>> changes) {
+        return save(record.withVariables(changes, FakeAgent.NOW, WRITER));
     }
 
     @Override
-    public PublishedApp permit(Asker asker, PublishedApp seen, Permissions permissions) throws PublishRefusal {
+    public PublishedApp permit(Actor asker, PublishedApp seen, Permissions permissions) throws PublishRefusal {
         try {
-            return keep(record.permitting(permissions, ACCOUNTS, WRITER));
+            return save(record.withPermissions(permissions, ACCOUNTS, WRITER));
         } catch (IllegalArgumentException invalid) {
             throw new PublishRefusal(400, invalid.getMessage());
         }
     }
 
     @Override
-    public PublishedApp trust(Asker asker, String which, boolean trusted) {
-        return keep(record.trusting(trusted, WRITER));
+    public PublishedApp trust(Actor asker, String which, boolean trusted) {
+        return save(record.withTrusted(trusted, WRITER));
     }
 
     @Override
-    public void delete(Asker asker, String which) {
+    public void delete(Actor asker, String which) {
         deleted = true;
     }
 
     @Override
-    public AppVersion upload(Asker asker, String which, InputStream bundle) {
-        return add();
+    public AppVersion upload(Actor asker, String which, InputStream bundle) {
+        return addVersion();
     }
 
     @Override
-    public Deployment deploy(Asker asker, String which, OptionalInt version, boolean activates) {
-        return begin(version.orElse(app.history().versions().getFirst().id()), activates);
+    public Deployment deploy(Actor asker, String which, OptionalInt version, boolean activates) {
+        return addDeployment(version.orElse(app.history().versions().getFirst().id()), activates);
     }
 
     @Override

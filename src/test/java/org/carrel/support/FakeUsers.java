@@ -5,11 +5,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.auth.identity.UserStatuses;
 import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
-import org.carrel.auth.identity.Accounts;
-import org.carrel.auth.identity.UserStatuses;
 
 /// Users and accounts that a test changes. A user is unknown until the test has set a status.
 public final class FakeUsers implements Accounts {
@@ -33,7 +33,7 @@ public final class FakeUsers implements Accounts {
         version.incrementAndGet();
     }
 
-    /// Removes the account, and gives its name to nobody yet.
+    /// Removes the account without giving its name to a new user.
     public void remove(String name) {
         removed.add(idOf(new UserId(name)));
         version.incrementAndGet();
@@ -46,26 +46,27 @@ public final class FakeUsers implements Accounts {
         setGroups(name);
     }
 
-    /// As after a restore of a backup from before the account was created. The name has another account.
+    /// Simulates restoring a backup from before the account was created. The name then belongs to another account.
     public void forget(String name) {
         unknown.add(idOf(new UserId(name)));
         generation.merge(new UserId(name), 1, Integer::sum);
         setGroups(name);
     }
 
-    /// As after a partition in which two accounts were created under this name, and the first one lost it.
+    /// Simulates a partition in which two accounts were created with this name, after which the first account was
+    /// renamed.
     public void rename(String name, String newName) {
         heirs.put(idOf(new UserId(name)), new UserId(newName));
         generation.merge(new UserId(name), 1, Integer::sum);
         setGroups(name);
     }
 
-    /// Gives the belongings of the name's first account to the user who has the name now.
+    /// Transfers the property of the name's first account to the user who has the name now.
     public void handOver(String name) {
         handOver(name, name);
     }
 
-    /// Gives the belongings of the name's first account to any user.
+    /// Transfers the property of the name's first account to the given user.
     public void handOver(String name, String heir) {
         heirs.put(AccountId.derived(new UserId(name), 0), new UserId(heir));
         version.incrementAndGet();
@@ -81,7 +82,7 @@ public final class FakeUsers implements Accounts {
         if (heirs.containsKey(account)) return Optional.of(heirs.get(account));
         return removed.contains(account) || unknown.contains(account)
                 ? Optional.empty()
-                : Optional.of(account.firstName());
+                : Optional.of(account.originalName());
     }
 
     @Override

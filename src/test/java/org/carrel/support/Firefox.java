@@ -6,9 +6,11 @@ import com.microsoft.playwright.Playwright;
 import java.nio.file.Path;
 import java.util.Map;
 
-/// Debian's Firefox ESR. The channel `moz-firefox` makes Playwright use WebDriver BiDi, which needs no patched browser.
+/// Launches Debian's Firefox ESR. The channel `moz-firefox` makes Playwright use WebDriver BiDi, which needs no patched
+/// browser.
 public final class Firefox {
-    /// Firefox bypasses the proxy for localhost, so its own background requests go nowhere.
+    /// Configures an unreachable proxy to block Firefox's background requests. Requests to localhost bypass the
+    /// proxy.
     private static final Map<String, Object> LOOPBACK_ONLY = Map.of(
             "network.proxy.type",
             1,

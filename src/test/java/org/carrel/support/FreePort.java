@@ -9,20 +9,22 @@ import java.nio.channels.FileLock;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/// Ports for programs that a test starts. One that is looked up by listening at port 0 and let go again may be somebody
-/// else's before the program listens: another test's, or that of any connection which goes out. So these lie below the
-/// range that the kernel gives out (`net.ipv4.ip_local_port_range`), and all tests on the machine take turns.
+/// Allocates ports for programs that a test starts.
+///
+/// A port that is found by binding to port 0 can be taken by another test or by an outgoing connection before the
+/// program listens. This class therefore uses ports below the kernel's ephemeral range
+/// (`net.ipv4.ip_local_port_range`). All tests on the machine share one counter in a locked file.
 public final class FreePort {
     private static final int FIRST = 12_000;
     private static final int LAST = 32_000;
-    private static final Path TURN =
+    private static final Path COUNTER_FILE =
             Path.of(System.getProperty("java.io.tmpdir"), "carrel-test-port-" + System.getProperty("user.name"));
 
     private FreePort() {}
 
     public static synchronized int next() throws IOException {
         try (FileChannel file = FileChannel.open(
-                        TURN, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+                        COUNTER_FILE, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
                 FileLock _ = file.lock()) {
             ByteBuffer last = ByteBuffer.allocate(Integer.BYTES);
             int port = file.read(last, 0) == Integer.BYTES ? last.getInt(0) : FIRST;

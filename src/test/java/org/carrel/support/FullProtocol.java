@@ -5,9 +5,11 @@ import org.carrel.main.Features;
 
 /// The calls between nodes of a Carrel that has all features.
 public final class FullProtocol {
-public static final NodeProtocol PROTOCOL = new NodeProtocol();
+    public static final NodeProtocol PROTOCOL = new NodeProtocol();
 
-static { Features.ALL.forEach(feature -> feature.addCalls(PROTOCOL)); }
+    static {
+        Features.ALL.forEach(feature -> feature.addCalls(PROTOCOL));
+    }
 
-private FullProtocol() {}
+    private FullProtocol() {}
 }

@@ -6,8 +6,9 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/// A disk that hangs, as a lost file server's does: a FUSE file system whose server never reads what it is asked. It
-/// answers again when it is closed, and is an ordinary directory then. Whoever opens one `@Needs(FUSE)`.
+/// A mount that blocks all access, like the mount of an unreachable file server. The mount is a FUSE file system whose
+/// server never reads its requests. Closing it restores the ordinary directory. Tests that use this class require
+/// `@Needs(FUSE)`.
 public record HungDisk(Path at, Process server) implements AutoCloseable {
     private static final String MOUNT = """
             exec 3<>/dev/fuse
@@ -19,9 +20,9 @@ public record HungDisk(Path at, Process server) implements AutoCloseable {
         Process server = new ProcessBuilder("/bin/sh", "-c", MOUNT, "carrel-hung-disk", directory.toString())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        BufferedReader said =
+        BufferedReader output =
                 new BufferedReader(new InputStreamReader(server.getInputStream(), StandardCharsets.UTF_8));
-        if (!"hangs".equals(said.readLine())) throw new IOException("not mounted: " + directory);
+        if (!"hangs".equals(output.readLine())) throw new IOException("not mounted: " + directory);
         return new HungDisk(directory, server);
     }
 

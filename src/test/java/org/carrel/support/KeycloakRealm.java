@@ -13,13 +13,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// A realm of a real Keycloak, which the scenario `keycloak` starts: one test's own, until it is closed.
+/// A realm for one test on the real Keycloak server that the scenario `keycloak` starts. Closing this object deletes
+/// the realm.
 public final class KeycloakRealm implements AutoCloseable {
     public static final String SECRET = "s3cret";
 
     private static final String ADDRESS = System.getProperty("carrel.keycloak", "");
     private static final String PASSWORD = "pw";
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpClient client = HttpClient.newHttpClient();
@@ -29,23 +30,22 @@ public final class KeycloakRealm implements AutoCloseable {
         this.name = name;
     }
 
-    /// @param rest of its settings, fields of a JSON object as Keycloak exports them
-    public static KeycloakRealm make(String name, String rest) throws IOException, InterruptedException {
+    /// @param rest additional realm settings, as JSON fields in Keycloak's export format
+    public static KeycloakRealm create(String name, String rest) throws IOException, InterruptedException {
         KeycloakRealm realm = new KeycloakRealm(name);
-        // a run that was broken off left it
-        realm.ask("DELETE", realm.path(""), "application/json", "");
+        // An aborted run may have left the realm behind.
+        realm.callAdminApi("DELETE", realm.path(""), "application/json", "");
         realm.change("POST", "/admin/realms", """
                 {"realm": "%s", "enabled": true, "sslRequired": "none", %s}""".formatted(name, rest));
         return realm;
     }
 
-    /// also before it is made
+    /// Returns the issuer URL of the realm, which does not have to exist yet.
     public static String issuer(String name) {
         return ADDRESS + "/realms/" + name;
     }
 
-    /// Somebody who may sign in.
-    /// @return JSON for `users`
+    /// Returns the JSON of an enabled user, for the realm's `users` array.
     public static String user(String name, String first, String last, List<String> groups) {
         return """
                 {"username": "%1$s", "enabled": true, "email": "%1$s@lab.example", "emailVerified": true,
@@ -54,10 +54,9 @@ public final class KeycloakRealm implements AutoCloseable {
                 """.formatted(name, first, last, quoted(groups), PASSWORD);
     }
 
-    /// Carrel, registered as the guide says.
-    /// @param providers what its settings call this realm; the first is told of sign-outs
-    /// @return JSON for `clients`
-    public static String carrel(String portal, String... providers) {
+    /// Returns the JSON that registers Carrel as the guide describes, for the realm's `clients` array.
+    /// @param providers the names of this realm in Carrel's settings; the first one receives back-channel logouts
+    public static String carrelClient(String portal, String... providers) {
         List<String> callbacks = Arrays.stream(providers)
                 .map(it -> portal + "/sign-in/" + it + "/callback")
                 .toList();
@@ -78,42 +77,42 @@ public final class KeycloakRealm implements AutoCloseable {
         return texts.stream().map(text -> '"' + text + '"').collect(Collectors.joining(", "));
     }
 
-    /// Until a gateway has found this realm. For its first question it loads a library, and on a busy machine that may
-    /// take longer than a provider is waited for.
-    /// @param provider what its settings call this realm
-    public void awaitKnown(String portal, String provider) throws Exception {
+    /// Waits until a gateway has discovered this realm. The gateway loads a library for its first request, which
+    /// can exceed the provider timeout on a busy machine.
+    /// @param provider the name of this realm in Carrel's settings
+    public void awaitDiscovered(String portal, String provider) throws Exception {
         HttpRequest signIn = HttpRequest.newBuilder(URI.create(portal + "/sign-in/" + provider))
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .build();
         Await.until(
                 portal + " leads to " + name,
-                PATIENCE,
+                TIMEOUT,
                 () -> client.send(signIn, BodyHandlers.discarding()).statusCode() == 302);
     }
 
-    /// As its users do it, on the page to which Carrel led them.
+    /// Fills in and submits Keycloak's sign-in form.
     public static void signIn(Page page, String user) {
         page.locator("#username").fill(user);
         page.locator("#password").fill(PASSWORD);
         page.locator("#kc-login").click();
     }
 
-    /// The page on which any other application ends its users' sign-ins.
-    public String signOutOf(String application) {
+    /// Returns the URL at which another application signs its users out.
+    public String signOutUrl(String application) {
         return issuer(name) + "/protocol/openid-connect/logout?client_id=" + application;
     }
 
-    /// An administrator ends somebody's sign-ins.
+    /// Ends all sessions of the user through the admin API.
     public void signOut(String user) throws IOException, InterruptedException {
-        change("POST", of(user) + "/logout", "{}");
+        change("POST", userPath(user) + "/logout", "{}");
     }
 
     public void disable(String user) throws IOException, InterruptedException {
-        change("PUT", of(user), "{\"enabled\": false}");
+        change("PUT", userPath(user), "{\"enabled\": false}");
     }
 
-    private String of(String user) throws IOException, InterruptedException {
-        String found = ask("GET", path("/users?exact=true&username=" + user), "application/json", "");
+    private String userPath(String user) throws IOException, InterruptedException {
+        String found = callAdminApi("GET", path("/users?exact=true&username=" + user), "application/json", "");
         return path("/users/" + JSON.readTree(found).path(0).path("id").asText());
     }
 
@@ -121,10 +120,9 @@ public final class KeycloakRealm implements AutoCloseable {
         change("POST", path("/clients"), settings);
     }
 
-    /// @param metadata of a SAML service provider
-    /// @return settings for a client
-    public String read(String metadata) throws IOException, InterruptedException {
-        return ask("POST", path("/client-description-converter"), "application/xml", metadata);
+    /// Converts the metadata of a SAML service provider to Keycloak client settings.
+    public String convertSamlMetadata(String metadata) throws IOException, InterruptedException {
+        return callAdminApi("POST", path("/client-description-converter"), "application/xml", metadata);
     }
 
     private String path(String below) {
@@ -132,11 +130,12 @@ public final class KeycloakRealm implements AutoCloseable {
     }
 
     private void change(String method, String path, String body) throws IOException, InterruptedException {
-        String said = ask(method, path, "application/json", body);
-        if (!said.isEmpty()) throw new AssertionError("Keycloak refuses " + method + " " + path + ": " + said);
+        String response = callAdminApi(method, path, "application/json", body);
+        if (!response.isEmpty()) throw new AssertionError("Keycloak refuses " + method + " " + path + ": " + response);
     }
 
-    private String ask(String method, String path, String type, String body) throws IOException, InterruptedException {
+    private String callAdminApi(String method, String path, String type, String body)
+            throws IOException, InterruptedException {
         String form = "grant_type=password&client_id=admin-cli&username=root&password=root";
         String tokens = send(HttpRequest.newBuilder(URI.create(issuer("master") + "/protocol/openid-connect/token"))
                 .header("Content-Type", "application/x-www-form-urlencoded")
@@ -149,7 +148,7 @@ public final class KeycloakRealm implements AutoCloseable {
     }
 
     private String send(HttpRequest.Builder request) throws IOException, InterruptedException {
-        return client.send(request.timeout(PATIENCE).build(), BodyHandlers.ofString())
+        return client.send(request.timeout(TIMEOUT).build(), BodyHandlers.ofString())
                 .body();
     }
 

@@ -12,19 +12,19 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// A buffer that nobody released fails the class after which it is found, with the places it was used at: the memory
-/// behind it never comes back. Holds for every test class, by `META-INF/services`.
+/// Fails a test class if a Netty buffer was never released, and reports where the buffer was used. The memory of such a
+/// buffer is never reclaimed. This extension applies to every test class through `META-INF/services`.
 ///
-/// Netty learns of such a buffer when it was collected and another one is made; so both are brought about here, after
-/// classes that had buffers: the collection would take longer than most others do. A leak may be found a class later
-/// than it was made: its records tell whose it is.
+/// Netty detects a leak only when the buffer has been garbage collected and another buffer is allocated. This extension
+/// triggers both, but only after classes that used buffers, because a collection takes longer than most test classes. A
+/// leak may be reported one class late. Its access records show where it came from.
 public final class LeakedBuffers implements BeforeAllCallback, AfterAllCallback {
-    /// until the collector's queue has been read
-    private static final int LOOKS = 5;
+    /// The number of allocations that gives Netty time to read the garbage collector's reference queue.
+    private static final int POLLS = 5;
 
     private static final List<String> FOUND = new CopyOnWriteArrayList<>();
 
-    /// since the last look
+    /// Whether a buffer was allocated since the last check.
     private static volatile boolean hadBuffers;
 
     static {
@@ -50,19 +50,20 @@ public final class LeakedBuffers implements BeforeAllCallback, AfterAllCallback 
     }
 
     @Override
-    public void beforeAll(ExtensionContext context) {} // loads this class, before Netty makes its detectors
+    // This callback only ensures that the class is loaded before Netty creates its leak detectors.
+    public void beforeAll(ExtensionContext context) {}
 
     @Override
     public void afterAll(ExtensionContext context) throws InterruptedException {
-        List<String> found = look();
+        List<String> found = findLeaks();
         if (!found.isEmpty()) throw new AssertionError("buffers were never released: " + String.join("\n", found));
     }
 
-    /// @return what was found since the last look
-    public static List<String> look() throws InterruptedException {
+    /// Returns the leaks that were found since the last check.
+    public static List<String> findLeaks() throws InterruptedException {
         if (!hadBuffers) return List.of();
         System.gc();
-        for (int i = 0; i < LOOKS; i++) {
+        for (int i = 0; i < POLLS; i++) {
             PooledByteBufAllocator.DEFAULT.directBuffer(1).release();
             Thread.sleep(1);
         }

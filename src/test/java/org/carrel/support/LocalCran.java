@@ -24,25 +24,25 @@ import java.util.zip.GZIPInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
-/// A repository as CRAN is one, in a directory that all may read, of the sources that Debian builds its R packages
-/// from. apt fetches each once, with lists of its own, into `target/cran`.
+/// A CRAN-style repository in a world-readable directory, built from the source archives of Debian's R packages. Each
+/// archive is downloaded once into `target/cran`, using private apt package lists.
 public final class LocalCran implements AutoCloseable {
-    private static final Path KEPT = Path.of("target", "cran").toAbsolutePath();
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Path CACHE = Path.of("target", "cran").toAbsolutePath();
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final Path directory;
     private final Map<String, String> descriptions = new LinkedHashMap<>();
 
-    /// @param names of R packages, each after those it needs: `praise`, or `rprojroot` and `here`
+    /// @param names R package names, with dependencies first, such as `rprojroot` and then `here`
     public LocalCran(String... names) throws IOException, InterruptedException {
         fetch(List.of(names));
         directory = readable(Files.createTempDirectory(Path.of("/tmp"), "cran"));
         readable(Files.createDirectory(directory.resolve("src")));
         readable(Files.createDirectory(directory.resolve("src/contrib")));
-        for (String name : names) add(name, kept(name));
+        for (String name : names) add(name, cachedSource(name));
     }
 
-    /// for `publishing.cran` and R's `repos`
+    /// Returns the URL for the setting `publishing.cran` and for R's `repos` option.
     public String address() {
         return "file://" + directory;
     }
@@ -60,7 +60,8 @@ public final class LocalCran implements AutoCloseable {
         return directory.resolve("src/contrib/" + name + "_" + version(name) + ".tar.gz");
     }
 
-    /// Any package's source becomes the current one of its name; the one before goes to the `Archive`.
+    /// Adds a source archive as the package's current version, and moves the previous version to the repository's
+    /// archive directory.
     public void add(String name, Path source) throws IOException {
         if (descriptions.containsKey(name)) {
             Path archive = readable(Files.createDirectories(directory.resolve("src/contrib/Archive/" + name)));
@@ -73,12 +74,12 @@ public final class LocalCran implements AutoCloseable {
                 Files.writeString(directory.resolve("src/contrib/PACKAGES"), String.join("\n", descriptions.values())));
     }
 
-    /// All of them, as a publisher has them on his computer.
+    /// Installs all packages into the library, as on a publisher's computer.
     public void installInto(Path library) throws IOException, InterruptedException {
-        List<String> words = new ArrayList<>(List.of("R", "CMD", "INSTALL", "--no-docs", "--no-byte-compile"));
-        words.addAll(List.of("--no-test-load", "--library=" + Files.createDirectories(library)));
-        for (String name : descriptions.keySet()) words.add(source(name).toString());
-        run(library, words);
+        List<String> command = new ArrayList<>(List.of("R", "CMD", "INSTALL", "--no-docs", "--no-byte-compile"));
+        command.addAll(List.of("--no-test-load", "--library=" + Files.createDirectories(library)));
+        for (String name : descriptions.keySet()) command.add(source(name).toString());
+        run(library, command);
     }
 
     private static String description(Path source) throws IOException {
@@ -91,8 +92,8 @@ public final class LocalCran implements AutoCloseable {
         throw new IOException(source + " is no R package");
     }
 
-    private static Path kept(String name) {
-        return KEPT.resolve(name + ".tar.gz");
+    private static Path cachedSource(String name) {
+        return CACHE.resolve(name + ".tar.gz");
     }
 
     private static String debian(String name) {
@@ -100,13 +101,14 @@ public final class LocalCran implements AutoCloseable {
     }
 
     private static synchronized void fetch(List<String> names) throws IOException, InterruptedException {
-        Path turn = Files.createDirectories(KEPT).resolve("turn");
-        try (FileChannel channel = FileChannel.open(turn, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        Path lockFile = Files.createDirectories(CACHE).resolve("turn");
+        try (FileChannel channel = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 FileLock _ = channel.lock()) {
-            List<String> lacking =
-                    names.stream().filter(name -> Files.notExists(kept(name))).toList();
+            List<String> lacking = names.stream()
+                    .filter(name -> Files.notExists(cachedSource(name)))
+                    .toList();
             if (lacking.isEmpty()) return;
-            Path work = Files.createTempDirectory(KEPT, "apt");
+            Path work = Files.createTempDirectory(CACHE, "apt");
             try {
                 download(lacking, work);
             } finally {
@@ -133,26 +135,26 @@ public final class LocalCran implements AutoCloseable {
                 "-oDir::State::Lists=" + work.resolve("lists"),
                 "-oDir::Cache=" + work);
         run(work, Stream.concat(apt.stream(), Stream.of("update")).toList());
-        List<String> words = new ArrayList<>(apt);
-        words.addAll(List.of("source", "--download-only", "--tar-only"));
-        names.forEach(name -> words.add(debian(name)));
-        run(work, words);
+        List<String> command = new ArrayList<>(apt);
+        command.addAll(List.of("source", "--download-only", "--tar-only"));
+        names.forEach(name -> command.add(debian(name)));
+        run(work, command);
         for (String name : names)
             try (var found = Files.newDirectoryStream(work, debian(name) + "_*.orig.tar.gz")) {
-                Files.move(found.iterator().next(), kept(name), StandardCopyOption.ATOMIC_MOVE);
+                Files.move(found.iterator().next(), cachedSource(name), StandardCopyOption.ATOMIC_MOVE);
             }
     }
 
-    private static String run(Path in, List<String> words) throws IOException, InterruptedException {
+    private static String run(Path in, List<String> command) throws IOException, InterruptedException {
         Path output = Files.createTempFile("cran", ".log");
         try {
-            Process process = new ProcessBuilder(words)
+            Process process = new ProcessBuilder(command)
                     .directory(in.toFile())
                     .redirectErrorStream(true)
                     .redirectOutput(output.toFile())
                     .start();
-            if (!process.waitFor(PATIENCE)) process.destroyForcibly();
-            if (process.waitFor() != 0) throw new IOException(words + " failed: " + Files.readString(output));
+            if (!process.waitFor(TIMEOUT)) process.destroyForcibly();
+            if (process.waitFor() != 0) throw new IOException(command + " failed: " + Files.readString(output));
             return Files.readString(output);
         } finally {
             Files.delete(output);

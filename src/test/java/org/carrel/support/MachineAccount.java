@@ -6,7 +6,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A person's account of this machine for as long as it is open, with a password and in a group of its own. As root.
+/// A temporary operating system account with a password and its own group. Closing this object deletes the account.
+/// This class requires root.
 public final class MachineAccount implements AutoCloseable {
     private final String name;
 
@@ -14,11 +15,11 @@ public final class MachineAccount implements AutoCloseable {
         this.name = name;
     }
 
-    /// @param name  of this test alone, at most 26 characters
-    /// @param above a directory that everybody may pass
-    public static MachineAccount open(String name, String password, Path above) throws Exception {
+    /// @param name a name that is unique to the test, with at most 26 characters
+    /// @param parent the parent of the home directory, which all users must be able to traverse
+    public static MachineAccount open(String name, String password, Path parent) throws Exception {
         MachineAccount account = new MachineAccount(name);
-        RStudioServerDouble.makeAccount(name, above);
+        RStudioServerDouble.makeAccount(name, parent);
         run("", "groupadd", "--force", account.group());
         account.change("usermod", "--append", "--groups", account.group());
         run(name + ":" + password + "\n", "chpasswd");
@@ -29,22 +30,22 @@ public final class MachineAccount implements AutoCloseable {
         return name + "-group";
     }
 
-    /// @param command to which the account's name is added
+    /// Runs the command with the account's name as the last argument.
     public void change(String... command) throws Exception {
-        List<String> words = new ArrayList<>(List.of(command));
-        words.add(name);
-        run("", words.toArray(String[]::new));
+        List<String> arguments = new ArrayList<>(List.of(command));
+        arguments.add(name);
+        run("", arguments.toArray(String[]::new));
     }
 
     private static void run(String input, String... command) throws Exception {
-        Process run = new ProcessBuilder(AccountFiles.changedBy(command))
+        Process run = new ProcessBuilder(AccountFiles.withLock(command))
                 .redirectErrorStream(true)
                 .start();
         try (Writer in = run.outputWriter(StandardCharsets.UTF_8)) {
             in.write(input);
         }
-        String said = new String(run.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (run.waitFor() != 0) throw new AssertionError(List.of(command) + ": " + said);
+        String output = new String(run.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (run.waitFor() != 0) throw new AssertionError(List.of(command) + ": " + output);
     }
 
     @Override

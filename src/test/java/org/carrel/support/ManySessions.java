@@ -3,6 +3,7 @@ package org.carrel.support;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.stream.IntStream;
+import org.carrel.cluster.view.SessionTable;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.NodeName;
@@ -13,13 +14,13 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.UserId;
-import org.carrel.cluster.view.SessionTable;
 
-/// Sessions by number, for tests of what is read among many.
+/// Creates numbered sessions for tests that need many sessions.
 public final class ManySessions {
     private ManySessions() {}
 
-    /// Numbers 0, 1 and so on, of the users `u0`, `u1` and so on, on `n1`.
+    /// Returns a table of the sessions 0, 1 and so on, which run on `n1` and belong to the users `u0`, `u1` and so
+    /// on.
     public static SessionTable table(int count) {
         return SessionTable.EMPTY.withOnly(
                 IntStream.range(0, count).mapToObj(i -> live(i, "u" + i, "n1")).toList());
@@ -29,7 +30,7 @@ public final class ManySessions {
         return SessionId.of(ByteBuffer.allocate(10).putInt(number).array());
     }
 
-    /// The greater its number, the later it began.
+    /// Returns a live session. A higher number gives a later start time.
     public static Session live(int number, String user, String node) {
         Instant since = FakeAgent.NOW.plusSeconds(number);
         return new Session(
@@ -43,6 +44,6 @@ public final class ManySessions {
     }
 
     public static Session ended(Session session) {
-        return session.in(new SessionState.Ended(new End.Stopped("ada"), session.since()));
+        return session.withState(new SessionState.Ended(new End.Stopped("ada"), session.since()));
     }
 }

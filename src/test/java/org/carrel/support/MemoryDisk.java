@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.carrel.cluster.store.Disk;
 
-/// A disk for the replicated store that can be filled up and copied.
+/// An in-memory disk for the replicated store. A test can copy the disk or mark it as full.
 public final class MemoryDisk implements Disk {
     private final Map<String, List<String>> files = new HashMap<>();
     private boolean full;

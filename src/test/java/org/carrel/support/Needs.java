@@ -8,8 +8,9 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// A test that needs another program or a privilege. If that is missing, the test is skipped with the reason, or fails
-/// with `./carrel test --require-all`. The annotation also tags the test `real`, which puts it into the full tier.
+/// Marks a test that needs another program or a privilege. If that is missing, the test is skipped with the reason, or
+/// fails with `./carrel test --require-all`. The annotation also tags the test `real`, which puts it into the full
+/// tier.
 @Tag("real")
 @Inherited
 @Target({ElementType.TYPE, ElementType.METHOD})

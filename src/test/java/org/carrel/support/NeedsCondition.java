@@ -19,14 +19,14 @@ final class NeedsCondition implements ExecutionCondition {
         var needs = AnnotationSupport.findAnnotation(context.getElement(), Needs.class);
         if (needs.isEmpty()) return ConditionEvaluationResult.enabled("needs nothing");
         List<String> missing = new ArrayList<>();
-        for (Thing thing : needs.get().value()) if (!isHere(thing)) missing.add(thing.description);
+        for (Thing thing : needs.get().value()) if (!isAvailable(thing)) missing.add(thing.description);
         if (missing.isEmpty()) return ConditionEvaluationResult.enabled("everything is here");
         String message = "requires " + String.join(" and ", missing);
         if ("all".equals(System.getProperty("carrel.require"))) throw new AssertionError(message);
         return ConditionEvaluationResult.disabled(message);
     }
 
-    private static boolean isHere(Thing thing) {
+    private static boolean isAvailable(Thing thing) {
         return switch (thing) {
             case R -> hasPackage("shiny");
             case RMARKDOWN -> hasPackage("rmarkdown") && exists("/usr/bin/pandoc");
@@ -43,18 +43,18 @@ final class NeedsCondition implements ExecutionCondition {
                 }
             }
             case NAMESPACES -> mayUnshare();
-            case FUSE -> isHere(Thing.NAMESPACES) && exists("/dev/fuse");
+            case FUSE -> isAvailable(Thing.NAMESPACES) && exists("/dev/fuse");
             case CGROUPS -> {
                 try {
-                    yield ProcessLauncher.unlimited().isEmpty();
+                    yield ProcessLauncher.memoryLimitProblem().isEmpty();
                 } catch (IOException e) {
                     yield false;
                 }
             }
             case SYSTEMD -> exists("/usr/lib/systemd/systemd") && exists("/usr/bin/systemd-analyze");
             case BOOT ->
-                isHere(Thing.NAMESPACES)
-                        && isHere(Thing.SYSTEMD)
+                isAvailable(Thing.NAMESPACES)
+                        && isAvailable(Thing.SYSTEMD)
                         && Stream.of(BootedLinux.KERNEL, "/usr/bin/dbus-daemon", "/usr/bin/curl", "/usr/sbin/mkfs.ext4")
                                 .allMatch(NeedsCondition::exists);
             case IPTABLES -> exists("/usr/sbin/iptables");
@@ -70,10 +70,10 @@ final class NeedsCondition implements ExecutionCondition {
             case SSH_SERVER -> exists("/usr/sbin/dropbear") && exists("/usr/bin/ssh");
             case RSYNC -> exists("/usr/bin/rsync");
             case STRACE -> exists("/usr/bin/strace");
-            case POSTGRES -> Postgres.isHere();
+            case POSTGRES -> Postgres.isInstalled();
             case SLAPD -> exists(Slapd.PROGRAM);
             case DOCKER ->
-                isHere(Thing.NAMESPACES)
+                isAvailable(Thing.NAMESPACES)
                         && Stream.of(Dockerd.PROGRAM, Dockerd.REGISTRY_PROGRAM, Dockerd.BUSYBOX)
                                 .allMatch(NeedsCondition::exists);
             case CHROMIUM -> exists("/usr/bin/chromium");

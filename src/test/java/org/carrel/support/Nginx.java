@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/// A real nginx on a port of loopback, with one configuration, until it is closed.
+/// Runs a real nginx with the given configuration on a loopback port until this object is closed.
 public final class Nginx implements AutoCloseable {
     private final Process process;
     private final int port;
@@ -17,9 +17,9 @@ public final class Nginx implements AutoCloseable {
         this.port = port;
     }
 
-    /// @param directory for its files
-    /// @param options   of its one port, such as `ssl`
-    /// @param locations what stands in its one `server`
+    /// @param directory the directory for the files of nginx
+    /// @param options the parameters of the `listen` directive, such as `ssl`
+    /// @param locations the contents of the `server` block
     public static Nginx open(Path directory, String options, String locations) throws Exception {
         int port = FreePort.next();
         Path file =
@@ -47,11 +47,11 @@ public final class Nginx implements AutoCloseable {
                 .redirectOutput(directory.resolve("nginx.out").toFile())
                 .start();
         Nginx nginx = new Nginx(process, port);
-        Await.until("nginx listens", nginx::listens);
+        Await.until("nginx listens", nginx::isListening);
         return nginx;
     }
 
-    private boolean listens() {
+    private boolean isListening() {
         if (!process.isAlive()) throw new AssertionError("nginx ended with " + process.exitValue());
         try (Socket probe = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return probe.isConnected();

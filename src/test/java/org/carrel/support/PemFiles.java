@@ -116,7 +116,8 @@ public record PemFiles(Path certificate, Path key) {
                 Files.copy(certificate, directory.resolve("copy.crt")), Files.copy(key, directory.resolve("copy.key")));
     }
 
-    /// Each file appears whole under the other's name, one after the other, as tools that renew certificates do it.
+    /// Atomically replaces the other certificate and then the other key with these files, as certificate renewal
+    /// tools do.
     public void replace(PemFiles other) throws IOException {
         for (boolean second : new boolean[] {false, true}) {
             Path from = second ? key : certificate;

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// A real PostgreSQL on a port of loopback with a database of its own, until it is closed. It refuses to run as
-/// root: there it is the user `postgres`.
+/// Runs a real PostgreSQL server with its own data directory on a loopback port until this object is closed. PostgreSQL
+/// refuses to run as root, so under root it runs as the user `postgres`.
 public final class Postgres implements AutoCloseable {
     public static final String USER = "carrel";
     public static final String PASSWORD = "a-word-for-tests";
@@ -33,20 +33,20 @@ public final class Postgres implements AutoCloseable {
         Path directory = Files.createTempDirectory(Path.of("/tmp"), "pg");
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
         Path password = Files.writeString(directory.resolve("password"), PASSWORD);
-        List<String> words = List.of("--auth=scram-sha-256", "--username=" + USER, "--pwfile=" + password);
-        run(directory, "initdb", words, "--no-sync", "--encoding=UTF8", "--locale=C", "-D", data(directory));
+        List<String> arguments = List.of("--auth=scram-sha-256", "--username=" + USER, "--pwfile=" + password);
+        run(directory, "initdb", arguments, "--no-sync", "--encoding=UTF8", "--locale=C", "-D", data(directory));
         int port = FreePort.next();
         Postgres postgres = new Postgres(directory, port, start(directory, port));
         postgres.awaitReady();
         return postgres;
     }
 
-    /// Of its first database, which every server has.
+    /// Returns the JDBC URL of the default database.
     public String url() {
         return "jdbc:postgresql://127.0.0.1:" + port + "/postgres";
     }
 
-    /// At once, with whoever is connected.
+    /// Performs a fast shutdown, which disconnects all clients.
     public void stop() throws Exception {
         new ProcessBuilder("kill", "-INT", Long.toString(process.pid())).start().waitFor();
         if (!process.waitFor(30, TimeUnit.SECONDS)) process.destroyForcibly().waitFor();
@@ -68,28 +68,28 @@ public final class Postgres implements AutoCloseable {
     }
 
     private static Process start(Path directory, int port) throws IOException {
-        return as(
+        return processBuilder(
                         directory,
                         "postgres",
                         List.of("-D", data(directory), "-h", "127.0.0.1", "-p", Integer.toString(port)))
                 .start();
     }
 
-    private static void run(Path directory, String program, List<String> words, String... more) throws Exception {
-        List<String> all = new ArrayList<>(words);
+    private static void run(Path directory, String program, List<String> arguments, String... more) throws Exception {
+        List<String> all = new ArrayList<>(arguments);
         all.addAll(List.of(more));
-        int status = as(directory, program, all).start().waitFor();
+        int status = processBuilder(directory, program, all).start().waitFor();
         if (status != 0) throw new AssertionError(program + ": " + Files.readString(directory.resolve("output")));
     }
 
-    private static ProcessBuilder as(Path directory, String program, List<String> words) {
+    private static ProcessBuilder processBuilder(Path directory, String program, List<String> arguments) {
         List<String> command = new ArrayList<>();
         if (System.getProperty("user.name").equals("root"))
             command.addAll(List.of("setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"));
         command.add(program(program));
         if (program.equals("postgres"))
             command.addAll(List.of("-c", "fsync=off", "-c", "unix_socket_directories=", "-c", "shared_buffers=16MB"));
-        command.addAll(words);
+        command.addAll(arguments);
         return new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
@@ -105,7 +105,7 @@ public final class Postgres implements AutoCloseable {
         return newest().orElseThrow().resolve("bin").resolve(name).toString();
     }
 
-    static boolean isHere() {
+    static boolean isInstalled() {
         return newest().isPresent();
     }
 

@@ -18,8 +18,10 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/// The program as a jar, which it is for its users too. One that gives up root keeps the jars it has open; classes in a
-/// directory it couldn't read any more, when the checkout lies where only root may look, as below /root.
+/// Packages Carrel as a jar, as users run it, and builds the commands that start it.
+///
+/// A process that drops root privileges can still read the jars that it has open. It could no longer read a class
+/// directory in a checkout that only root can access, such as one below /root.
 public final class ProgramJar {
     private static final String MAIN = "org.carrel.main.Main";
     private static final List<String> SERVER = flags("SERVER");
@@ -28,12 +30,13 @@ public final class ProgramJar {
     private static final int TRAINING_SECONDS = 120;
     private static final Path CLASSES = Path.of("target", "classes");
 
-    private static final MadeOnce MADE = new MadeOnce(key());
-    private static final Path JAR = MADE.file("carrel.jar", ProgramJar::pack).orElseThrow();
+    private static final TestArtifactCache ARTIFACTS = new TestArtifactCache(key());
+    private static final Path JAR =
+            ARTIFACTS.file("carrel.jar", ProgramJar::pack).orElseThrow();
 
     static {
-        // the libraries that only some settings need, where the program looks for them
-        MADE.file("lib", link -> {
+        // Link the optional libraries to the location where the program looks for them.
+        ARTIFACTS.file("lib", link -> {
             Files.createSymbolicLink(link, Path.of("target", "lib").toAbsolutePath());
             return true;
         });
@@ -41,24 +44,25 @@ public final class ProgramJar {
 
     private ProgramJar() {}
 
-    /// How the program is started, as the script `carrel` does it: the same flags, and the cache that it makes at
-    /// its first start. A start takes half the time with it, and these tests start it more than a hundred times.
-    /// The optimizing compiler is off because it costs more than it saves in a minute. The script delays
-    /// compilation only to hold that compiler back, so the delay is left out too.
+    /// Returns the command that starts a server with the same JVM flags and AOT cache as the `carrel` script.
+    ///
+    /// The cache halves the startup time, and the tests start the program more than a hundred times. The optimizing
+    /// compiler is off because it costs more than it saves in a minute. The script delays compilation only to hold
+    /// that compiler back, so the delay is omitted too.
     public static List<String> java() {
         List<String> command = new ArrayList<>(common());
         command.addAll(SERVER);
         for (String more : List.of("FRUGAL", "CURVES")) command.addAll(flags(more));
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-Xmx512m"));
-        command.addAll(cached());
+        command.addAll(cacheFlags());
         StarterCache.FILE.ifPresent(file -> command.add("-Dcarrel.starter.aot=" + file));
         command.addAll(List.of("-cp", classPath(), MAIN));
         return command;
     }
 
-    /// The same command, knowing a script as the program does that `carrel` started: who takes its place, and the other
-    /// nodes of a demo, then start with the flags of a server too.
-    /// @param command as `java()` or `command()` give it
+    /// Adds the path of a launcher script to the command, as the `carrel` script does. The new process of a hot
+    /// restart and the other nodes of a demo then also start with server flags.
+    /// @param command the result of `java()` or `command()`
     public static List<String> withScript(List<String> command) {
         List<String> with = new ArrayList<>(command);
         with.add(1, "-Dcarrel.program=" + Script.FILE);
@@ -69,17 +73,20 @@ public final class ProgramJar {
         static final Path FILE = write(java());
 
         private static Path write(List<String> server) {
-            String words = server.stream().skip(1).map(word -> "'" + word + "'").collect(Collectors.joining(" "));
+            String arguments =
+                    server.stream().skip(1).map(word -> "'" + word + "'").collect(Collectors.joining(" "));
             String text =
-                    "#!/bin/sh\nexec '%s' -Dcarrel.program=\"$0\" %s \"$@\"\n".formatted(server.getFirst(), words);
-            return MADE.file(
+                    "#!/bin/sh\nexec '%s' -Dcarrel.program=\"$0\" %s \"$@\"\n".formatted(server.getFirst(), arguments);
+            return ARTIFACTS
+                    .file(
                             "carrel-" + Integer.toHexString(text.hashCode()),
                             file -> Files.writeString(file, text).toFile().setExecutable(true))
                     .orElseThrow();
         }
     }
 
-    /// How a short command is started: without the cache, which would bring all of a server along.
+    /// Returns the command that starts a short CLI command. It does not use the AOT cache, which would load all
+    /// server classes.
     public static List<String> command() {
         List<String> command = new ArrayList<>(common());
         command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
@@ -88,19 +95,19 @@ public final class ProgramJar {
         return command;
     }
 
-    /// How a test's own `main` is started that is made of parts of the program, with the program's cache.
-    /// @param flags of the JVM
-    public static List<String> beside(Class<?> main, String... flags) {
+    /// Returns the command that starts a test's own main class with the program's classes and AOT cache.
+    /// @param flags additional JVM flags
+    public static List<String> testMainCommand(Class<?> main, String... flags) {
         List<String> command = new ArrayList<>(common());
         for (String more : List.of("FRUGAL", "CURVES")) command.addAll(flags(more));
         command.addAll(List.of(flags));
-        command.addAll(cached());
+        command.addAll(cacheFlags());
         command.addAll(List.of(
                 "-cp", classPath() + ":" + Path.of("target", "test-classes").toAbsolutePath(), main.getName()));
         return command;
     }
 
-    /// Words for the JVM as they stand in the script, by the name of its variable.
+    /// Returns the JVM flags that the `carrel` script assigns to the given variable.
     public static List<String> flags(String variable) {
         try (Stream<String> lines = Files.lines(Path.of("carrel"))) {
             String start = variable + "='";
@@ -112,7 +119,7 @@ public final class ProgramJar {
         }
     }
 
-    private static List<String> cached() {
+    private static List<String> cacheFlags() {
         return Cache.FILE
                 .map(file ->
                         List.of("-XX:AOTCache=" + file, "-Dcarrel.aot=" + file, "-Xlog:aot*=off", "-Xlog:cds*=off"))
@@ -127,9 +134,9 @@ public final class ProgramJar {
                 "-XX:+UseCompactObjectHeaders");
     }
 
-    /// Made when the first program is started; empty when it could not be made: then each start takes longer.
+    /// The AOT cache, which is created on first use. If it cannot be created, each start takes longer.
     private static final class Cache {
-        static final Optional<Path> FILE = MADE.file("carrel.aot", file -> {
+        static final Optional<Path> FILE = ARTIFACTS.file("carrel.aot", file -> {
             List<String> command = new ArrayList<>(common());
             command.addAll(SERVER);
             command.addAll(NO_PROFILES);
@@ -138,10 +145,10 @@ public final class ProgramJar {
         });
     }
 
-    /// Root's starter has one of its own.
+    /// The separate AOT cache of the privileged starter.
     private static final class StarterCache {
         static final Optional<Path> FILE = System.getProperty("user.name").equals("root")
-                ? MADE.file("starter.aot", StarterCache::make)
+                ? ARTIFACTS.file("starter.aot", StarterCache::make)
                 : Optional.empty();
 
         private static boolean make(Path file) throws IOException {
@@ -152,20 +159,21 @@ public final class ProgramJar {
         }
     }
 
-    /// @param file the cache that comes of it
+    /// Runs the training command and returns whether it created the cache file.
     private static boolean train(List<String> command, Path file) throws IOException {
-        Path said = Path.of(file + ".log");
+        Path logFile = Path.of(file + ".log");
         try {
             Process training = new ProcessBuilder(command)
                     .redirectErrorStream(true)
-                    .redirectOutput(said.toFile())
+                    .redirectOutput(logFile.toFile())
                     .start();
             boolean ended = training.waitFor(TRAINING_SECONDS, TimeUnit.SECONDS);
-            // the cache is written by a child of the training run
+            // A child process of the training run writes the cache.
             training.descendants().forEach(ProcessHandle::destroyForcibly);
             training.destroyForcibly();
-            String log = Files.readString(said);
-            // half a run makes half a cache: another one on this machine had its addresses
+            String log = Files.readString(logFile);
+            // An incomplete run creates an incomplete cache. This happens if another run on this machine uses the same
+            // addresses.
             if (ended && Files.exists(file) && !log.contains("could not complete")) return true;
             System.out.println("no cache for a quick start of the program: " + log);
             return false;
@@ -174,7 +182,7 @@ public final class ProgramJar {
         }
     }
 
-    /// class path of the program: its own jar, and the libraries as a build puts them beside it
+    /// Returns the program's class path, which consists of its jar and the libraries from the build.
     public static String classPath() {
         try {
             return Stream.concat(Stream.of(JAR), libraries().stream())
@@ -185,7 +193,8 @@ public final class ProgramJar {
         }
     }
 
-    /// Of all that the jar and its caches are made of: the JVM compares time and size of each library, too.
+    /// Returns a digest of all inputs of the jar and its caches. The digest includes each library's size and
+    /// modification time, because the JVM checks those too.
     private static String key() {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
@@ -209,7 +218,7 @@ public final class ProgramJar {
     private static boolean pack(Path jar) throws IOException {
         try (OutputStream out = Files.newOutputStream(jar);
                 ZipOutputStream zip = new ZipOutputStream(out)) {
-            // with its directories: the program looks for some of them
+            // Include directory entries, because the program looks up some directories.
             for (Path path : classes()) {
                 boolean directory = Files.isDirectory(path);
                 zip.putNextEntry(new ZipEntry(CLASSES.relativize(path) + (directory ? "/" : "")));
@@ -226,7 +235,7 @@ public final class ProgramJar {
         }
     }
 
-    /// Beside them lies what only some need: `Engines`.
+    /// Returns the required libraries, without the optional ones that `Engines` loads.
     private static List<Path> libraries() throws IOException {
         try (Stream<Path> all = Files.list(Path.of("target", "lib"))) {
             return all.filter(Files::isRegularFile)

@@ -14,33 +14,35 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.carrel.support.RStudioServerDouble.Reply;
 
-/// The table of what an RStudio Server answers, `answers.txt`, which says how it is written. It can be written anew
-/// from what a server says now, with the same care for the same values: two that agree are equal as texts.
+/// The table of expected RStudio Server responses in `answers.txt`. That file documents its own format.
+///
+/// The table can be regenerated from a running server, recording the same values. A server matches the table if the two
+/// texts are equal.
 record RStudioAnswers(List<String> lines) {
     private static final String INDENT = "    ";
     private static final String AND_MORE = "…";
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /// @param who     whose cookie goes with it
-    /// @param headers beside that
+    /// @param who the user whose cookie is sent
+    /// @param headers the headers other than the cookie
     record Question(String who, String method, String path, List<String> headers, String body) {
         static Question of(String line) {
             int cut = line.indexOf(" < ");
-            List<String> words = List.of((cut < 0 ? line : line.substring(0, cut)).split(" "));
-            List<String> headers = new ArrayList<>(words.subList(3, words.size()));
-            if (!words.getFirst().endsWith("-")) headers.add("X-RS-CSRF-Token:tok");
+            List<String> tokens = List.of((cut < 0 ? line : line.substring(0, cut)).split(" "));
+            List<String> headers = new ArrayList<>(tokens.subList(3, tokens.size()));
+            if (!tokens.getFirst().endsWith("-")) headers.add("X-RS-CSRF-Token:tok");
             headers.replaceAll(header -> header.replaceFirst(":", ": "));
             return new Question(
-                    words.getFirst().replace("-", ""),
-                    words.get(1),
-                    words.get(2),
+                    tokens.getFirst().replace("-", ""),
+                    tokens.get(1),
+                    tokens.get(2),
                     headers,
                     cut < 0 ? "" : line.substring(cut + 3));
         }
     }
 
     interface Server {
-        /// @param client id of the page that began last
+        /// @param client the client ID of the most recently initialized page
         Reply ask(Question question, String client) throws Exception;
     }
 
@@ -52,8 +54,8 @@ record RStudioAnswers(List<String> lines) {
         return String.join("\n", lines);
     }
 
-    /// The same table as this server would have it.
-    String given(Server server) throws Exception {
+    /// Returns the table with the given server's responses.
+    String recordFrom(Server server) throws Exception {
         List<String> given = new ArrayList<>();
         String client = "";
         for (int i = 0; i < lines.size(); i++) {
@@ -81,15 +83,15 @@ record RStudioAnswers(List<String> lines) {
                 .skip(1)
                 .map(line -> line.split(": *", 2))
                 .forEach(field -> headers.put(field[0], field[1]));
-        return reply.status() + " " + shown(headers, words(expected));
+        return reply.status() + " " + format(headers, split(expected));
     }
 
-    private static List<String> words(String expected) {
+    private static List<String> split(String expected) {
         return Arrays.asList(expected.strip().split(" "));
     }
 
-    /// Values where the table has one.
-    private static String shown(SortedMap<String, String> given, List<String> expected) {
+    /// Formats the names, and includes a value only where the table has one.
+    private static String format(SortedMap<String, String> given, List<String> expected) {
         List<String> shown = new ArrayList<>();
         given.forEach((name, value) ->
                 shown.add(expected.stream().anyMatch(word -> word.startsWith(name + "=")) ? name + "=" + value : name));
@@ -117,13 +119,13 @@ record RStudioAnswers(List<String> lines) {
         if (!answer.isObject()) return Optional.empty();
         SortedMap<String, String> fields = new TreeMap<>();
         collect("", answer, fields);
-        List<String> wanted = words(expected);
+        List<String> wanted = split(expected);
         boolean partly = wanted.contains(AND_MORE);
         if (partly)
             fields.keySet()
                     .removeIf(name ->
                             wanted.stream().noneMatch(word -> word.equals(name) || word.startsWith(name + "=")));
-        return Optional.of(shown(fields, wanted) + (partly ? " " + AND_MORE : ""));
+        return Optional.of(format(fields, wanted) + (partly ? " " + AND_MORE : ""));
     }
 
     private static void collect(String above, JsonNode node, SortedMap<String, String> fields) {

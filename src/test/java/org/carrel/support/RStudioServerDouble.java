@@ -30,9 +30,10 @@ import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// A running double of RStudio Server (`src/test/resources/rstudio-double`), as root, with accounts of its own; or
-/// the real one, where `-Dcarrel.rstudio` or `CARREL_RSTUDIO` names its `rserver`. It shares nothing with the app
-/// kind: what signs a user on is worked out here once more.
+/// Runs a test double of RStudio Server (`src/test/resources/rstudio-double`) as root, with its own accounts. If
+/// `-Dcarrel.rstudio` or `CARREL_RSTUDIO` gives the path of a real `rserver`, that server runs instead.
+///
+/// This class shares no code with the RStudio app kind, and computes sign-in cookies independently.
 public final class RStudioServerDouble implements AutoCloseable {
     public static final String KEY = "0123456789abcdef0123456789abcdef";
     private static final Optional<String> REAL =
@@ -46,7 +47,7 @@ public final class RStudioServerDouble implements AutoCloseable {
     private Process process;
     private String secret = KEY;
 
-    /// One request's answer; framing taken away.
+    /// An HTTP response, split into its head and its body.
     public record Reply(int status, String head, String body) {
         public Optional<String> header(String name) {
             return head.lines()
@@ -62,8 +63,8 @@ public final class RStudioServerDouble implements AutoCloseable {
         this.key = key;
     }
 
-    /// @param directory new, with a short path that everybody may pass
-    /// @param key       the same file for all that belong together; made when it isn't there
+    /// @param directory a new directory with a short path that all users can traverse
+    /// @param key the cookie key file that related servers share; it is created if missing
     public static RStudioServerDouble open(Path directory, Path key) throws Exception {
         Files.createDirectories(directory);
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -80,13 +81,14 @@ public final class RStudioServerDouble implements AutoCloseable {
         return REAL.isPresent();
     }
 
-    /// Ends a test here when a real one is asked: only the double tells its state and knows the words of its console.
-    public static void needsDouble() {
+    /// Skips the rest of the test against a real server. Only the double exposes its state and supports its special
+    /// console commands.
+    public static void assumeDouble() {
         assumeFalse(isReal(), "only the double tells that");
     }
 
     private void start() throws Exception {
-        // the last one has left it there
+        // The previous server leaves its socket file behind.
         Files.deleteIfExists(socket);
         List<String> command = new ArrayList<>();
         command.addAll(program(directory.resolve("bin")));
@@ -95,7 +97,7 @@ public final class RStudioServerDouble implements AutoCloseable {
                 "--www-socket=" + socket,
                 "--secure-cookie-key-file=" + key,
                 "--server-data-dir=" + directory.resolve("d"),
-                // several may run on this machine
+                // Use private files, because several servers may run on this machine.
                 "--server-pid-file=" + directory.resolve("pid"),
                 "--database-config-file="
                         + Files.writeString(
@@ -107,25 +109,25 @@ public final class RStudioServerDouble implements AutoCloseable {
                 .start();
         Await.until("rserver listens", () -> {
             if (!process.isAlive()) throw new AssertionError("rserver ended: " + log());
-            return Files.exists(socket) && answers();
+            return Files.exists(socket) && isResponding();
         });
     }
 
-    /// Its socket is there a moment before it listens.
-    private boolean answers() throws IOException {
+    /// Returns whether the server responds. The socket file appears shortly before the server listens.
+    private boolean isResponding() throws IOException {
         try {
-            return ask("GET", "/auth-sign-in", "").status() == 200;
+            return send("GET", "/auth-sign-in", "").status() == 200;
         } catch (ConnectException notYet) {
             return false;
         }
     }
 
-    /// @return the real `rserver`, where there is one, or the double's with the first word it needs
+    /// Returns the command that starts the real `rserver` if one is configured, or the double otherwise.
     public static List<String> program(Path bin) throws IOException {
         return REAL.isPresent() ? List.of(REAL.get()) : install(bin);
     }
 
-    /// @return its `rserver` with the first word it needs
+    /// Installs the double in the directory and returns the command that starts it.
     public static List<String> install(Path bin) throws IOException {
         Files.createDirectories(bin);
         for (String name : List.of("rserver", "rsession")) copy(Path.of("/usr/bin/perl"), bin.resolve(name));
@@ -142,7 +144,8 @@ public final class RStudioServerDouble implements AutoCloseable {
         Files.setPosixFilePermissions(to, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    /// As an administrator does it: its sessions suspend themselves meanwhile.
+    /// Replaces the cookie key and restarts the server, as an administrator would. The restart suspends the
+    /// sessions.
     public void renewKey() throws Exception {
         secret = "fedcba9876543210fedcba9876543210";
         Files.writeString(key, secret);
@@ -150,7 +153,7 @@ public final class RStudioServerDouble implements AutoCloseable {
         start();
     }
 
-    /// That of a browser which signed in to the server itself.
+    /// Returns the cookie of a browser that has signed in directly to the server.
     public String cookie(String account) {
         return cookie(secret, account, Instant.now().plusSeconds(3600));
     }
@@ -167,7 +170,7 @@ public final class RStudioServerDouble implements AutoCloseable {
         return Files.readString(directory.resolve("log"));
     }
 
-    /// By the recipe of `SecureCookie.cpp`.
+    /// Computes a signed cookie with the algorithm in `SecureCookie.cpp`.
     public static String cookie(String keyText, String account, Instant until) {
         String date = DATE.format(until.atOffset(ZoneOffset.UTC));
         try {
@@ -189,8 +192,8 @@ public final class RStudioServerDouble implements AutoCloseable {
         return out.toString();
     }
 
-    /// As a gateway would ask, on a connection of its own.
-    public Reply ask(String method, String path, String body, String... headers) throws IOException {
+    /// Sends a request on a new connection, as a gateway does.
+    public Reply send(String method, String path, String body, String... headers) throws IOException {
         StringBuilder text = new StringBuilder(method + " " + path + " HTTP/1.1\r\nHost: localhost\r\n");
         if (Stream.of(headers).noneMatch(header -> header.startsWith("User-Agent:")))
             text.append("User-Agent: Firefox\r\n");
@@ -202,12 +205,12 @@ public final class RStudioServerDouble implements AutoCloseable {
         return exchange(text.append("\r\n").append(body).toString());
     }
 
-    /// @param request every byte of it
+    /// Sends a complete raw HTTP request and returns the response.
     public Reply exchange(String request) throws IOException {
         return exchange(socket, request);
     }
 
-    /// @param request perhaps none, and then it says no more
+    /// Sends text that need not be a valid request, closes the output, and discards the response.
     public void exchangeAndHangUp(String request) throws IOException {
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
             ByteBuffer out = ByteBuffer.wrap(request.getBytes(StandardCharsets.UTF_8));
@@ -242,7 +245,7 @@ public final class RStudioServerDouble implements AutoCloseable {
         return new Reply(Integer.parseInt(text.substring(9, 12)), text.substring(0, end), text.substring(end + 4));
     }
 
-    /// After that it makes a user's cookies anew.
+    /// Lets half a minute pass, after which the server renews the account's cookies.
     public void halfAMinuteLater(String account) throws Exception {
         if (isReal()) Thread.sleep(Duration.ofSeconds(31));
         else
@@ -251,13 +254,13 @@ public final class RStudioServerDouble implements AutoCloseable {
                     FileTime.from(Instant.now().minusSeconds(31)));
     }
 
-    /// Whether a request is with it now: the double has a process for each.
-    public boolean isAsked() {
+    /// Returns whether the double is handling a request. The double forks one process per request.
+    public boolean isHandlingRequest() {
         return process.children()
                 .anyMatch(child -> child.info().command().orElse("").endsWith("/rserver"));
     }
 
-    /// The sessions of an account, by their programs' name.
+    /// Returns the IDs of the account's `rsession` processes.
     public static List<Long> sessions(String account) throws Exception {
         return command("pgrep", "-x", "rsession", "-u", account)
                 .lines()
@@ -265,32 +268,31 @@ public final class RStudioServerDouble implements AutoCloseable {
                 .toList();
     }
 
-    /// A person's account of this machine.
-    /// @param above a directory that everybody may pass
-    public static void makeAccount(String name, Path above) throws Exception {
+    /// Creates an ordinary operating system account.
+    /// @param parent the parent of the home directory, which all users must be able to traverse
+    public static void makeAccount(String name, Path parent) throws Exception {
         removeAccount(name);
-        command(AccountFiles.changedBy(
+        command(AccountFiles.withLock(
                 "useradd",
                 "--no-user-group",
                 "--create-home",
                 "--home-dir",
-                above.resolve(name).toString(),
+                parent.resolve(name).toString(),
                 name));
     }
 
-    /// The account's own, in this order.
+    /// Creates the directories in the given order, owned by the account.
     public static void makeDirectories(String account, Path... directories) throws Exception {
         for (Path directory : directories) command("install", "-d", "-o", account, directory.toString());
     }
 
     public static void removeAccount(String name) throws Exception {
         for (long pid : sessions(name)) ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
-        command(AccountFiles.changedBy("userdel", "--force", name));
+        command(AccountFiles.withLock("userdel", "--force", name));
     }
 
-    /// A web app of this account; `rserver` leads nobody to one of somebody else. It says the path it is asked for, and
-    /// that there is more at `/there`.
-    /// @param port 0 for any
+    /// A web app that runs as the given account, because `rserver` proxies only to a user's own apps. The app
+    /// echoes the request path and sends a Location header of `/there`. Port 0 selects any free port.
     public static final class App implements AutoCloseable {
         private static final String PROGRAM = """
                 my $all = IO::Socket::INET->new(LocalAddr => '127.0.0.1', LocalPort => $ARGV[0], Listen => 9, ReuseAddr => 1)
@@ -336,18 +338,18 @@ public final class RStudioServerDouble implements AutoCloseable {
         }
     }
 
-    private static String command(String... words) throws Exception {
-        Process process = new ProcessBuilder(words)
+    private static String command(String... arguments) throws Exception {
+        Process process = new ProcessBuilder(arguments)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         try (InputStream output = process.getInputStream()) {
-            String said = new String(output.readAllBytes(), StandardCharsets.UTF_8);
+            String text = new String(output.readAllBytes(), StandardCharsets.UTF_8);
             process.waitFor();
-            return said;
+            return text;
         }
     }
 
-    /// As `systemctl stop` does; its sessions suspend themselves.
+    /// Stops the server as `systemctl stop` does, which suspends its sessions.
     @Override
     public void close() throws Exception {
         process.destroy();

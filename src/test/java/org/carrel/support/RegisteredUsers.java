@@ -14,54 +14,54 @@ import java.util.function.Supplier;
 import org.carrel.auth.Account;
 import org.carrel.auth.Auth;
 import org.carrel.auth.UserDirectory;
-import org.carrel.feature.users.UserInvitations;
-import org.carrel.auth.registry.NamesElsewhere;
-import org.carrel.auth.registry.UserDesk;
-import org.carrel.auth.registry.UserRegister;
-import org.carrel.domain.user.UserId;
-import org.carrel.feature.users.Users;
+import org.carrel.auth.registry.RemoteUserNames;
+import org.carrel.auth.registry.UserRegistry;
+import org.carrel.auth.registry.UserService;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.domain.user.UserId;
+import org.carrel.feature.users.UserAdministration;
+import org.carrel.feature.users.UserInvitations;
 
-/// A register in a directory that goes with the JVM, and the post that invitations are sent by.
+/// An in-memory user registry with a fake mailer for invitations. The key directory is deleted when the JVM exits.
 public final class RegisteredUsers {
-    public final UserRegister register;
-    public final Users users;
-    /// `address user link`
-    public final List<String> letters = new CopyOnWriteArrayList<>();
-    /// in all browsers
+    public final UserRegistry registry;
+    public final UserAdministration users;
+    /// The invitation emails that were sent, each in the form `address user link`.
+    public final List<String> sentEmails = new CopyOnWriteArrayList<>();
+    /// The users who were signed out of all browsers.
     public final List<UserId> signedOut = new CopyOnWriteArrayList<>();
 
-    /// @param inFile whom a users file names
+    /// @param inFile the accounts in the users file
     public RegisteredUsers(Supplier<Collection<Account>> inFile, InstantSource clock) {
         try {
             Path directory = Files.createTempDirectory("carrel-users");
-            // in the order of their going: the last first
+            // The JVM deletes these paths in reverse order of registration.
             directory.toFile().deleteOnExit();
             directory.resolve("key").toFile().deleteOnExit();
             ReplicatedStore store = Stores.inMemory(clock);
-            register = new UserRegister(store, clock);
+            registry = new UserRegistry(store, clock);
             UserDirectory file = user ->
                     inFile.get().stream().filter(it -> it.user().equals(user)).findFirst();
-            UserDesk desk = new UserDesk(register, file, NamesElsewhere.NONE, Set.of());
+            UserService userService = new UserService(registry, file, RemoteUserNames.NONE, Set.of());
             Auth auth = Auth.open(directory, store, file, List.of(), clock, _ -> {});
             UserInvitations invitations =
-                    new UserInvitations(auth.signer(), desk, auth.groupInvitations(), _ -> false, clock);
-            users = new Users(
-                    desk,
+                    new UserInvitations(auth.signer(), userService, auth.groupInvitations(), _ -> false, clock);
+            users = new UserAdministration(
+                    userService,
                     inFile,
                     file,
                     invitations,
-                    Optional.of((address, user, link) -> letters.add(address + " " + user + " " + link)),
+                    Optional.of((address, user, link) -> sentEmails.add(address + " " + user + " " + link)),
                     (user, _) -> signedOut.add(user));
         } catch (IOException disk) {
             throw new UncheckedIOException(disk);
         }
     }
 
-    /// somebody without a password
+    /// Adds a user without a password.
     public RegisteredUsers with(String user) {
         try {
-            users.desk().add(new UserId(user), Optional.empty(), Set.of());
+            users.service().add(new UserId(user), Optional.empty(), Set.of());
             return this;
         } catch (IOException | InterruptedException failed) {
             throw new IllegalStateException(failed);

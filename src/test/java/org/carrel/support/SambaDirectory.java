@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.carrel.support.PemFiles.KeyType;
 
-/// A real Active Directory of the domain LAB (`lab.example`), until it is closed. It takes the ports 389, 636, 3268 and
-/// 3269 of loopback.
+/// Runs a real Samba Active Directory for the domain LAB (`lab.example`) until this object is closed. The server uses
+/// the loopback ports 389, 636, 3268 and 3269.
 public final class SambaDirectory implements AutoCloseable {
     public static final String PASSWORD = "Passw0rd.1";
 
@@ -27,7 +27,7 @@ public final class SambaDirectory implements AutoCloseable {
         this.authority = authority;
     }
 
-    /// @param directory for its files
+    /// @param directory the directory for Samba's files
     public static SambaDirectory open(Path directory) throws Exception {
         run(
                 directory,
@@ -63,16 +63,16 @@ public final class SambaDirectory implements AutoCloseable {
                 .redirectOutput(directory.resolve("samba.out").toFile())
                 .start();
         SambaDirectory samba = new SambaDirectory(directory, process, own.certificate());
-        Await.until("Samba answers", Duration.ofSeconds(120), samba::listens);
-        // tests have passwords of their own
+        Await.until("Samba answers", Duration.ofSeconds(120), samba::isListening);
+        // Relax the password policy, because tests choose their own passwords.
         samba.tool("domain", "passwordsettings", "set", "--complexity=off", "--min-pwd-length=6");
         return samba;
     }
 
-    /// As an administrator types it behind `samba-tool`.
-    public void tool(String... words) throws Exception {
+    /// Runs `samba-tool` with the given arguments.
+    public void tool(String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of("samba-tool"));
-        command.addAll(List.of(words));
+        command.addAll(List.of(arguments));
         command.addAll(List.of("-s", settings(directory)));
         run(directory, command.toArray(String[]::new));
     }
@@ -81,12 +81,12 @@ public final class SambaDirectory implements AutoCloseable {
         return directory.resolve("dc/etc/smb.conf").toString();
     }
 
-    /// who signed its certificate, which is for `localhost` and 127.0.0.1
+    /// Returns the CA file for the server's certificate, which is valid for `localhost` and 127.0.0.1.
     public Path authority() {
         return authority;
     }
 
-    private boolean listens() throws IOException {
+    private boolean isListening() throws IOException {
         if (!process.isAlive()) throw new AssertionError(Files.readString(directory.resolve("samba.out")));
         try (Socket probe = new Socket(InetAddress.getLoopbackAddress(), 636)) {
             return probe.isConnected();

@@ -18,8 +18,8 @@ import org.carrel.server.KindRegistry;
 public final class SignInRecipes {
     private SignInRecipes() {}
 
-    /// @param name    of the provider in the recipe
-    /// @param changes must point the recipe at a server of the test
+    /// @param name the provider's name in the recipe
+    /// @param changes a function that must point the recipe at one of the test's servers
     public static ProviderSettings read(String name, Path directory, UnaryOperator<String> changes) throws IOException {
         Matcher recipe = Pattern.compile("(?m)^    " + name + ":\n(      .*\n)+")
                 .matcher(Files.readString(Path.of("docs/guide/sign-in-recipes.md")));
@@ -27,7 +27,7 @@ public final class SignInRecipes {
         Files.writeString(directory.resolve(name + ".secret"), "secret");
         Path file = Files.writeString(
                 directory.resolve("carrel.yaml"), "sign-in:\n  providers:\n" + changes.apply(recipe.group()));
-        return switch (Configuration.here(Optional.of(file), Map.of(), new KindRegistry(false).traits())
+        return switch (Configuration.forThisProcess(Optional.of(file), Map.of(), new KindRegistry(false).traits())
                 .load()) {
             case Configuration.Loaded.Usable usable ->
                 usable.settings().providers().getFirst();

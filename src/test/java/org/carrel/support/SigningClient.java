@@ -26,7 +26,7 @@ public record SigningClient(String token, KeyPair keys) {
         }
     }
 
-    /// as it sends it
+    /// Returns the public key in the encoding that rsconnect sends.
     public String publicKey() {
         return Base64.getEncoder().encodeToString(keys.getPublic().getEncoded());
     }

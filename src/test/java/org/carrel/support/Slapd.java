@@ -11,11 +11,11 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.carrel.support.PemFiles.KeyType;
 
-/// A real OpenLDAP with the directory `dc=lab,dc=example`, until it is closed. Its certificate is for `localhost` and
-/// 127.0.0.1, and it answers at 127.0.0.2 too, which the certificate doesn't name.
+/// Runs a real OpenLDAP server for `dc=lab,dc=example` until this object is closed. The certificate is valid for
+/// `localhost` and 127.0.0.1. The server also listens on 127.0.0.2, which the certificate does not cover.
 public final class Slapd implements AutoCloseable {
     public static final String BASE = "dc=lab,dc=example";
-    /// who may do everything
+    /// The DN of the directory's superuser.
     public static final String ROOT = "cn=root," + BASE;
 
     public static final String PASSWORD = "a-word-for-tests";
@@ -33,9 +33,9 @@ public final class Slapd implements AutoCloseable {
         this.authority = authority;
     }
 
-    /// @param directory for its files
+    /// @param directory the directory for the server's files
     public static Slapd open(Path directory) throws Exception {
-        // GnuTLS, which Debian builds it with, can't read the JDK's elliptic keys
+        // Debian builds slapd with GnuTLS, which cannot read the JDK's elliptic curve keys.
         PemFiles own = PemFiles.make(directory, "slapd", KeyType.RSA_2048);
         Path data = Files.createDirectory(directory.resolve("data"));
         Path file = Files.writeString(directory.resolve("slapd.conf"), """
@@ -62,7 +62,7 @@ public final class Slapd implements AutoCloseable {
         int encrypted = FreePort.next();
         String addresses = "ldap://127.0.0.1:%1$d ldap://127.0.0.2:%1$d ldaps://127.0.0.1:%2$d ldaps://127.0.0.2:%2$d"
                 .formatted(plain, encrypted);
-        // it makes a table of all files it may open
+        // Lower the open file limit, because slapd allocates a table of that size.
         Process process = new ProcessBuilder(
                         "sh",
                         "-c",
@@ -79,7 +79,7 @@ public final class Slapd implements AutoCloseable {
                 .redirectOutput(directory.resolve("output").toFile())
                 .start();
         Slapd slapd = new Slapd(process, plain, encrypted, own.certificate());
-        Await.until("slapd listens", slapd::listens);
+        Await.until("slapd listens", slapd::isListening);
         slapd.add("""
                 dn: %s
                 objectClass: domain
@@ -87,7 +87,7 @@ public final class Slapd implements AutoCloseable {
         return slapd;
     }
 
-    /// @param ldif entries as RFC 2849 writes them
+    /// @param ldif entries in LDIF format (RFC 2849)
     public void add(String ldif) throws Exception {
         try (LDAPConnection connection = new LDAPConnection("127.0.0.1", plain, ROOT, PASSWORD);
                 LDIFReader entries = new LDIFReader(new ByteArrayInputStream(ldif.getBytes(StandardCharsets.UTF_8)))) {
@@ -95,7 +95,7 @@ public final class Slapd implements AutoCloseable {
         }
     }
 
-    /// @param ldif changes, each on its own line
+    /// @param ldif the lines of an LDIF modify record
     public void change(String name, String... ldif) throws Exception {
         try (LDAPConnection connection = new LDAPConnection("127.0.0.1", plain, ROOT, PASSWORD)) {
             String[] lines = new String[ldif.length + 2];
@@ -106,7 +106,7 @@ public final class Slapd implements AutoCloseable {
         }
     }
 
-    /// @param shortName the new first part of it
+    /// @param shortName the entry's new relative DN
     public void rename(String name, String shortName) throws Exception {
         try (LDAPConnection connection = new LDAPConnection("127.0.0.1", plain, ROOT, PASSWORD)) {
             connection.modifyDN(name, shortName, true);
@@ -119,7 +119,7 @@ public final class Slapd implements AutoCloseable {
         }
     }
 
-    /// with StartTLS
+    /// Returns the URL of the plain LDAP port, which supports StartTLS.
     public String plain() {
         return "ldap://127.0.0.1:" + plain;
     }
@@ -128,12 +128,12 @@ public final class Slapd implements AutoCloseable {
         return "ldaps://127.0.0.1:" + encrypted;
     }
 
-    /// who signed its certificate
+    /// Returns the CA file for the server's certificate.
     public Path authority() {
         return authority;
     }
 
-    private boolean listens() throws IOException {
+    private boolean isListening() throws IOException {
         if (!process.isAlive())
             throw new AssertionError("slapd ended: " + Files.readString(authority.resolveSibling("output")));
         try (Socket probe = new Socket("127.0.0.1", plain)) {

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/// A small disk in memory. A test that opens one needs the same rights as `@Needs(NAMESPACES)`.
+/// A small tmpfs file system. A test that opens one needs the same privileges as `@Needs(NAMESPACES)`.
 public record SmallDisk(Path at, int megabytes, int maxFiles) implements AutoCloseable {
     public SmallDisk(Path at, int megabytes) {
         this(at, megabytes, 2_000);
@@ -35,7 +35,7 @@ public record SmallDisk(Path at, int megabytes, int maxFiles) implements AutoClo
         }
     }
 
-    /// Until nothing more fits.
+    /// Writes a file until the disk is full.
     public void fill() throws IOException {
         byte[] page = new byte[4096];
         try (OutputStream out = Files.newOutputStream(at.resolve("filler"))) {
@@ -45,7 +45,7 @@ public record SmallDisk(Path at, int megabytes, int maxFiles) implements AutoClo
         }
     }
 
-    /// Until there can be no more files, though there is room for them.
+    /// Creates empty files until no inodes are left, although there is still free space.
     public void useUpInodes() throws IOException {
         Path files = Files.createDirectory(at.resolve("files"));
         try {
@@ -61,9 +61,9 @@ public record SmallDisk(Path at, int megabytes, int maxFiles) implements AutoClo
         }
     }
 
-    /// For whoever opens something from now on, as after an error of the disk.
+    /// Makes the disk read-only for files that are opened from now on, as after a disk error.
     public void readOnly() throws IOException {
-        // made ready elsewhere: where somebody writes already it would be refused
+        // Prepare the read-only mount at another path, because a remount fails while files are open for writing.
         Path aside = Files.createDirectories(at.resolveSibling(at.getFileName() + "-read-only"));
         boolean done = run("mount", "--bind", at.toString(), aside.toString()) == 0
                 && run("mount", "-o", "remount,bind,ro", aside.toString()) == 0
@@ -82,7 +82,7 @@ public record SmallDisk(Path at, int megabytes, int maxFiles) implements AutoClo
 
     @Override
     public void close() throws IOException {
-        // lazily: a program that is just ending may still stand in it
+        // Unmount lazily, because a process that is exiting may still be using the disk.
         if (run("umount", "-l", at.toString()) != 0) throw new IOException("not unmounted: " + at);
     }
 

@@ -14,8 +14,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
-/// A mail server on loopback that keeps what it is sent. Of SMTP (RFC 5321) it knows as much as a client needs that
-/// sends one mail; with a certificate also StartTLS and signing in.
+/// A mail server on a loopback port that records the messages it receives. It implements enough of SMTP (RFC 5321) for
+/// a client to send one message. With a certificate, it also supports STARTTLS and authentication.
 public final class SmtpServer implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final Optional<SSLContext> tls;
@@ -31,12 +31,12 @@ public final class SmtpServer implements AutoCloseable {
         return listener.getLocalPort();
     }
 
-    /// Those of all connections; what was said within TLS begins with `tls: `.
+    /// Returns the commands from all connections. Commands that were sent over TLS have the prefix `tls: `.
     public List<String> commands() {
         return List.copyOf(commands);
     }
 
-    /// With their headers.
+    /// Returns the received messages, including their headers.
     public List<String> mails() {
         return List.copyOf(mails);
     }

@@ -9,13 +9,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// An ssh server on loopback (dropbear), with one account that a key opens and a git repository with one file.
-/// @param target     user and host, as ssh takes them
-/// @param options    of ssh, with the key, which everybody may read
-/// @param repository its path there
+/// An SSH server (dropbear) on a loopback port, with one key-authenticated account and a Git repository that contains
+/// one file.
+/// @param target the destination in the form user@host
+/// @param options the options for ssh, including a world-readable key
+/// @param repository the path of the repository on the server
 public record SshServer(Process process, String target, int port, String options, Path repository)
         implements AutoCloseable {
-    /// @param directory that everybody may pass
+    /// @param directory a directory that all users can traverse
     public static SshServer start(Path directory, String account, Path home) throws Exception {
         Path key = directory.resolve("key");
         Path repository = directory.resolve("repository.git");
@@ -34,13 +35,13 @@ public record SshServer(Process process, String target, int port, String options
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("sshd.log").toFile())
                 .start();
-        Await.until("the ssh server", () -> answers(port));
+        Await.until("the ssh server", () -> isListening(port));
         String options = "-F none -i " + key + " -p " + port
                 + " -o BatchMode=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR";
         return new SshServer(process, account + "@127.0.0.1", port, options, repository);
     }
 
-    private static boolean answers(int port) {
+    private static boolean isListening(int port) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1000);
             return true;
@@ -52,14 +53,14 @@ public record SshServer(Process process, String target, int port, String options
     private static void run(Path directory, String script, String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of("/bin/sh", "-ec", script, "ssh-server"));
         command.addAll(List.of(arguments));
-        Path said = directory.resolve("ssh-server.log");
+        Path log = directory.resolve("ssh-server.log");
         int status = new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(said.toFile())
+                .redirectOutput(log.toFile())
                 .start()
                 .waitFor();
-        if (status != 0) throw new IllegalStateException(Files.readString(said));
+        if (status != 0) throw new IllegalStateException(Files.readString(log));
     }
 
     @Override

@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.carrel.domain.machine.NodeId;
 import org.carrel.cluster.store.Batch;
 import org.carrel.cluster.store.Change;
 import org.carrel.cluster.store.Cursor;
@@ -13,8 +12,10 @@ import org.carrel.cluster.store.Disk;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.domain.machine.NodeId;
 
-/// Replicated stores in one process. They exchange records only when a test says so, and are partitioned otherwise.
+/// Creates replicated stores in one process. The stores are partitioned, and exchange records only when a test requests
+/// it.
 public final class Stores {
     private static final NodeId FOLLOWER = new NodeId("0000000000000001");
     private static final AtomicInteger RUNS = new AtomicInteger();
@@ -25,7 +26,7 @@ public final class Stores {
         return on(new MemoryDisk(), clock);
     }
 
-    /// One map in a store of its own.
+    /// Returns a map in a new in-memory store.
     public static <V> ReplicatedMap<V> map(RecordType<V> type) {
         try {
             return inMemory(InstantSource.system()).map(type);
@@ -34,12 +35,12 @@ public final class Stores {
         }
     }
 
-    /// Each call is a new start of the node.
+    /// Opens a store on the disk. Each call simulates a new start of the node.
     public static ReplicatedStore on(Disk disk, InstantSource clock) {
         return new ReplicatedStore(disk, clock, "run-%08d".formatted(RUNS.incrementAndGet()), Duration.ZERO);
     }
 
-    /// Heals a partition between gateways: afterwards, all have the same records.
+    /// Replicates between gateways until all stores have the same records.
     public static void exchange(ReplicatedStore... stores) {
         for (ReplicatedStore from : stores)
             for (ReplicatedStore to : stores) if (from != to) send(from, true, to, true);

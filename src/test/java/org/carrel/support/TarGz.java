@@ -8,7 +8,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.apache.commons.compress.archivers.zip.ZipEncodingHelper;
 
-/// Archives as no tool would write them: a header says whatever the test wants, and nothing has to follow it.
+/// Builds tar.gz archives that may be malformed. A header can have any values, and its content can be missing.
 public final class TarGz {
     private final ByteArrayOutputStream packed = new ByteArrayOutputStream();
     private final GZIPOutputStream to;

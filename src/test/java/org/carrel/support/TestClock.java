@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 
-/// Time in the test's hand.
+/// A clock that changes only when the test advances it.
 public final class TestClock implements InstantSource {
     private volatile Instant now = FakeAgent.NOW;
 

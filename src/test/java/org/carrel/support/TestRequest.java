@@ -8,15 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.carrel.domain.user.Owner;
-import org.carrel.domain.user.Principal;
-import org.carrel.domain.user.Scope;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.RequestHead;
 import org.carrel.base.http.RequestId;
+import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.Scope;
 
-/// A request with real values, built step by step. Immutable: each step gives a new one.
+/// An immutable HTTP request for tests. Each builder method returns a new request.
 ///
 ///     TestRequest.post("/api/v1/sessions").as("ada").json("{\"app\":\"faithful\"}")
 public record TestRequest(
@@ -29,7 +29,7 @@ public record TestRequest(
         InetAddress remote,
         RequestId id,
         Optional<Principal> principal,
-        Proof proof,
+        AuthMethod authMethod,
         byte[] content)
         implements Request, RequestHead {
 
@@ -45,7 +45,7 @@ public record TestRequest(
                 InetAddress.getLoopbackAddress(),
                 new RequestId("test-1"),
                 Optional.empty(),
-                Proof.NONE,
+                AuthMethod.NONE,
                 new byte[0]);
     }
 
@@ -61,41 +61,51 @@ public record TestRequest(
         return of("DELETE", target);
     }
 
-    /// signed in by cookie; no cookie is made, only the proof
+    /// Marks the request as authenticated by a cookie, without adding a Cookie header.
     public TestRequest as(String user, String... groups) {
         boolean admin = Set.of(groups).contains("admin");
         Set<Scope> scopes = admin ? Set.of(Scope.USE, Scope.ADMIN, Scope.METRICS) : Set.of(Scope.USE);
-        return by(new Principal(Owner.parse(user), Set.of(groups), scopes), Proof.COOKIE);
+        return by(new Principal(Owner.parse(user), Set.of(groups), scopes), AuthMethod.COOKIE);
     }
 
-    public TestRequest by(Principal principal, Proof proof) {
+    public TestRequest by(Principal principal, AuthMethod authMethod) {
         return new TestRequest(
-                method, path, query, authority, scheme, allHeaders, remote, id, Optional.of(principal), proof, content);
+                method,
+                path,
+                query,
+                authority,
+                scheme,
+                allHeaders,
+                remote,
+                id,
+                Optional.of(principal),
+                authMethod,
+                content);
     }
 
     public TestRequest with(String name, String value) {
         List<Header> more = new ArrayList<>(allHeaders);
         more.add(new Header(name, value));
         return new TestRequest(
-                method, path, query, authority, scheme, List.copyOf(more), remote, id, principal, proof, content);
+                method, path, query, authority, scheme, List.copyOf(more), remote, id, principal, authMethod, content);
     }
 
     public TestRequest at(String scheme, String authority) {
         return new TestRequest(
-                method, path, query, authority, scheme, allHeaders, remote, id, principal, proof, content);
+                method, path, query, authority, scheme, allHeaders, remote, id, principal, authMethod, content);
     }
 
     public TestRequest from(InetAddress remote) {
         return new TestRequest(
-                method, path, query, authority, scheme, allHeaders, remote, id, principal, proof, content);
+                method, path, query, authority, scheme, allHeaders, remote, id, principal, authMethod, content);
     }
 
-    /// as a browser asks for a page when an address was typed
+    /// Adds the headers that a browser sends for a URL that the user has typed.
     public TestRequest navigation() {
         return navigation("none");
     }
 
-    /// @param site as in `Sec-Fetch-Site`
+    /// @param site the value of the `Sec-Fetch-Site` header
     public TestRequest navigation(String site) {
         return with("Sec-Fetch-Site", site)
                 .with("Sec-Fetch-Mode", "navigate")
@@ -125,7 +135,7 @@ public record TestRequest(
     public TestRequest body(String type, byte[] bytes) {
         TestRequest typed = with("Content-Type", type).with("Content-Length", String.valueOf(bytes.length));
         return new TestRequest(
-                method, path, query, authority, scheme, typed.allHeaders, remote, id, principal, proof, bytes);
+                method, path, query, authority, scheme, typed.allHeaders, remote, id, principal, authMethod, bytes);
     }
 
     @Override
@@ -138,7 +148,7 @@ public record TestRequest(
         return new ByteArrayInputStream(content);
     }
 
-    /// no proxy is between
+    /// Returns the client's address, because test requests pass through no proxy.
     @Override
     public InetAddress peer() {
         return remote;

@@ -17,73 +17,74 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.carrel.base.audit.Audit;
+import org.carrel.domain.idle.ActivitySignals;
 import org.carrel.domain.idle.IdleDecision;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.idle.IdleVerdict;
-import org.carrel.domain.idle.UseSignals;
 import org.carrel.domain.session.End;
-import org.carrel.base.audit.Audit;
 import org.junit.jupiter.api.Test;
 
-/// The words of the pages: every language says all of them, and nothing is said that nobody asked for.
+/// Verifies that the message bundles of all languages are complete and contain no unused messages.
 class BundlesTest {
     private static final JsonMapper JSON = JsonMapper.builder()
             .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
             .build();
     private static final Pattern LITERAL = Pattern.compile("\"([a-z]+\\.[a-z.-]*[a-z])\"");
     private static final Pattern PATTERN = Pattern.compile("`([a-z]+\\.(?:[a-z-]+\\.)?)\\$\\{");
-    private static final Pattern BAR = Pattern.compile("\\b(?:t|button)\\(\"([a-z-]+)\"");
+    private static final Pattern TOOLBAR_KEY = Pattern.compile("\\b(?:t|button)\\(\"([a-z-]+)\"");
     private static final Pattern SCRIPT = Pattern.compile("src=\"/web/([^\"]+\\.js)\"");
     private static final Pattern IMPORT = Pattern.compile("(?:from |import |import\\()\"\\./([^\"]+)\"");
-    private static final Pattern WORDS = Pattern.compile("data-words=\"([^\"]+)\"");
-    private static final Pattern PLACE = Pattern.compile("\\{\\w+}");
+    private static final Pattern MESSAGE_FILES = Pattern.compile("data-words=\"([^\"]+)\"");
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\w+}");
     private static final Set<String> PLURALS = Set.of("zero", "one", "two", "few", "many", "other");
 
-    /// end of the name of the file with the words that only administrators' pages load
+    /// The file name suffix of the messages that only administration pages load.
     private static final String ADMIN = ".admin";
 
-    /// of the one for the pages of published apps
+    /// The file name suffix of the messages for the pages of published apps.
     private static final String PUBLISH = ".publish";
 
-    /// and of the one with what the server says
-    private static final String SAID = ".said";
+    /// The file name suffix of the translations of server messages.
+    private static final String SERVER = ".said";
 
     private final Map<String, String> english = bundle("en");
 
     @Test
-    void every_language_is_offered_and_every_offer_is_a_language() {
-        Set<String> files = WebFiles.named(".json").stream()
+    void the_language_list_matches_the_message_files() {
+        Set<String> files = WebFiles.withSuffix(".json").stream()
                 .map(name -> name.replaceAll("^messages/|\\.json$", ""))
                 .filter(name -> !name.equals("languages"))
                 .collect(Collectors.toSet());
         assertThat(read("languages").keySet().stream()
-                        .flatMap(it -> Stream.of(it, it + ADMIN, it + PUBLISH, it + SAID)))
+                        .flatMap(it -> Stream.of(it, it + ADMIN, it + PUBLISH, it + SERVER)))
                 .containsExactlyInAnyOrderElementsOf(files);
     }
 
-    /// So that nobody must search: of each section, all words are in one file.
+    /// Keeping each section in one file makes messages easy to find.
     @Test
-    void every_section_stands_in_one_file() {
+    void every_section_is_in_exactly_one_file() {
         for (String language : read("languages").keySet())
-            assertThat(Stream.of("", ADMIN, PUBLISH, SAID).flatMap(part -> sections(read(language + part)).stream()))
+            assertThat(Stream.of("", ADMIN, PUBLISH, SERVER).flatMap(part -> sections(read(language + part)).stream()))
                     .as(language)
                     .doesNotHaveDuplicates();
     }
 
-    /// Their words would show as keys.
+    /// A message whose file is not loaded would be displayed as its key.
     @Test
-    void pages_use_the_words_that_they_load() {
-        for (String page : WebFiles.named(".html")) {
+    void pages_load_every_message_file_that_their_scripts_use() {
+        for (String page : WebFiles.withSuffix(".html")) {
             String html = WebFiles.read(page);
-            List<String> named = List.of(String.join(" ", found(WORDS, html)).split(" "));
+            List<String> named =
+                    List.of(String.join(" ", findAll(MESSAGE_FILES, html)).split(" "));
             Set<String> lacking = new TreeSet<>();
             for (String part : List.of(ADMIN, PUBLISH))
                 if (!named.contains(part.substring(1))) lacking.addAll(sections(read("en" + part)));
             Set<String> loaded = new TreeSet<>();
-            found(SCRIPT, html).forEach(script -> load(script, loaded));
+            findAll(SCRIPT, html).forEach(script -> load(script, loaded));
             for (String script : loaded) {
-                Set<String> keys = new TreeSet<>(found(LITERAL, WebFiles.read(script)));
-                keys.addAll(found(PATTERN, WebFiles.read(script)));
+                Set<String> keys = new TreeSet<>(findAll(LITERAL, WebFiles.read(script)));
+                keys.addAll(findAll(PATTERN, WebFiles.read(script)));
                 assertThat(keys.stream().map(BundlesTest::section))
                         .as("%s loads %s, but not its words", page, script)
                         .noneMatch(lacking::contains);
@@ -92,11 +93,11 @@ class BundlesTest {
     }
 
     private static void load(String script, Set<String> loaded) {
-        if (loaded.add(script)) found(IMPORT, WebFiles.read(script)).forEach(each -> load(each, loaded));
+        if (loaded.add(script)) findAll(IMPORT, WebFiles.read(script)).forEach(each -> load(each, loaded));
     }
 
-    private static Set<String> sections(Map<String, String> words) {
-        return words.keySet().stream().map(BundlesTest::section).collect(Collectors.toSet());
+    private static Set<String> sections(Map<String, String> messages) {
+        return messages.keySet().stream().map(BundlesTest::section).collect(Collectors.toSet());
     }
 
     @Test
@@ -106,12 +107,12 @@ class BundlesTest {
     }
 
     @Test
-    void every_translation_has_the_places_of_the_english_sentence() {
+    void every_translation_has_the_placeholders_of_the_english_message() {
         for (String language : read("languages").keySet())
             bundle(language)
-                    .forEach((key, words) -> assertThat(places(words))
+                    .forEach((key, message) -> assertThat(placeholders(message))
                             .as("%s in %s", key, language)
-                            .isEqualTo(places(english.get(key))));
+                            .isEqualTo(placeholders(english.get(key))));
     }
 
     @Test
@@ -121,13 +122,14 @@ class BundlesTest {
         Set<String> missing = new TreeSet<>();
         for (String script : scripts()) {
             String source = WebFiles.read(script);
-            for (String key : found(LITERAL, source))
+            for (String key : findAll(LITERAL, source))
                 if (sections.contains(section(key)) && !key.endsWith(".css") && !isKey(key)) missing.add(key);
-            for (String start : found(PATTERN, source))
+            for (String start : findAll(PATTERN, source))
                 if (sections.contains(section(start))
                         && english.keySet().stream().noneMatch(it -> it.startsWith(start))) missing.add(start + "…");
         }
-        for (String key : found(BAR, WebFiles.read("bar.js"))) if (!isKey("bar." + key)) missing.add("bar." + key);
+        for (String key : findAll(TOOLBAR_KEY, WebFiles.read("bar.js")))
+            if (!isKey("bar." + key)) missing.add("bar." + key);
         assertThat(missing).isEmpty();
     }
 
@@ -139,9 +141,9 @@ class BundlesTest {
         return key.substring(0, key.indexOf('.'));
     }
 
-    /// Visitors' pages are written by the program, which knows the words by the page's state.
+    /// The server renders the visitor page, and looks up the messages by the page's state.
     @Test
-    void every_state_of_a_visitors_page_has_its_words() {
+    void every_state_of_the_visitor_page_has_a_message() {
         Set<String> states = Set.of(
                 "entering",
                 "line",
@@ -167,22 +169,22 @@ class BundlesTest {
     }
 
     @Test
-    void every_event_of_the_audit_log_has_its_words_and_can_be_chosen() {
-        assertThat(Audit.What.values()).allSatisfy(what -> {
+    void every_audit_event_has_a_message_and_a_filter_option() {
+        assertThat(Audit.EventType.values()).allSatisfy(what -> {
             assertThat(english).containsKey("audit.event." + what.word());
             assertThat(WebFiles.read("audit.js")).contains("\"" + what.word() + "\"");
         });
     }
 
-    /// Pages know them by their English words.
+    /// Pages look up server messages by their English text.
     @Test
-    void what_the_server_says_of_ends_has_words_for_readers() {
+    void every_session_end_reason_has_a_translation() {
         IdlePolicy brief = new IdlePolicy(Optional.empty(), Duration.ZERO, Optional.of(Duration.ofHours(1)));
         Duration day = Duration.ofDays(1);
         Stream<IdleVerdict> idle = Stream.of(0, 1, 2)
-                .map(pages -> IdleDecision.judge(
-                        IdlePolicy.DEFAULT, new UseSignals(day, day, pages, false, 0), Instant.EPOCH));
-        IdleVerdict old = IdleDecision.judge(brief, new UseSignals(day, day, 0, false, 0), Instant.EPOCH);
+                .map(pages -> IdleDecision.decide(
+                        IdlePolicy.DEFAULT, new ActivitySignals(day, day, pages, false, 0), Instant.EPOCH));
+        IdleVerdict old = IdleDecision.decide(brief, new ActivitySignals(day, day, 0, false, 0), Instant.EPOCH);
         Stream<String> sentences = Stream.concat(
                         Stream.concat(idle, Stream.of(old)).map(verdict -> new End.Idle(verdict.reason())),
                         Stream.of(
@@ -206,12 +208,13 @@ class BundlesTest {
         Set<String> used = new TreeSet<>();
         Set<String> starts = new TreeSet<>();
         for (String script : scripts()) {
-            used.addAll(found(LITERAL, WebFiles.read(script)));
-            starts.addAll(found(PATTERN, WebFiles.read(script)));
+            used.addAll(findAll(LITERAL, WebFiles.read(script)));
+            starts.addAll(findAll(PATTERN, WebFiles.read(script)));
         }
-        found(BAR, WebFiles.read("bar.js")).forEach(key -> used.add("bar." + key));
+        findAll(TOOLBAR_KEY, WebFiles.read("bar.js")).forEach(key -> used.add("bar." + key));
         List<String> idle = english.keySet().stream()
-                .filter(key -> !key.startsWith("visit.") && !key.startsWith("said.")) // see above
+                // Other tests cover these keys.
+                .filter(key -> !key.startsWith("visit.") && !key.startsWith("said."))
                 .filter(key -> !used.contains(key) && !used.contains(stem(key)))
                 .filter(key -> starts.stream().noneMatch(key::startsWith))
                 .toList();
@@ -224,23 +227,27 @@ class BundlesTest {
     }
 
     private static List<String> scripts() {
-        return WebFiles.named(".js");
+        return WebFiles.withSuffix(".js");
     }
 
-    private static Set<String> found(Pattern pattern, String source) {
+    private static Set<String> findAll(Pattern pattern, String source) {
         return pattern.matcher(source).results().map(it -> it.group(1)).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static Set<String> places(String words) {
-        return PLACE.matcher(words).results().map(it -> it.group()).collect(Collectors.toCollection(TreeSet::new));
+    private static Set<String> placeholders(String message) {
+        return PLACEHOLDER
+                .matcher(message)
+                .results()
+                .map(it -> it.group())
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private static Map<String, String> bundle(String language) {
-        Map<String, String> words = new TreeMap<>(read(language));
-        words.putAll(read(language + ADMIN));
-        words.putAll(read(language + PUBLISH));
-        words.putAll(read(language + SAID));
-        return words;
+        Map<String, String> messages = new TreeMap<>(read(language));
+        messages.putAll(read(language + ADMIN));
+        messages.putAll(read(language + PUBLISH));
+        messages.putAll(read(language + SERVER));
+        return messages;
     }
 
     static Map<String, String> read(String name) {

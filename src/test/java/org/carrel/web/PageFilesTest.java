@@ -13,17 +13,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// What the pages' files must hold to live under the strict Content-Security-Policy, on the portal and on a session's
-/// origin alike.
+/// Verifies that the web files work under the strict Content-Security-Policy, both on the portal and on a session
+/// origin.
 class PageFilesTest {
     private static final Pattern REFERENCE = Pattern.compile("(?:href|src)=\"/web/([^\"]+)\"");
     private static final Pattern IMPORT = Pattern.compile("(?:from|import) \"([^\"]+)\"");
-    private static final Pattern ELSEWHERE = Pattern.compile("(?:https?:)?//[a-z0-9.-]+\\.[a-z]{2,}[^\\s\"']*");
+    private static final Pattern EXTERNAL_URL = Pattern.compile("(?:https?:)?//[a-z0-9.-]+\\.[a-z]{2,}[^\\s\"']*");
     private static final Pattern SCRIPT = Pattern.compile("<script([^>]*)>(.*?)</script>", Pattern.DOTALL);
 
     @Test
     void no_page_has_inline_script_or_style() {
-        for (String page : WebFiles.named(".html")) {
+        for (String page : WebFiles.withSuffix(".html")) {
             String html = WebFiles.read(page);
             assertThat(html).as(page).doesNotContainPattern("<style|\\sstyle=|\\son[a-z]+=|javascript:");
             for (MatchResult script : SCRIPT.matcher(html).results().toList())
@@ -35,8 +35,8 @@ class PageFilesTest {
     }
 
     @Test
-    void every_page_has_its_places_for_facts_and_language() {
-        for (String page : WebFiles.named(".html"))
+    void every_page_has_placeholders_for_its_data_and_language() {
+        for (String page : WebFiles.withSuffix(".html"))
             assertThat(WebFiles.read(page))
                     .as(page)
                     .contains("<html lang=\"{{lang}}\"")
@@ -44,12 +44,12 @@ class PageFilesTest {
     }
 
     @Test
-    void every_file_that_is_named_is_there() {
-        for (String page : WebFiles.named(".html"))
+    void every_referenced_file_exists() {
+        for (String page : WebFiles.withSuffix(".html"))
             for (MatchResult named :
                     REFERENCE.matcher(WebFiles.read(page)).results().toList())
                 assertThat(WebFiles.ROOT.resolve(named.group(1))).as(page).isRegularFile();
-        for (String script : WebFiles.named(".js"))
+        for (String script : WebFiles.withSuffix(".js"))
             for (MatchResult named :
                     IMPORT.matcher(WebFiles.read(script)).results().toList())
                 assertThat(WebFiles.ROOT.resolve(script).resolveSibling(named.group(1)))
@@ -59,24 +59,24 @@ class PageFilesTest {
 
     @Test
     void scripts_import_by_relative_path_only() {
-        for (String script : WebFiles.named(".js"))
+        for (String script : WebFiles.withSuffix(".js"))
             for (MatchResult named :
                     IMPORT.matcher(WebFiles.read(script)).results().toList())
                 assertThat(named.group(1)).as(script).startsWith("./");
     }
 
     @Test
-    void nothing_is_loaded_from_elsewhere() {
+    void nothing_is_loaded_from_an_external_host() {
         for (String ending : List.of(".html", ".js", ".css", ".svg"))
-            for (String file : WebFiles.named(ending))
-                assertThat(ELSEWHERE.matcher(WebFiles.read(file)).results().map(MatchResult::group))
+            for (String file : WebFiles.withSuffix(ending))
+                assertThat(EXTERNAL_URL.matcher(WebFiles.read(file)).results().map(MatchResult::group))
                         .as(file)
                         .allMatch(it -> it.startsWith("http://www.w3.org/2000/svg"));
     }
 
     @Test
     void no_script_makes_markup_from_text() {
-        for (String script : WebFiles.named(".js"))
+        for (String script : WebFiles.withSuffix(".js"))
             assertThat(WebFiles.read(script))
                     .as(script)
                     .doesNotContainPattern(
@@ -84,8 +84,8 @@ class PageFilesTest {
     }
 
     @Test
-    void what_a_page_loads_stays_small() throws IOException {
-        for (String page : WebFiles.named(".html")) {
+    void the_files_of_each_page_stay_within_the_size_budget() throws IOException {
+        for (String page : WebFiles.withSuffix(".html")) {
             Set<String> loaded = new TreeSet<>(Set.of(page));
             for (MatchResult named :
                     REFERENCE.matcher(WebFiles.read(page)).results().toList()) load(named.group(1), loaded);
@@ -96,7 +96,7 @@ class PageFilesTest {
     }
 
     @Test
-    void the_words_of_a_language_stay_small() throws IOException {
+    void each_message_file_stays_within_the_size_budget() throws IOException {
         try (Stream<Path> bundles = Files.list(WebFiles.ROOT.resolve("messages"))) {
             for (Path bundle : bundles.toList())
                 assertThat(Files.size(bundle)).as(bundle.toString()).isLessThan(32_000);

@@ -29,7 +29,6 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.base.json.Json;
-import org.carrel.feature.pools.web.PoolInfo;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.PlacementStage;
@@ -38,6 +37,7 @@ import org.carrel.domain.quota.LimitScope;
 import org.carrel.domain.quota.QuotaExceeded;
 import org.carrel.domain.session.End;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.pools.web.PoolInfo;
 import org.carrel.support.Chromium;
 import org.carrel.support.ConsoleErrors;
 import org.carrel.support.Needs;
@@ -54,7 +54,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The pages in a real Chromium, under the policy of production, with the stand-in behind them.
+/// Tests the pages in a real Chromium with the production Content-Security-Policy, served by [PortalStandIn].
 @Tag("browser")
 @Needs(Thing.CHROMIUM)
 @TestInstance(Lifecycle.PER_CLASS)
@@ -111,7 +111,7 @@ class PagesInBrowserTest {
                 new Browser.NewContextOptions().setViewportSize(1280, 800).setLocale("en-GB"));
         page = console.watch(context).newPage();
         context.onRequestFailed(it -> {
-            // pages fetch some scripts after they are shown, and a test may have left by then
+            // Pages load some scripts lazily, and a test may have navigated away by then.
             boolean late = it.url().contains("said.js") || it.url().endsWith("/sentences.js");
             boolean left = it.url().contains(".js") && "net::ERR_ABORTED".equals(it.failure());
             if (it.url().contains("/web/") && !late && !left) console.add("not loaded: " + it.url());
@@ -126,7 +126,7 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void the_keyboard_alone_signs_in_finds_an_app_and_starts_it() {
+    void a_keyboard_user_can_sign_in_find_an_app_and_start_it() {
         page.navigate(portal.url("/sign-in"));
         assertThat(page.locator("#user")).isFocused();
         page.keyboard().type("ada");
@@ -148,7 +148,7 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void the_waiting_page_shows_true_stages_and_moves_on() {
+    void the_wait_page_shows_each_stage_and_then_opens_the_session() {
         page.navigate(portal.url("/app/faithful"));
         await(() -> portal.listeners(WAITING) > 0);
         portal.progress("queued", 1, null, null);
@@ -162,18 +162,19 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void a_visitor_who_is_given_a_ticket_while_in_line_asks_with_it_from_then_on() {
+    void a_queued_visitor_polls_with_the_ticket_after_receiving_one() {
         String ticket = "/app/show?carrel-enter&carrel-ticket=t1";
         page.route(
                 url -> url.contains("/app/show"),
                 asked -> asked.fulfill(new Route.FulfillOptions()
                         .setContentType("text/html")
-                        .setBody(line(asked.request().isNavigationRequest() ? "/app/show?carrel-enter" : ticket))));
+                        .setBody(
+                                queuePage(asked.request().isNavigationRequest() ? "/app/show?carrel-enter" : ticket))));
         page.waitForRequest(asked -> asked.url().endsWith(ticket), () -> page.navigate(portal.url("/app/show")));
     }
 
-    /// The visitors' page, which goes on there.
-    private static String line(String next) {
+    /// Returns a visitor's queue page that polls the given URL.
+    private static String queuePage(String next) {
         return WebFiles.read("visit.html")
                 .replace("{{facts}}", Json.text(Map.of("state", "line", "next", next, "pauseMs", 20)))
                 .replace("{{state}}", "line")
@@ -181,7 +182,7 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void a_start_that_fails_shows_its_cause_its_last_lines_and_the_way_on() {
+    void a_failed_start_shows_the_cause_the_last_log_lines_and_a_retry_link() {
         page.navigate(portal.url("/app/faithful"));
         await(() -> portal.listeners(WAITING) > 0);
         portal.progress("failed", 0, "the process exited with status 1", List.of("no package called <b>sf</b>"));
@@ -192,26 +193,26 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void of_a_user_of_the_users_file_no_last_visit_is_claimed() {
+    void the_last_visit_of_a_user_from_the_users_file_is_shown_as_not_recorded() {
         open("/people");
         assertThat(page.locator("td.c-seen").first()).hasText("Not recorded");
     }
 
     @Test
-    void who_is_held_up_at_an_apps_address_keeps_their_menu() {
+    void a_notice_page_at_an_apps_url_shows_the_user_menu() {
         page.addInitScript("history.replaceState(null, '', '/app/faithful')");
         open("/full");
         assertThat(page.locator(".who")).isVisible();
     }
 
     @Test
-    void a_stop_is_asked_for_once_more_and_carries_the_token() throws IOException {
+    void stopping_a_session_requires_confirmation_and_sends_the_csrf_token() throws IOException {
         page.navigate(portal.url("/"));
         Locator menu = page.getByLabel("More options for Old Faithful");
         menu.click();
         page.getByLabel("Stop: Old Faithful").click();
         assertThat(page.locator("dialog")).isVisible();
-        assertNoBarriers();
+        assertAccessible();
         page.keyboard().press("Escape");
         assertThat(page.locator("dialog")).hasCount(0);
         assertThat(menu).isFocused();
@@ -225,8 +226,8 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void a_session_on_a_silent_machine_offers_to_begin_anew_and_one_found_again_is_explained() {
-        portal.samples.more = portal.samples.ofSilentMachines();
+    void an_unreachable_session_offers_a_restart_and_a_recovered_session_is_explained() {
+        portal.samples.extraSessions = portal.samples.sessionsAfterOutage();
         page.navigate(portal.url("/"));
         assertThat(page.getByLabel("Restart on another server: Hello"))
                 .hasAttribute("href", "/app/hello?carrel-elsewhere=1");
@@ -236,7 +237,7 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void who_waits_for_files_on_a_dead_machine_can_go_on_with_their_copy() {
+    void a_user_whose_home_node_is_down_can_continue_with_the_replica() {
         page.navigate(portal.url("/away"));
         assertThat(page.locator(".copy p"))
                 .containsText(
@@ -251,7 +252,7 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void a_rented_machine_is_returned_to_or_given_back_by_its_tile() {
+    void a_pool_machine_can_be_resumed_or_released_from_its_tile() {
         page.navigate(portal.url("/"));
         assertThat(page.getByLabel("Resume: RStudio")).hasAttribute("href", "/app/desk");
         page.getByLabel("Release machine: RStudio").click();
@@ -263,7 +264,7 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void apps_stand_below_their_categories_of_which_one_can_be_had_alone() {
+    void apps_are_grouped_and_can_be_filtered_by_category() {
         page.navigate(portal.url("/"));
         assertThat(page.locator(".category")).hasText(new String[] {"Maps and series", "Workbenches", "Other apps"});
         page.locator(".categories").getByText("Workbenches").press("Enter");
@@ -274,8 +275,8 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void the_sign_in_page_shows_whose_portal_it_is_and_whom_to_ask() {
-        portal.house = Map.of("logo", true, "contact", "Help desk, help@lab.example, or https://lab.example/help.");
+    void the_sign_in_page_shows_the_logo_and_the_contact() {
+        portal.branding = Map.of("logo", true, "contact", "Help desk, help@lab.example, or https://lab.example/help.");
         page.navigate(portal.url("/sign-in"));
         assertThat(page.locator("h1")).hasText("Sign in to Carrel");
         assertThat(page.locator("img.logo")).hasJSProperty("complete", true);
@@ -287,7 +288,7 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void a_notice_is_read_on_the_page_that_is_open_and_beside_an_app_until_it_is_put_away() {
+    void a_notice_is_shown_in_the_portal_and_in_an_app_until_it_is_dismissed() {
         Map<String, Object> notice = Map.of("text", "Maintenance at <b>18:00</b>", "kind", "warning");
         page.navigate(portal.url("/"));
         await(() -> portal.listeners("/api/v1/events") > 0);
@@ -297,38 +298,38 @@ class PagesInBrowserTest {
         assertThat(page.locator(".told p")).hasCount(0);
 
         String app = portal.url("/s/" + "a".repeat(16) + "/");
-        portal.besideState = portal.samples.beside("ready", null, List.of(notice));
+        portal.toolbarState = portal.samples.toolbarState("ready", null, List.of(notice));
         page.waitForRequest("**/.carrel/web/told.js", () -> page.navigate(app));
-        // the bar's own root is closed to us
-        String tell = """
+        // The toolbar's shadow root is closed, so the test renders the notice into an open one.
+        String showNotices = """
                 notices => import('/web/told.js').then(({ tell }) => {
                   const root = document.body.appendChild(document.createElement('div')).attachShadow({ mode: 'open' });
                   tell(root, notices, 'en', 'Dismiss');
                 })""";
-        page.evaluate(tell, List.of(notice));
+        page.evaluate(showNotices, List.of(notice));
         assertThat(page.locator(".told p")).containsText("Maintenance at <b>18:00</b>");
         page.getByLabel("Dismiss").click();
         assertThat(page.locator(".told p")).hasCount(0);
         page.reload();
-        page.evaluate(tell, List.of(notice));
+        page.evaluate(showNotices, List.of(notice));
         assertThat(page.locator(".told p")).hasCount(0);
         Map<String, Object> nextWeek = new HashMap<>(notice);
         nextWeek.put("until", "2026-10-16T20:00:00Z");
-        page.evaluate(tell, List.of(nextWeek));
+        page.evaluate(showNotices, List.of(nextWeek));
         assertThat(page.locator(".told p")).containsText("Maintenance at <b>18:00</b>");
     }
 
     @Test
-    void a_machine_that_hangs_holds_up_nobodys_sessions_and_apps() {
+    void a_hanging_node_does_not_delay_the_list_of_sessions_and_apps() {
         page.route(url -> url.endsWith("/api/v1/history"), asked -> {
-            // never answered
+            // The request never gets a response.
         });
         page.navigate(portal.url("/"));
         assertThat(page.getByLabel("Open: Old Faithful")).isVisible();
     }
 
     @Test
-    void who_manages_an_app_sees_what_became_of_all_its_users_sessions() {
+    void an_app_manager_sees_the_session_history_of_all_its_users() {
         page.navigate(portal.url("/apps/faithful"));
         assertThat(page.locator(".summary")).containsText("2 sessions ended in the last month, 2 with errors.");
         assertThat(page.locator(".troubles strong")).containsText(new String[] {"ada", "anonymous visitor"});
@@ -338,12 +339,12 @@ class PagesInBrowserTest {
                 asked -> asked.url().contains("/api/v1/history?app=faithful&all=true"),
                 () -> page.navigate(portal.url("/history?app=faithful")));
         assertThat(page.locator("tbody th")).hasText(new String[] {"ada", "anonymous visitor"});
-        // the log of their own
+        // Only the manager's own session has a log button.
         assertThat(page.locator("tbody button")).hasCount(1);
     }
 
     @Test
-    void the_audit_log_is_read_in_words_further_back_by_keyboard_and_by_user() {
+    void the_audit_log_shows_readable_events_pages_by_keyboard_and_filters_by_user() {
         open("/audit");
         assertThat(page.locator("tbody th")).containsText(new String[] {
             "Announcement posted", "Incorrect user name or password.", "Node returned to service"
@@ -364,7 +365,7 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void gauges_show_what_warm_sessions_hold_beside_what_users_have() {
+    void gauges_show_warm_sessions_separately_from_user_sessions() {
         for (String path : List.of("/admin", "/cluster")) {
             open(path);
             Locator memory =
@@ -377,9 +378,9 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void the_card_of_a_silent_machine_says_so_in_place_of_its_last_numbers() {
-        String silent = Json.text(Map.of("items", portal.samples.nodes())).replace("\"up\"", "\"unreachable\"");
-        page.route("**/api/v1/nodes", asked -> asked.fulfill(new Route.FulfillOptions().setBody(silent)));
+    void the_card_of_an_unreachable_node_shows_a_warning_instead_of_stale_gauges() {
+        String unreachable = Json.text(Map.of("items", portal.samples.nodes())).replace("\"up\"", "\"unreachable\"");
+        page.route("**/api/v1/nodes", asked -> asked.fulfill(new Route.FulfillOptions().setBody(unreachable)));
         open("/cluster");
         assertThat(page.locator(".node")).containsText("n1 is not responding.");
         assertThat(page.locator(".node .gauges")).hasCount(0);
@@ -399,7 +400,7 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void an_administrator_tells_all_users_something() {
+    void an_administrator_can_post_an_announcement() {
         page.navigate(portal.url("/admin"));
         page.getByText("Post an announcement").click();
         page.getByLabel("Message to show").fill("Back at 19:00");
@@ -413,7 +414,7 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void an_app_that_cannot_be_started_says_why_and_offers_no_button() {
+    void an_unavailable_app_shows_the_reason_and_no_start_button() {
         page.navigate(portal.url("/"));
         assertThat(page.locator(".shut .obstacle")).containsText("R package sf is missing on n1");
         assertThat(page.locator(".shut a, .shut button")).hasCount(0);
@@ -426,7 +427,7 @@ class PagesInBrowserTest {
         await(() -> portal.listeners("/api/v1/events") > 0);
         var thesis = page.locator(".session strong")
                 .filter(new com.microsoft.playwright.Locator.FilterOptions().setHasText("thesis"));
-        // a list that the page asked for before may still come, and has it
+        // Repeat the event, because an earlier request may still return a list that contains the session.
         await(() -> {
             portal.emit("/api/v1/events", "gone", "{\"id\":\"" + "b".repeat(16) + "\"}");
             return thesis.count() == 0;
@@ -449,7 +450,7 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void an_administrators_head_takes_two_lines_of_a_phone_and_has_the_whole_name() {
+    void an_administrators_header_fits_two_lines_on_a_phone_with_the_full_user_name() {
         page.setViewportSize(360, 740);
         portal.language = "fr";
         portal.samples.user = "admin";
@@ -463,90 +464,94 @@ class PagesInBrowserTest {
                 .isEqualTo(0);
     }
 
-    /// Else a finger hits what has just moved below it. Good is below 0.1: https://web.dev/articles/cls
+    /// Layout shifts make users tap the wrong control. A score below 0.1 is good: https://web.dev/articles/cls
     @Test
-    void what_comes_late_pushes_nothing_away() {
+    void late_content_causes_no_significant_layout_shift() {
         for (int width : List.of(360, 1280)) {
             page.setViewportSize(width, 740);
             open("/");
             assertThat(page.locator(".quota")).isVisible();
-            assertThat(((Number) page.evaluate(SHIFT)).doubleValue())
+            assertThat(((Number) page.evaluate(LAYOUT_SHIFT)).doubleValue())
                     .as("layout shift at %s px", width)
                     .isLessThan(0.1);
         }
     }
 
     @Test
-    void every_control_has_a_name_every_page_one_heading_and_no_rule_of_accessibility_is_broken() throws IOException {
+    void every_page_has_labeled_controls_one_main_heading_and_no_accessibility_violations() throws IOException {
         for (String path : PATHS) {
             open(path);
-            assertThat((List<?>) page.evaluate(NAMELESS)).as(path).isEmpty();
+            assertThat((List<?>) page.evaluate(UNLABELED_CONTROLS)).as(path).isEmpty();
             assertThat(page.locator("h1")).hasCount(1);
-            assertThat((List<?>) page.evaluate(TWICE)).as(path).isEmpty();
-            assertThat(Chromium.barriers(page.mainFrame())).as(path).isEmpty();
+            assertThat((List<?>) page.evaluate(DUPLICATE_IDS)).as(path).isEmpty();
+            assertThat(Chromium.accessibilityViolations(page.mainFrame()))
+                    .as(path)
+                    .isEmpty();
         }
     }
 
     @Test
-    void the_bar_its_questions_and_its_cards_break_no_rule_of_accessibility() throws IOException {
-        portal.besideState = portal.samples
-                .beside("ready", Duration.ofMinutes(4))
+    void the_toolbar_and_its_dialogs_and_cards_have_no_accessibility_violations() throws IOException {
+        portal.toolbarState = portal.samples
+                .toolbarState("ready", Duration.ofMinutes(4))
                 .replaceFirst("\\{", "{\"roles\":[\"view\",\"work\"],");
-        page.addInitScript(BAR_HEARD);
+        page.addInitScript(RECORD_TOOLBAR);
         page.navigate(portal.url(SESSION));
         await(() -> portal.listeners(SESSION + ".carrel/events") > 0);
-        assertNoBarriersInBar("[data-act=keep]");
+        assertToolbarAccessible("[data-act=keep]");
         page.locator("[data-act=stop]").press("Enter");
-        assertNoBarriersInBar("[data-act=yes]");
+        assertToolbarAccessible("[data-act=yes]");
         page.keyboard().press("Enter");
         page.locator("[data-act=share]").press("Enter");
-        assertNoBarriersInBar("dialog");
+        assertToolbarAccessible("dialog");
         tabTo(page.locator("dialog form button"));
         page.keyboard().press("Enter");
-        assertNoBarriersInBar(".made input:focus");
+        assertToolbarAccessible(".made input:focus");
         page.keyboard().press("Escape");
         String asks =
                 "\"sharing\":{\"participants\":[],\"links\":[],\"asking\":[{\"user\":\"ben\",\"role\":\"view\"}]},";
-        tell(portal, portal.besideState.replaceFirst("\\{", "{" + asks));
-        assertNoBarriersInBar("[data-act=let-in]");
+        publishState(portal, portal.toolbarState.replaceFirst("\\{", "{" + asks));
+        assertToolbarAccessible("[data-act=let-in]");
         tabTo(page.locator("[data-act=let-in]"));
         page.keyboard().press("Enter");
         await(() -> portal.unsafeCalls.contains("POST " + SESSION + ".carrel/answer bar"));
         String link = "detail => document.dispatchEvent(new CustomEvent('carrel:link', { detail }))";
         page.evaluate(link, Map.of("state", "gone", "reason", "error: boom"));
-        assertNoBarriersInBar("[data-act=copy]");
-        tell(portal, portal.samples.beside("ended", null).replaceFirst("stopped because[^\"]*", "stopped by ada"));
-        assertNoBarriersInBar("[data-act=again]");
+        assertToolbarAccessible("[data-act=copy]");
+        publishState(
+                portal,
+                portal.samples.toolbarState("ended", null).replaceFirst("stopped because[^\"]*", "stopped by ada"));
+        assertToolbarAccessible("[data-act=again]");
         assertThat(page.locator("#why")).hasText("Stopped by you.");
     }
 
     @Test
-    void the_bar_reports_a_withdrawn_version_and_covers_the_page_while_its_server_is_down() throws IOException {
-        page.addInitScript(BAR_HEARD);
+    void the_toolbar_reports_a_withdrawn_version_and_covers_the_page_while_its_node_is_down() throws IOException {
+        page.addInitScript(RECORD_TOOLBAR);
         page.navigate(portal.url(SESSION));
         await(() -> portal.listeners(SESSION + ".carrel/events") > 0);
-        tell(portal, portal.samples.beside("silent", null));
-        assertNoBarriersInBar(".veil [data-act=anew]");
-        tell(portal, portal.samples.beside("ready", null).replaceFirst("\\{", "{\"version\":\"withdrawn\","));
+        publishState(portal, portal.samples.toolbarState("silent", null));
+        assertToolbarAccessible(".veil [data-act=anew]");
+        publishState(
+                portal, portal.samples.toolbarState("ready", null).replaceFirst("\\{", "{\"version\":\"withdrawn\","));
         assertThat(page.locator(".line")).containsText("This version was withdrawn");
         assertThat(page.evaluate("document.body.inert")).isEqualTo(false);
     }
 
     @Test
-    void the_bars_card_for_who_was_sent_away_breaks_no_rule_of_accessibility() throws IOException {
-        page.addInitScript(BAR_HEARD);
+    void the_toolbar_card_for_a_removed_participant_has_no_accessibility_violations() throws IOException {
+        page.addInitScript(RECORD_TOOLBAR);
         page.navigate(portal.url(SESSION));
         await(() -> portal.listeners(SESSION + ".carrel/events") > 0);
-        tell(portal, portal.samples.beside("left", null).replaceFirst("\\{", "{\"owner\":\"ben\","));
-        assertNoBarriersInBar(".veil");
+        publishState(portal, portal.samples.toolbarState("left", null).replaceFirst("\\{", "{\"owner\":\"ben\","));
+        assertToolbarAccessible(".veil");
         assertThat(page.locator(".card")).isFocused();
         page.keyboard().press("Tab");
         assertThat(page.locator("[data-act=portal]")).isFocused();
     }
 
     @Test
-    void the_keyboard_alone_adds_a_user_changes_groups_and_makes_links_in_dialogs_without_barriers()
-            throws IOException {
+    void a_keyboard_user_can_add_users_edit_groups_and_create_links_in_accessible_dialogs() throws IOException {
         open("/people");
         Locator add = button("Add a user");
         openDialog(add);
@@ -554,7 +559,7 @@ class PagesInBrowserTest {
         assertThat(page.locator("#confirm-password")).isFocused();
         page.keyboard().type("reading\n");
         assertThat(button("Copy")).isFocused();
-        assertNoBarriers();
+        assertAccessible();
         closeDialog(add);
 
         openDialog(button("Edit groups…: ben"));
@@ -570,9 +575,9 @@ class PagesInBrowserTest {
         openDialog(button("Import a class list"));
     }
 
-    /// Those that no other test opens.
+    /// This test covers the dialogs that no other test opens.
     @Test
-    void dialogs_open_and_close_by_keyboard_and_have_no_barriers() throws IOException {
+    void dialogs_open_and_close_by_keyboard_and_have_no_accessibility_violations() throws IOException {
         open("/");
         tryDialog(button("Start another…: Old Faithful"));
         open("/admin");
@@ -582,9 +587,9 @@ class PagesInBrowserTest {
         open("/pools");
         tryDialog(button("Resize…"));
         tryDialog(page.locator(".slot"));
-        for (Map<String, Object> proof : List.<Map<String, Object>>of(
+        for (Map<String, Object> reauthentication : List.<Map<String, Object>>of(
                 Map.of("password", "none"), Map.of("password", "elsewhere", "again", "/sign-in/uni?anew&next="))) {
-            portal.proof = proof;
+            portal.reauthentication = reauthentication;
             open("/account");
             tryDialog(page.locator("[aria-labelledby=tokens-title] button.plain"));
         }
@@ -592,48 +597,50 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void the_bars_card_for_who_is_signed_out_breaks_no_rule_of_accessibility() throws IOException {
-        page.addInitScript(BAR_HEARD + """
+    void the_toolbar_card_for_a_signed_out_user_has_no_accessibility_violations() throws IOException {
+        page.addInitScript(RECORD_TOOLBAR + """
                 document.addEventListener("readystatechange", () =>
                   document.documentElement.dataset.carrelLink = "signed-out")""");
-        page.route("**/.carrel/events", asked -> {}); // one that opens would say that its user is there
+        // An open event stream would imply that the user is signed in.
+        page.route("**/.carrel/events", asked -> {});
         page.navigate(portal.url(SESSION));
-        assertNoBarriersInBar("[data-act=sign-in]");
+        assertToolbarAccessible("[data-act=sign-in]");
     }
 
     @Test
-    void the_bar_keeps_a_session_running_and_leaves_the_page_alone() {
-        portal.besideState = portal.samples.beside("ready", Duration.ofMinutes(4));
+    void the_toolbar_extends_a_session_without_changing_the_apps_page() {
+        portal.toolbarState = portal.samples.toolbarState("ready", Duration.ofMinutes(4));
         page.navigate(portal.url(SESSION));
         page.waitForFunction("document.querySelector('carrel-bar')?.hidden === false");
         assertThat((String) page.evaluate("[...document.body.children].map((it) => it.localName).join()"))
                 .isEqualTo("h1,label,p");
         assertThat(page.evaluate("document.querySelector('carrel-bar').shadowRoot"))
                 .isNull();
-        // the app's slider, then in the bar: portal, keep
+        // The tab order is the app's slider, the toolbar's portal link, and then the "Keep running" button.
         for (int i = 0; i < 3; i++) page.keyboard().press("Tab");
         page.keyboard().press("Enter");
         await(() -> !portal.unsafeCalls.isEmpty());
         assertThat(portal.unsafeCalls).containsExactly("POST " + SESSION + ".carrel/extend bar");
     }
 
-    /// The answer to the click may have the old end still: the session's machine tells the new one a moment later.
+    /// The response may still contain the old stop time, because the session's node reports the new time slightly
+    /// later.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void who_keeps_a_session_running_reads_until_when(boolean inTheAnswer) {
-        portal.besideState = portal.samples.beside("ready", Duration.ofMinutes(4));
-        String later = portal.samples.beside("ready", Duration.ofHours(2)).replace("warn", "keep");
-        page.addInitScript(BAR_HEARD);
+    void extending_a_session_shows_the_new_stop_time(boolean inTheAnswer) {
+        portal.toolbarState = portal.samples.toolbarState("ready", Duration.ofMinutes(4));
+        String later = portal.samples.toolbarState("ready", Duration.ofHours(2)).replace("warn", "keep");
+        page.addInitScript(RECORD_TOOLBAR);
         page.route(
                 "**/.carrel/extend",
-                asked -> asked.fulfill(new Route.FulfillOptions().setBody(inTheAnswer ? later : portal.besideState)));
+                asked -> asked.fulfill(new Route.FulfillOptions().setBody(inTheAnswer ? later : portal.toolbarState)));
         page.navigate(portal.url(SESSION));
         await(() -> portal.listeners(SESSION + ".carrel/events") > 0);
         page.getByText("Keep running").click();
         if (!inTheAnswer) {
             page.waitForFunction("heard.includes('Session extended')");
             assertThat(page.getByText("Keep running").count()).isZero();
-            tell(portal, later);
+            publishState(portal, later);
         }
         page.waitForFunction(
                 "state => heard.some((line) => line.startsWith('Extended until ') && line.endsWith("
@@ -643,7 +650,7 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void what_the_server_says_is_read_in_french_and_with_the_apps_title() {
+    void server_messages_are_translated_to_french_and_use_the_apps_title() {
         portal.language = "fr";
         open("/account");
         AppId app = new AppId("faithful");
@@ -651,13 +658,13 @@ class PagesInBrowserTest {
         List<String> sentences = List.of(
                 new QuotaExceeded.Sessions(limit, 2).sentence(),
                 new PlacementStage.AtLimit(limit, 3).sentence(),
-                new PlacementStage.HomeAway(new NodeName("n2"), "does not have faithful").sentence(),
+                new PlacementStage.HomeUnavailable(new NodeName("n2"), "does not have faithful").sentence(),
                 new End.Idle(
                                 "the session has been idle for 2 d; RStudio will restore your R objects the next time you start it")
                         .sentence(),
-                // as version 0.1 stored it
+                // Version 0.1 stored this wording.
                 new End.Idle("nobody has used it for 2 d; RStudio keeps your objects for the next start").sentence(),
-                End.Stopped.saying("admin", "try again; later.").sentence(),
+                End.Stopped.withReason("admin", "try again; later.").sentence(),
                 new End.Stopped("ada").sentence(),
                 new End.Stopped("the end of the demo").sentence(),
                 "the home directory of ada is already on n2",
@@ -684,8 +691,8 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void who_looks_at_another_page_is_warned_on_the_tab_and_the_title_stays_the_apps() {
-        portal.besideState = portal.samples.beside("ready", Duration.ofMinutes(4));
+    void a_background_tab_shows_the_idle_countdown_in_its_title_until_it_is_visible() {
+        portal.toolbarState = portal.samples.toolbarState("ready", Duration.ofMinutes(4));
         page.addInitScript("Object.defineProperty(document, 'hidden', { get: () => !window.seen })");
         page.navigate(portal.url(SESSION));
         page.waitForFunction("document.title.startsWith('⏳ 3:') || document.title.startsWith('⏳ 4:')");
@@ -695,26 +702,26 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void an_administrator_says_who_it_is_and_takes_a_class_list_over() throws IOException {
+    void an_administrator_reauthenticates_and_imports_a_class_list() throws IOException {
         open("/people");
         page.getByText("Import a class list").click();
         page.locator("#file")
                 .setInputFiles(
                         new FilePayload("class.csv", "text/csv", "name\nBen\n".getBytes(StandardCharsets.UTF_8)));
         button("Preview").click();
-        // the first request of this page that changes users
+        // This is the page's first request that changes users, so it requires re-authentication.
         assertThat(page.locator("#confirm-user")).hasValue("ada");
-        assertNoBarriers();
+        assertAccessible();
         page.keyboard().type("reading");
         page.keyboard().press("Enter");
         assertThat(page.locator("dialog tbody tr")).hasCount(2);
-        assertNoBarriers();
+        assertAccessible();
         assertThat(page.locator("dialog")).containsText("New: 1.");
         assertThat(page.locator("dialog")).containsText("“Student” as name.Ignored or empty: Grade.");
         page.getByText("Import 1 user").click();
         assertThat(page.locator("textarea"))
                 .hasValue("ben\t'=Ben\thttps://r.lab.example/invitation?code=1\tben@uni.example\t2030-01-01T00:00:00Z");
-        page.mouse().click(2, 2); // beside the dialog, which must stay open
+        page.mouse().click(2, 2); // A click outside the dialog must not close it.
         assertThat(page.waitForDownload(() -> button("Download CSV").click()).path())
                 .content()
                 .contains("\"ben\",\"'=Ben\",\"https://r.lab.example/invitation?code=1\",\"ben@uni.example\"");
@@ -726,7 +733,7 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void each_provider_has_a_button_and_a_phones_keyboard_leaves_them_free() {
+    void each_provider_has_a_button_that_a_phones_keyboard_does_not_cover() {
         open("/sign-in/uni/callback");
         assertThat(page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName("Library")))
                 .hasAttribute("href", "/sign-in/lib");
@@ -736,7 +743,7 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void who_forgot_to_sign_out_somewhere_does_so_from_here() {
+    void a_user_can_sign_out_of_all_other_browsers() {
         open("/account");
         page.getByText("Sign out everywhere else").click();
         assertThat(page.getByText("You have been signed out in all other browsers."))
@@ -745,7 +752,7 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void a_command_that_wants_a_token_gets_it_when_its_code_is_agreed_to() {
+    void a_cli_token_is_registered_after_the_user_approves_its_code() {
         open("/account?token=abcdefgh" + "x".repeat(35) + "&scopes=use&expires=86400");
         assertThat(page.locator("section[aria-labelledby=asked-title] code")).hasText("abcdefgh");
         button("Authorize").click();
@@ -759,7 +766,7 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void a_client_may_publish_when_its_user_has_read_what_that_means_and_said_again_who_they_are() {
+    void authorizing_a_publishing_client_shows_a_warning_and_requires_reauthentication() {
         open("/account?client=" + "x".repeat(43) + "&key=MIIB");
         assertThat(page.locator("section[aria-labelledby=asked-title]"))
                 .containsText("change or delete any app you own");
@@ -772,7 +779,7 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void what_may_be_had_is_shown_to_its_user_and_who_is_limited_to_the_administrator() {
+    void users_see_their_quota_and_administrators_see_users_at_their_limit() {
         open("/");
         assertThat(page.locator(".quota")).hasText("2 of 2 sessions · 9:30 h of 20:00 h used this week");
         assertThat(page.locator(".files"))
@@ -788,24 +795,25 @@ class PagesInBrowserTest {
         await(() -> portal.unsafeCalls.contains("DELETE /api/v1/quotas/ada/grants/1f00ba4d sample-token"));
     }
 
-    /// During an upgrade an older gateway may be asked.
+    /// During an upgrade, a request may reach an older gateway that cannot multiplex streams.
     @Test
-    void where_streams_can_not_be_joined_each_comes_alone_for_a_while() {
-        portal.joins = false;
-        console.refused(404, portal.url("/.carrel/events?of=%2Fapi%2Fv1%2Fevents&of=" + WAITING.replace("/", "%2F")));
+    void temporarily_uses_separate_event_streams_if_multiplexing_is_unavailable() {
+        portal.multiplexes = false;
+        console.expectFailure(
+                404, portal.url("/.carrel/events?of=%2Fapi%2Fv1%2Fevents&of=" + WAITING.replace("/", "%2F")));
         page.clock().install();
         page.navigate(portal.url("/"));
         await(() -> portal.listeners("/api/v1/events") == 1);
         context.newPage().navigate(portal.url("/app/faithful"));
         await(() -> portal.listeners(WAITING) == 1);
         await(() -> portal.listeners("/api/v1/events") == 1);
-        portal.joins = true;
+        portal.multiplexes = true;
         page.clock().fastForward(20_000);
         await(() -> portal.listeners("/.carrel/events") == 1 && portal.listeners(WAITING) == 0);
     }
 
     @Test
-    void who_signs_in_after_another_hears_their_own_events() {
+    void a_second_user_in_the_same_browser_gets_a_separate_event_stream() {
         page.navigate(portal.url("/"));
         await(() -> portal.listeners("/api/v1/events") == 1);
         portal.samples.user = "ben";
@@ -814,10 +822,10 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void who_is_signed_out_elsewhere_reads_so_on_the_open_page() {
+    void an_open_page_redirects_to_sign_in_after_a_sign_out_elsewhere() {
         page.navigate(portal.url("/"));
         await(() -> portal.listeners("/api/v1/events") == 1);
-        // it asks for all at once, and once more when it listens
+        // The page requests each resource when it loads, and again when its event stream opens.
         await(() -> Stream.of("homes", "quotas", "machines")
                 .allMatch(each -> Collections.frequency(portal.answered, each) == 2));
         portal.signedOut = true;
@@ -825,10 +833,10 @@ class PagesInBrowserTest {
         page.waitForURL("**/sign-in?out&next=%2F");
     }
 
-    /// @param browser makes an old one of it
+    /// @param browser a script that removes features to imitate an older browser
     @ParameterizedTest
     @CsvSource({"CLOSED, ''", "CLOSED, delete window.BroadcastChannel", "FROZEN, ''", "CRASHED, ''"})
-    void one_tab_listens_for_all_and_another_goes_on_without_it(Leaving way, String browser) {
+    void tabs_share_one_event_stream_and_another_tab_takes_over_when_the_leader_is_gone(TabExit way, String browser) {
         String events = SESSION + ".carrel/events";
         String signed = "document.title.startsWith('⏳')";
         context.addInitScript(browser);
@@ -838,25 +846,25 @@ class PagesInBrowserTest {
         Page other = context.newPage();
         other.navigate(portal.url(SESSION));
         other.waitForFunction("document.querySelector('carrel-bar')?.hidden === false");
-        tell(portal, portal.samples.beside("ready", Duration.ofMinutes(4)));
+        publishState(portal, portal.samples.toolbarState("ready", Duration.ofMinutes(4)));
         other.waitForFunction(signed);
-        // where the first tab answers late, both listen until one resigns
+        // If the first tab responds late, both tabs listen until one of them resigns.
         await(() -> portal.listeners(events) == 1);
         leave(way);
-        if (way == Leaving.CRASHED) lookAt(other);
-        tell(portal, portal.samples.beside("ready", null));
+        if (way == TabExit.CRASHED) lookAt(other);
+        publishState(portal, portal.samples.toolbarState("ready", null));
         other.waitForFunction("!" + signed);
     }
 
-    private enum Leaving {
+    private enum TabExit {
         CLOSED,
-        /// as browsers do it to save power
+        /// The tab is frozen, as browsers do to save power.
         FROZEN,
-        /// without a word
+        /// The tab crashes without notifying the other tabs.
         CRASHED
     }
 
-    private void leave(Leaving way) {
+    private void leave(TabExit way) {
         switch (way) {
             case CLOSED -> page.close();
             case FROZEN -> {
@@ -868,7 +876,7 @@ class PagesInBrowserTest {
                 try {
                     page.navigate("chrome://crash");
                 } catch (PlaywrightException crashed) {
-                    // as it should
+                    // The crash is intended.
                 }
             }
         }
@@ -879,9 +887,9 @@ class PagesInBrowserTest {
                 "window.seen = true; document.dispatchEvent(new Event('visibilitychange')); window.seen = false");
     }
 
-    /// As RStudio shows a plot or an editor.
+    /// RStudio opens plots and editors in popup windows.
     @Test
-    void a_small_window_that_the_app_opens_has_no_bar_and_a_new_tab_has_one() {
+    void a_popup_window_has_no_toolbar_but_a_new_tab_has_one() {
         String shown = "document.querySelector('carrel-bar')?.hidden === false";
         page.navigate(portal.url(SESSION));
         page.waitForFunction(shown);
@@ -893,14 +901,14 @@ class PagesInBrowserTest {
         assertThat(small.evaluate("document.querySelector('carrel-bar')")).isNull();
     }
 
-    /// Who listens hears it, and who begins to listen asks.
-    private static void tell(PortalStandIn portal, String state) {
-        portal.besideState = state;
+    /// Sends the state to current listeners, and serves it to pages that connect later.
+    private static void publishState(PortalStandIn portal, String state) {
+        portal.toolbarState = state;
         portal.emit(SESSION + ".carrel/events", "state", state);
     }
 
     @Test
-    void an_error_that_ended_the_page_before_the_bar_came_is_shown_and_copied() {
+    void a_page_error_from_before_the_toolbar_loaded_is_shown_and_can_be_copied() {
         context.grantPermissions(List.of("clipboard-read", "clipboard-write"));
         page.addInitScript("""
                 document.addEventListener("readystatechange", () =>
@@ -912,12 +920,12 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void the_bar_offers_to_start_again_when_the_session_has_ended() {
+    void the_toolbar_offers_a_restart_when_the_session_has_ended() {
         page.navigate(portal.url(SESSION));
         String events = SESSION + ".carrel/events";
         await(() -> portal.listeners(events) > 0);
-        portal.emit(events, "state", portal.samples.beside("ended", null));
-        // closed to scripts, but the keyboard reaches it: first in the card is "Restart"
+        portal.emit(events, "state", portal.samples.toolbarState("ended", null));
+        // Scripts cannot access the closed shadow root, but the keyboard can. The card's first control is "Restart".
         page.waitForFunction("document.elementFromPoint(640, 20)?.localName === 'carrel-bar'");
         assertThat((Boolean) page.evaluate("document.body.inert")).isTrue();
         page.keyboard().press("Tab");
@@ -926,7 +934,7 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void the_administrator_sees_who_is_connected_to_rserve_and_ends_a_computation() {
+    void an_administrator_sees_rserve_connections_and_can_end_one() {
         open("/admin");
         Locator box = page.locator("section[aria-labelledby=connections]");
         assertThat(box.locator("tbody tr")).hasCount(3);
@@ -942,7 +950,7 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void the_administrator_sees_every_machine_of_a_pool_live_and_ends_one_by_the_keyboard_alone() {
+    void an_administrator_sees_live_pool_slots_and_can_retire_one_by_keyboard() {
         open("/pools");
         Locator pool = page.locator("section[aria-labelledby=pool-rstudio]");
         assertThat(pool).containsText("3 warm because 30 users are expected");
@@ -956,7 +964,7 @@ class PagesInBrowserTest {
         assertThat(cells.nth(3)).isFocused();
         assertThat(cells.nth(3)).hasAttribute("aria-label", "4 · In use · ada");
         PoolInfo before = portal.samples.pools.getFirst();
-        portal.samples.pools = List.of(Samples.without(before, 1));
+        portal.samples.pools = List.of(PortalSampleData.without(before, 1));
         assertThat(cells.first()).hasAttribute("aria-label", "1 · Empty");
         assertThat(cells.nth(3)).isFocused();
         page.keyboard().press("Enter");
@@ -968,7 +976,7 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void who_used_what_is_seen_day_by_day_and_for_each_user() {
+    void the_usage_page_shows_usage_per_day_and_per_user() {
         open("/usage");
         assertThat(page.locator(".bars g")).hasCount(21);
         assertThat(page.locator(".bars title").last()).containsText("Active 1 h, Idle 0.5 h");
@@ -982,14 +990,14 @@ class PagesInBrowserTest {
                 () -> page.getByLabel("Resource").selectOption("machines"));
     }
 
-    /// In these two places it is never the same day.
+    /// The two time zones in this test never have the same date.
     @Test
-    void days_of_use_are_the_servers_wherever_the_browser_is() {
+    void usage_days_follow_the_servers_time_zone() {
         portal.samples.zone = ZoneId.of("Pacific/Kiritimati");
         LocalDate today = LocalDate.now(portal.samples.zone);
-        try (BrowserContext far =
+        try (BrowserContext remote =
                 browser.newContext(new Browser.NewContextOptions().setTimezoneId("Pacific/Pago_Pago"))) {
-            Page there = console.watch(far).newPage();
+            Page there = console.watch(remote).newPage();
             Request asked = there.waitForRequest(
                     request -> request.url().contains("/api/v1/usage?"), () -> there.navigate(portal.url("/usage")));
             assertThat(asked.url()).contains("to=" + today);
@@ -1005,14 +1013,14 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void the_administrator_sees_what_needs_attention_and_what_to_do() {
+    void an_administrator_sees_alerts_with_their_remedies() {
         open("/admin");
         assertThat(page.locator(".attention h2")).hasText("Needs attention");
         assertThat(page.locator(".troubles li")).hasCount(2);
         assertThat(page.locator(".troubles li").first())
                 .containsText("Users n1 /etc/carrel/users:7: the password must be hashed");
         assertThat(page.locator(".troubles li").last().locator(".hint")).containsText("kill 4711");
-        portal.samples.troubles = List.of();
+        portal.samples.alerts = List.of();
         open("/admin");
         assertThat(page.locator(".attention")).isHidden();
     }
@@ -1033,7 +1041,7 @@ class PagesInBrowserTest {
         tabTo(opener);
         page.keyboard().press("Enter");
         assertThat(page.locator("dialog:focus-within")).isVisible();
-        assertNoBarriers();
+        assertAccessible();
     }
 
     private void closeDialog(Locator opener) {
@@ -1047,22 +1055,22 @@ class PagesInBrowserTest {
         closeDialog(opener.first());
     }
 
-    private void assertNoBarriers() throws IOException {
-        page.evaluate(FADED_IN);
-        assertThat(Chromium.barriers(page.mainFrame())).isEmpty();
+    private void assertAccessible() throws IOException {
+        page.evaluate(FINISH_ANIMATIONS);
+        assertThat(Chromium.accessibilityViolations(page.mainFrame())).isEmpty();
     }
 
-    /// Whether the page around it has landmarks and a heading is the app's business.
-    private void assertNoBarriersInBar(String shown) throws IOException {
+    /// Checks accessibility except for the rules on landmarks and headings, which are the app's responsibility.
+    private void assertToolbarAccessible(String shown) throws IOException {
         assertThat(page.locator(shown)).isVisible();
-        page.evaluate(FADED_IN);
-        assertThat(Chromium.barriers(page.mainFrame()))
+        page.evaluate(FINISH_ANIMATIONS);
+        assertThat(Chromium.accessibilityViolations(page.mainFrame()))
                 .as(shown)
                 .allMatch(it -> it.toString().matches("(?s)(landmark-one-main|page-has-heading-one|region): .*"));
     }
 
     private void open(String path) {
-        if (path.equals("/sign-in/uni/callback")) console.refused(403, portal.url(path));
+        if (path.equals("/sign-in/uni/callback")) console.expectFailure(403, portal.url(path));
         page.navigate(portal.url(path));
         page.waitForSelector("main > *");
         if (path.equals("/")) page.waitForSelector(".session-acts");
@@ -1072,13 +1080,14 @@ class PagesInBrowserTest {
         if (path.equals("/cluster")) page.waitForSelector(".nodes li");
     }
 
-    /// Waits by asking the page's own clock, so that the browser's events are handled meanwhile.
+    /// Waits through Playwright, so that browser events are processed in the meantime.
     private void await(BooleanSupplier condition) {
         page.waitForCondition(condition);
     }
 
-    /// Opens the bar to the test, and keeps each line it has shown: they pass within seconds.
-    private static final String BAR_HEARD = """
+    /// A script that opens the toolbar's shadow root and records each status line, because the lines disappear
+    /// within seconds.
+    private static final String RECORD_TOOLBAR = """
             window.heard = [];
             const attach = Element.prototype.attachShadow;
             Element.prototype.attachShadow = function () {
@@ -1088,27 +1097,27 @@ class PagesInBrowserTest {
               return root;
             };
             """;
-    /// Colours on their way have too little contrast.
-    private static final String FADED_IN = """
+    /// A script that finishes all finite animations, because colors have too little contrast while they fade in.
+    private static final String FINISH_ANIMATIONS = """
             [document, document.querySelector("carrel-bar")?.shadowRoot]
               .flatMap((root) => root?.getAnimations() ?? [])
               .filter((it) => it.effect.getComputedTiming().endTime < Infinity)
               .forEach((it) => it.finish())
             """;
-    private static final String NAMELESS = """
+    private static final String UNLABELED_CONTROLS = """
             [...document.querySelectorAll("a, button, input:not([type=hidden]), select, meter, progress, dialog")]
               .filter((it) => !(it.getAttribute("aria-label") || it.textContent.trim() || it.labels?.length ||
                 document.getElementById(it.getAttribute("aria-labelledby"))))
               .map((it) => it.outerHTML)
             """;
-    private static final String SHIFT = """
+    private static final String LAYOUT_SHIFT = """
             new Promise((settle) => {
               new PerformanceObserver((list) => settle(list.getEntries().reduce((sum, { value }) => sum + value, 0)))
                 .observe({ type: "layout-shift", buffered: true });
               setTimeout(settle, 500, 0);
             })
             """;
-    private static final String TWICE = """
+    private static final String DUPLICATE_IDS = """
             [...document.querySelectorAll("[id]")].map((it) => it.id).filter((id, at, all) => all.indexOf(id) !== at)
             """;
 }

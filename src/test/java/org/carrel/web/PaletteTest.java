@@ -8,11 +8,12 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// Contrasts of the palette in both themes. Source: WCAG 2.2, 1.4.3 (text 4.5:1), 1.4.11 (edges of controls 3:1).
+/// Checks the contrast ratios of the palette in both themes against WCAG 2.2: 4.5:1 for text (1.4.3) and 3:1 for the
+/// borders of controls (1.4.11).
 class PaletteTest {
     private static final Pattern COLOUR =
             Pattern.compile("--([a-z-]+): light-dark\\((#[0-9a-f]{6}), (#[0-9a-f]{6})\\);");
-    private static final List<String> GROUNDS = List.of("paper", "sheet", "sunk");
+    private static final List<String> BACKGROUNDS = List.of("paper", "sheet", "sunk");
 
     private final Map<String, Pair> palette = colours("tokens.css");
 
@@ -23,8 +24,8 @@ class PaletteTest {
     }
 
     @Test
-    void text_is_read_with_ease_on_every_ground() {
-        for (String ground : GROUNDS) {
+    void text_has_enough_contrast_on_every_background() {
+        for (String ground : BACKGROUNDS) {
             assertContrast("ink", ground, 7);
             assertContrast("soft", ground, 4.5);
             assertContrast("accent", ground, 4.5);
@@ -34,39 +35,40 @@ class PaletteTest {
     }
 
     @Test
-    void coloured_words_are_read_on_their_own_wash() {
+    void colored_text_has_enough_contrast_on_its_tinted_background() {
         assertContrast("accent", "accent-wash", 4.5);
         assertContrast("warn", "warn-wash", 4.5);
         assertContrast("bad", "bad-wash", 4.5);
     }
 
     @Test
-    void the_main_button_is_read_at_rest_and_under_the_pointer() {
+    void the_primary_button_has_enough_contrast_with_and_without_hover() {
         assertContrast("on-accent", "accent", 4.5);
         assertContrast("on-accent", "accent-strong", 4.5);
     }
 
     @Test
-    void the_edges_of_controls_are_seen() {
+    void control_borders_have_enough_contrast() {
         assertContrast("edge", "sheet", 3);
         assertContrast("edge", "paper", 3);
     }
 
     @Test
-    void the_bar_has_the_colours_of_the_pages() {
-        Map<String, Pair> bar = colours("bar.css");
-        assertThat(bar).isNotEmpty();
-        bar.forEach((name, colour) -> {
-            // the bar lies on strangers' pages: its edge is a little stronger in the dark
+    void the_toolbar_uses_the_same_colors_as_the_pages() {
+        Map<String, Pair> toolbar = colours("bar.css");
+        assertThat(toolbar).isNotEmpty();
+        toolbar.forEach((name, colour) -> {
+            // The toolbar's border is slightly stronger in the dark theme, because the toolbar is shown on top of
+            // third-party pages.
             if (!name.equals("line")) assertThat(colour).as(name).isEqualTo(palette.get(name));
         });
     }
 
-    private void assertContrast(String front, String back, double least) {
+    private void assertContrast(String front, String back, double minRatio) {
         for (boolean dark : List.of(false, true))
             assertThat(contrast(palette.get(front).in(dark), palette.get(back).in(dark)))
                     .as("%s on %s, %s", front, back, dark ? "dark" : "light")
-                    .isGreaterThanOrEqualTo(least);
+                    .isGreaterThanOrEqualTo(minRatio);
     }
 
     private static Map<String, Pair> colours(String file) {

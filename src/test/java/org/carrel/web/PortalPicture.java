@@ -8,16 +8,17 @@ import com.microsoft.playwright.options.ColorScheme;
 import java.nio.file.Path;
 import org.carrel.support.Chromium;
 
-/// The picture in the README, taken from the real program, and one of an app with its bar. Not a test.
+/// Takes the README's screenshots of the portal and of an app with its toolbar, using a real Carrel. This class is not
+/// a test.
 ///
-/// 1. `./carrel up` with the apps of `demo/apps`, a notebook, and the user ada
-/// 2. run this class with the tests' class path: `http://localhost:8080 PASSWORD docs/images`
+/// 1. Run `./carrel up` with the apps in `demo/apps`, a notebook, and the user ada.
+/// 2. Run this class on the test class path with the arguments `http://localhost:8080 PASSWORD docs/images`.
 final class PortalPicture {
-    private static final double PATIENCE_MILLIS = 60_000;
+    private static final double TIMEOUT_MILLIS = 60_000;
 
     private PortalPicture() {}
 
-    /// @param arguments address of the portal, ada's password, directory of the pictures
+    /// @param arguments the portal URL, ada's password, and the output directory
     public static void main(String[] arguments) {
         String portal = arguments[0];
         try (Playwright playwright = Chromium.playwright();
@@ -26,7 +27,7 @@ final class PortalPicture {
                         .setViewportSize(1280, 800)
                         .setLocale("en")
                         .setColorScheme(ColorScheme.LIGHT))) {
-            context.setDefaultTimeout(PATIENCE_MILLIS);
+            context.setDefaultTimeout(TIMEOUT_MILLIS);
             Page page = context.newPage();
             page.onConsoleMessage(it -> System.out.println("console: " + it.text()));
             page.onPageError(it -> System.out.println("error: " + it));
@@ -39,12 +40,12 @@ final class PortalPicture {
             page.waitForURL(address -> address.contains(".localhost"));
             page.waitForLoadState();
             page.waitForSelector(".shiny-plot-output img");
-            page.waitForTimeout(1_500); // the bar has said its state, the plot has its last size
+            page.waitForTimeout(1_500); // Wait for the toolbar's state and the plot's final size.
             shot(page, Path.of(arguments[2], "faithful.png"));
             page.navigate(portal + "/");
             page.waitForSelector(".session-acts");
-            page.waitForTimeout(2_500); // figures of memory and use
-            page.setViewportSize(1280, 550); // one session, one row of apps
+            page.waitForTimeout(2_500); // Wait for the memory and usage figures.
+            page.setViewportSize(1280, 550); // This height fits one session and one row of apps.
             shot(page, Path.of(arguments[2], "portal.png"));
         }
     }

@@ -21,19 +21,19 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.carrel.web.api.HistoryInfo;
 import org.carrel.base.json.Items;
 import org.carrel.base.json.Json;
 import org.carrel.feature.pools.web.MachineInfo;
 import org.carrel.feature.pools.web.PoolsInfo;
+import org.carrel.feature.usage.UsageInfo;
+import org.carrel.web.api.HistoryInfo;
 import org.carrel.web.api.ProgressInfo;
 import org.carrel.web.api.SessionInfo;
-import org.carrel.feature.usage.UsageInfo;
 
-/// A portal for looking at the pages: the real files and the policy of production, with sample facts behind them.
-/// Events are sent when the test says so. `main` keeps it running for a person.
+/// A fake portal that serves the real web files with the production Content-Security-Policy and sample data. Events are
+/// sent only when a test emits them. Use `main` to view the pages manually.
 final class PortalStandIn implements AutoCloseable {
-    /// as the portal sends it, `%s` being the nonce
+    /// The portal's Content-Security-Policy, with `%s` in place of the nonce.
     static final String POLICY = "default-src 'none'; script-src 'self' 'nonce-%s'; style-src 'self'; img-src 'self'"
             + " data:; connect-src 'self'; font-src 'self'; form-action 'self'; frame-ancestors 'none'; base-uri"
             + " 'none'";
@@ -46,36 +46,36 @@ final class PortalStandIn implements AutoCloseable {
     private final HttpServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Map<String, List<BlockingQueue<String>>> streams = new java.util.concurrent.ConcurrentHashMap<>();
-    /// unsafe calls as they came: `POST /api/v1/… <token>`
+    /// The received requests other than GET, in the form `POST /api/v1/… <token>`.
     final List<String> unsafeCalls = new CopyOnWriteArrayList<>();
 
-    final Samples samples = new Samples();
+    final PortalSampleData samples = new PortalSampleData();
     volatile String language = "en";
-    volatile String besideState = "";
-    /// as the settings have it
-    volatile Map<String, Object> house = Map.of("logo", false, "contact", "");
-    /// how the reader can say again who they are
-    volatile Map<String, Object> proof = Map.of("password", "here");
-    /// nobody is known any more
+    volatile String toolbarState = "";
+    /// The branding settings.
+    volatile Map<String, Object> branding = Map.of("logo", false, "contact", "");
+    /// The methods by which the user can re-authenticate.
+    volatile Map<String, Object> reauthentication = Map.of("password", "here");
+    /// Whether API reads fail with 401.
     volatile boolean signedOut;
-    /// first parts of paths below `/api/v1/`, as they were answered
+    /// The first path segment below `/api/v1/` of each completed request.
     final List<String> answered = new CopyOnWriteArrayList<>();
-    /// whether several event streams can be had as one
-    volatile boolean joins = true;
+    /// Whether several event streams can be multiplexed into one.
+    volatile boolean multiplexes = true;
 
     PortalStandIn(int port) throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
         server.setExecutor(threads);
         server.createContext("/", this::answer);
         server.start();
-        besideState = samples.beside("ready", null);
+        toolbarState = samples.toolbarState("ready", null);
     }
 
     String url(String path) {
         return "http://127.0.0.1:" + server.getAddress().getPort() + path;
     }
 
-    /// Sends an event to all who listen at this path now.
+    /// Sends an event to all current listeners on this path.
     void emit(String path, String event, Object data) {
         String text = data instanceof String ready ? ready : Json.text(data);
         streams.getOrDefault(path, List.of()).forEach(it -> it.add("event: " + event + "\ndata: " + text + "\n\n"));
@@ -91,7 +91,7 @@ final class PortalStandIn implements AutoCloseable {
             if (!exchange.getRequestMethod().equals("GET")) unsafe(exchange, path);
             else if (path.startsWith("/web/")) file(exchange, path.substring("/web/".length()));
             else if (path.equals("/favicon.ico")) file(exchange, "favicon.svg");
-            else if (path.equals("/.carrel/events") && !joins) send(exchange, 404, "text/plain", "no such page");
+            else if (path.equals("/.carrel/events") && !multiplexes) send(exchange, 404, "text/plain", "no such page");
             else if (path.endsWith("/events")) stream(exchange, path);
             else if (path.startsWith("/api/v1/")) api(exchange, path.substring("/api/v1/".length()));
             else if (path.startsWith("/s/")) inSession(exchange, path);
@@ -115,32 +115,33 @@ final class PortalStandIn implements AutoCloseable {
             case "/people" ->
                 page(exchange, 200, "people", Map.of("title", "Carrel", "me", samples.me(), "mail", true));
             case "/account" -> {
-                Map<String, Object> facts = new HashMap<>(proof);
+                Map<String, Object> facts = new HashMap<>(reauthentication);
                 facts.putAll(Map.of("title", "Carrel", "me", samples.me(), "publishes", true));
                 page(exchange, 200, "account", facts);
             }
             case "/invitation" -> page(exchange, 200, "invitation", Map.of("title", "Carrel", "code", "1"));
             case "/sign-in" -> page(exchange, 200, "signin", Map.of("title", "Carrel", "next", "/"));
-            case "/sign-in/uni/callback" -> page(exchange, 403, "signin", samples.notByProvider());
+            case "/sign-in/uni/callback" -> page(exchange, 403, "signin", samples.rejectedByProvider());
             case "/ended" -> page(exchange, 200, "ended", samples.endedFacts());
             case "/full" -> page(exchange, 200, "notice", samples.full());
-            case "/silent" -> page(exchange, 200, "silent", samples.silent());
+            case "/silent" -> page(exchange, 200, "silent", samples.nodeUnreachable());
             case "/silent-with-files" -> {
-                Map<String, Object> facts = new HashMap<>(samples.silent());
+                Map<String, Object> facts = new HashMap<>(samples.nodeUnreachable());
                 facts.put("filesOf", "ada");
                 page(exchange, 200, "silent", facts);
             }
-            case "/away" -> page(exchange, 200, "notice", samples.away());
+            case "/away" -> page(exchange, 200, "notice", samples.homeUnavailable());
             case "/sign-out" -> page(exchange, 200, "signout", samples.signOut());
             case "/join" -> page(exchange, 200, "join", samples.join());
             case "/join-by-asking" -> page(exchange, 200, "join", samples.askToJoin());
             case "/onward" -> page(exchange, 200, "onward", Map.of());
-            case "/stay" -> exchange.sendResponseHeaders(204, -1); // browsers stay on the page that led here
+            // A 204 response keeps the browser on the current page.
+            case "/stay" -> exchange.sendResponseHeaders(204, -1);
             case "/consent" -> page(exchange, 200, "consent", samples.consent());
             default -> {
                 if (path.startsWith("/app/")) redirect(exchange, "/wait/" + SLOW);
                 else if (path.startsWith("/wait/")) page(exchange, 200, "waiting", samples.waiting(path.substring(6)));
-                else page(exchange, 404, "notice", samples.nothing());
+                else page(exchange, 404, "notice", samples.notFound());
             }
         }
     }
@@ -148,7 +149,7 @@ final class PortalStandIn implements AutoCloseable {
     private void page(HttpExchange exchange, int status, String name, Map<String, Object> facts) throws IOException {
         String nonce = "c2FtcGxl";
         Map<String, Object> housed = new HashMap<>(facts);
-        housed.put("house", house);
+        housed.put("house", branding);
         String html = WebFiles.read(name + ".html")
                 .replace("{{lang}}", language)
                 .replace("{{nonce}}", nonce)
@@ -174,7 +175,7 @@ final class PortalStandIn implements AutoCloseable {
                         String.valueOf(exchange.getRequestURI().getQuery()).contains("before=mark"));
             case "apps" -> new Items<>(samples.apps());
             case "machines" -> new Items<>(List.of(new MachineInfo("desk", "http://localhost/i-0001_ada/")));
-            case "troubles" -> new Items<>(samples.troubles);
+            case "troubles" -> new Items<>(samples.alerts);
             case "connections" -> new Items<>(samples.connections);
             case "quotas" -> parts.size() == 1 ? new Items<>(List.of(samples.quota())) : samples.quota();
             case "pools" -> new PoolsInfo(samples.pools, List.of());
@@ -214,7 +215,7 @@ final class PortalStandIn implements AutoCloseable {
         else if (path.endsWith("/users") || path.endsWith("/open-invitations"))
             send(exchange, 201, "application/json", LINK);
         else if (path.endsWith("/roster")) send(exchange, 200, "application/json", Json.text(samples.roster()));
-        else if (path.contains("/.carrel/")) send(exchange, 200, "application/json", besideState);
+        else if (path.contains("/.carrel/")) send(exchange, 200, "application/json", toolbarState);
         else send(exchange, 200, "application/json", "{}");
     }
 
@@ -238,13 +239,13 @@ final class PortalStandIn implements AutoCloseable {
         return URLDecoder.decode(text, StandardCharsets.UTF_8);
     }
 
-    /// An app's own page, with our one script in it.
+    /// Serves a sample app page that includes the toolbar script, and the toolbar's routes.
     private void inSession(HttpExchange exchange, String path) throws IOException {
         int beside = path.indexOf("/.carrel/");
         String rest = beside < 0 ? "" : path.substring(beside + "/.carrel/".length());
         if (beside < 0) send(exchange, 200, "text/html; charset=utf-8", samples.appPage());
         else if (rest.equals("handover")) send(exchange, 200, "application/json", "{}");
-        else if (rest.equals("state")) send(exchange, 200, "application/json", besideState);
+        else if (rest.equals("state")) send(exchange, 200, "application/json", toolbarState);
         else file(exchange, rest.startsWith("web/") ? rest.substring(4) : rest);
     }
 
@@ -265,7 +266,7 @@ final class PortalStandIn implements AutoCloseable {
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
         } catch (IOException gone) {
-            // the browser left, as browsers do
+            // The browser has closed the stream, which is normal.
         } finally {
             all.remove(mine);
         }
@@ -288,7 +289,7 @@ final class PortalStandIn implements AutoCloseable {
         send(exchange, 200, type, Files.readString(file));
     }
 
-    /// As `ExpectedRefusals` does it.
+    /// Sends an error response in the same way as `ExpectedRefusals`.
     private static void refuse(HttpExchange exchange, int status, String problem) throws IOException {
         String expects = exchange.getRequestHeaders().getFirst("X-Carrel-Expects");
         boolean expected = expects != null && expects.contains(Integer.toString(status));
@@ -309,7 +310,7 @@ final class PortalStandIn implements AutoCloseable {
         exchange.getResponseBody().write(body);
     }
 
-    /// the events of a start, for the waiting page
+    /// Sends a start progress event to the wait page.
     void progress(String stage, int ahead, String sentence, List<String> log) {
         emit(
                 "/api/v1/sessions/" + SLOW + "/events",

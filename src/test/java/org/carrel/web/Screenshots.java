@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.carrel.support.Chromium;
 
-/// Pictures of every page, for the eye: `Screenshots <directory>`. Not a test.
+/// Takes screenshots of every page for visual review. Run it as `Screenshots <directory>`. This class is not a test.
 final class Screenshots {
     private Screenshots() {}
 
@@ -22,9 +22,10 @@ final class Screenshots {
         try (PortalStandIn portal = new PortalStandIn(0);
                 Playwright playwright = Chromium.playwright();
                 Browser browser = Chromium.launch(playwright)) {
-            portal.samples.more = portal.samples.ofSilentMachines();
+            portal.samples.extraSessions = portal.samples.sessionsAfterOutage();
             Map<String, Object> notice = Map.of("text", "Maintenance on Friday at 18:00", "kind", "warning");
-            portal.house = Map.of("logo", false, "contact", "Help desk, help@lab.example", "notices", List.of(notice));
+            portal.branding =
+                    Map.of("logo", false, "contact", "Help desk, help@lab.example", "notices", List.of(notice));
             for (boolean dark : List.of(false, true))
                 for (int width : List.of(1280, 390))
                     for (String language : List.of("en", "fr")) {
@@ -105,19 +106,19 @@ final class Screenshots {
             page.getByLabel(Pattern.compile("^(Log|Journal): ")).first().click();
             page.waitForTimeout(300);
             shot(page, directory, kind + "-log");
-            portal.besideState = portal.samples.beside(
+            portal.toolbarState = portal.samples.toolbarState(
                     "ready", null, List.of(Map.of("text", "Maintenance on Friday at 18:00", "kind", "warning")));
             page.navigate(portal.url("/s/" + "a".repeat(16) + "/"));
             page.waitForTimeout(600);
             shot(page, directory, kind + "-bar");
             String events = "/s/" + "a".repeat(16) + "/.carrel/events";
-            portal.emit(events, "state", portal.samples.beside("ready", Duration.ofSeconds(272)));
+            portal.emit(events, "state", portal.samples.toolbarState("ready", Duration.ofSeconds(272)));
             page.waitForTimeout(300);
             shot(page, directory, kind + "-bar-near");
-            portal.emit(events, "state", portal.samples.beside("silent", null));
+            portal.emit(events, "state", portal.samples.toolbarState("silent", null));
             page.waitForTimeout(300);
             shot(page, directory, kind + "-bar-silent");
-            portal.emit(events, "state", portal.samples.beside("ended", null));
+            portal.emit(events, "state", portal.samples.toolbarState("ended", null));
             page.waitForTimeout(300);
             shot(page, directory, kind + "-bar-ended");
         }

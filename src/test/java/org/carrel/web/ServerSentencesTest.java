@@ -13,19 +13,20 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Pages know the server's sentences by their English words (`sentences.js`), so one that is new or reworded would
-/// stay English without anybody noticing. This reads the classes whose sentences users meet.
+/// Verifies that the server messages that users see have translations, by scanning the classes that contain these
+/// messages. Pages look up server messages by their English text (`sentences.js`), so a new or reworded message would
+/// otherwise stay in English unnoticed.
 class ServerSentencesTest {
     private static final Path SOURCES = Path.of("src/main/java/org/carrel");
     private static final String TEXT = "\"((?:\\\\.|[^\"\\\\\\n])*)\"";
     private static final Pattern LITERAL = Pattern.compile(TEXT);
-    /// comments, log lines, mistakes of a caller, and answers to programs
+    /// Matches text that pages do not display: comments, log messages, programming errors and API errors.
     private static final Pattern UNSHOWN = Pattern.compile("(?m)^\\s*//.*|(?:(?:log|LOG)\\.\\w+|require|throw new \\w+"
             + "|Problems\\s*\\.\\w+)\\((?:[^;\"]++|" + TEXT + ")*+;");
-    /// a notice's kind, and the heading for pages that have none for that
+    /// Matches a notice's kind and the fallback heading for pages that have no heading for that kind.
     private static final Pattern HEADING = Pattern.compile("\"([a-z-]+)\",\\s+\"[A-Z][^\".]+\",");
-    /// shown to no user
-    private static final Set<String> ELSEWHERE = Set.of(
+    /// The string literals that are never shown to users.
+    private static final Set<String> NOT_USER_FACING = Set.of(
             "You are waiting",
             "the session has no idle timeout",
             "the session is busy",
@@ -36,7 +37,7 @@ class ServerSentencesTest {
             "the session was last busy ",
             "the session started ");
 
-    private final Map<String, String> words = BundlesTest.read("en");
+    private final Map<String, String> messages = BundlesTest.read("en");
     private final String known = String.join("\n", BundlesTest.read("en.said").keySet());
 
     @ParameterizedTest
@@ -70,16 +71,16 @@ class ServerSentencesTest {
                 "placement/Placements",
                 "placement/QuotaClient"
             })
-    void every_sentence_that_users_read_has_words_in_their_language(String name) throws IOException {
+    void every_user_facing_server_message_has_a_translation(String name) throws IOException {
         String source = UNSHOWN.matcher(Files.readString(SOURCES.resolve(name + ".java")))
                 .replaceAll("");
         for (MatchResult heading : HEADING.matcher(source).results().toList())
-            assertThat(words).containsKey("notice." + heading.group(1));
+            assertThat(messages).containsKey("notice." + heading.group(1));
         List<String> unknown = LITERAL.matcher(HEADING.matcher(source).replaceAll(""))
                 .results()
                 .map(it -> it.group(1))
                 .filter(it -> it.strip().split(" ").length >= 3
-                        && !ELSEWHERE.contains(it)
+                        && !NOT_USER_FACING.contains(it)
                         && !isKnown(it)
                         && !isTextOfNotice(it))
                 .toList();
@@ -88,12 +89,13 @@ class ServerSentencesTest {
 
     /// Some kinds of notice always have the same text, which pages look up by the kind.
     private boolean isTextOfNotice(String text) {
-        return words.keySet().stream()
+        return messages.keySet().stream()
                 .anyMatch(key ->
-                        key.matches("notice\\..+\\.text") && words.get(key).equals(text));
+                        key.matches("notice\\..+\\.text") && messages.get(key).equals(text));
     }
 
-    /// What a semicolon divides is said apart.
+    /// Returns whether the text has a translation. Parts that are separated by semicolons are translated
+    /// separately.
     private boolean isKnown(String part) {
         return List.of(part.split(";")).stream()
                 .allMatch(each -> known.contains(each.strip().replaceAll("^, |\\.$", "")));

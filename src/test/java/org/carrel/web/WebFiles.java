@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The pages' files, as they lie in the source tree.
+/// Reads the web files from the source tree.
 final class WebFiles {
     static final Path ROOT = Path.of("src/main/resources/web");
 
@@ -21,8 +21,8 @@ final class WebFiles {
         }
     }
 
-    /// names of all files with this ending, relative to the root, sorted
-    static List<String> named(String ending) {
+    /// Returns the sorted names of all files with this suffix, relative to the root.
+    static List<String> withSuffix(String ending) {
         try (Stream<Path> files = Files.walk(ROOT)) {
             return files.filter(file -> file.toString().endsWith(ending))
                     .map(file -> ROOT.relativize(file).toString())

@@ -12,38 +12,40 @@ import java.util.function.Predicate;
 import java.util.zip.CRC32;
 import org.carrel.auth.Account;
 import org.carrel.auth.Authenticator;
-import org.carrel.auth.file.UserLines.Entry;
+import org.carrel.auth.file.UsersFileContent.Entry;
 import org.carrel.domain.user.UserId;
 
-/// Sign-in by a password whose hash is here: in the users file, or behind it in another list.
+/// Checks a password against a hash that Carrel stores, either in the users file or in a fallback list.
 ///
-/// For an unknown user the hash of somebody else is computed and the result thrown away, always the same somebody
-/// for the same name: so neither one answer's time nor many tell who exists, whatever kinds of hashes the file
-/// holds.
+/// For an unknown user, the password is checked against another user's hash and the result is discarded. The same name
+/// always selects the same decoy hash. Response times therefore do not reveal which users exist, even over many
+/// attempts and with mixed hash algorithms.
 public final class FileAuthenticator implements Authenticator {
-    /// Each check may take 19 MiB (256 at most): more at once would be an attack on memory.
-    private static final int AT_ONCE = Math.clamp(Runtime.getRuntime().availableProcessors(), 1, 4);
+    /// Limits memory use during an attack, because each check typically takes 19 MiB and can take up to 256 MiB.
+    private static final int MAX_CONCURRENT_CHECKS =
+            Math.clamp(Runtime.getRuntime().availableProcessors(), 1, 4);
 
-    private static final PasswordHash NOBODY = new PasswordHash(
+    private static final PasswordHash DEFAULT_DECOY = new PasswordHash(
             "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA");
 
     private final UsersFile usersFile;
-    private final Function<UserId, Optional<Entry>> others;
+    private final Function<UserId, Optional<Entry>> fallback;
     private final Predicate<UserId> confirmsOnly;
-    private final Semaphore turns = new Semaphore(AT_ONCE, true);
+    private final Semaphore permits = new Semaphore(MAX_CONCURRENT_CHECKS, true);
     private final byte[] salt = new byte[16];
-    private Decoys decoys = new Decoys(new UserLines(Map.of(), List.of()), List.of());
+    private Decoys decoys = new Decoys(new UsersFileContent(Map.of(), List.of()), List.of());
 
-    private record Decoys(UserLines of, List<PasswordHash> hashes) {}
+    private record Decoys(UsersFileContent source, List<PasswordHash> hashes) {}
 
-    /// @param others whom the file doesn't name. They are asked here: a way of their own would take its time for them
-    ///               alone, and so tell who exists.
-    /// @param confirmsOnly those of the others whose password is not valid for signing in
+    /// @param fallback looks up users who are not in the file. A separate authenticator would spend time only on
+    ///     these users, and its timing would reveal that they exist
+    /// @param confirmsOnly selects the fallback users whose password is valid for re-authentication but not for
+    ///     signing in
     public FileAuthenticator(
-            UsersFile usersFile, Function<UserId, Optional<Entry>> others, Predicate<UserId> confirmsOnly) {
+            UsersFile usersFile, Function<UserId, Optional<Entry>> fallback, Predicate<UserId> confirmsOnly) {
         this.confirmsOnly = confirmsOnly;
         this.usersFile = usersFile;
-        this.others = others;
+        this.fallback = fallback;
         new SecureRandom().nextBytes(salt);
     }
 
@@ -55,27 +57,29 @@ public final class FileAuthenticator implements Authenticator {
     @Override
     public Verdict authenticate(Credentials credentials) throws InterruptedException {
         Optional<Entry> entry =
-                credentials.user().flatMap(it -> usersFile.entry(it).or(() -> others.apply(it)));
+                credentials.user().flatMap(it -> usersFile.entry(it).or(() -> fallback.apply(it)));
         PasswordHash hash = entry.map(Entry::hash).orElseGet(() -> decoy(credentials.name()));
-        boolean holds = check(hash, credentials.password());
-        if (entry.isEmpty()) return new Verdict.NotMine();
-        if (!holds) return new Verdict.Challenge("wrong password");
+        boolean matches = check(hash, credentials.password());
+        if (entry.isEmpty()) return new Verdict.UnknownUser();
+        if (!matches) return new Verdict.Rejected("wrong password");
         Account account = entry.get().account();
-        return confirmsOnly.test(account.user()) ? new Verdict.ConfirmsOnly(account) : new Verdict.Known(account);
+        return confirmsOnly.test(account.user())
+                ? new Verdict.ConfirmsOnly(account)
+                : new Verdict.Authenticated(account);
     }
 
     private boolean check(PasswordHash hash, String password) throws InterruptedException {
-        turns.acquire();
+        permits.acquire();
         try {
-            return hash.holds(password);
+            return hash.matches(password);
         } finally {
-            turns.release();
+            permits.release();
         }
     }
 
     private synchronized PasswordHash decoy(String unknown) {
-        UserLines now = usersFile.lines();
-        if (decoys.of() != now)
+        UsersFileContent now = usersFile.lines();
+        if (decoys.source() != now)
             decoys = new Decoys(
                     now,
                     now.entries().values().stream()
@@ -83,7 +87,7 @@ public final class FileAuthenticator implements Authenticator {
                                     entry -> entry.account().user()))
                             .map(Entry::hash)
                             .toList());
-        if (decoys.hashes().isEmpty()) return NOBODY;
+        if (decoys.hashes().isEmpty()) return DEFAULT_DECOY;
         CRC32 crc = new CRC32();
         crc.update(salt);
         crc.update(unknown.getBytes(StandardCharsets.UTF_8));

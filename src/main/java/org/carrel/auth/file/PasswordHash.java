@@ -13,11 +13,11 @@ import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.bouncycastle.crypto.params.Argon2Parameters;
 import org.carrel.domain.user.UserId;
 
-/// A password as it is stored. Slow to check on purpose: about 50 ms and up to 256 MiB.
-/// @param text `$argon2id$v=19$m=<KiB>,t=<passes>,p=<lanes>$<salt>$<hash>` (PHC string format; Base64 without
-///             padding), or `$2y$<cost>$…` as `htpasswd -B` writes it
+/// A stored password hash. Checking a password is deliberately expensive: it takes about 50 ms and up to 256 MiB.
+/// @param text `$argon2id$v=19$m=<KiB>,t=<passes>,p=<lanes>$<salt>$<hash>` (PHC string format, Base64 without padding),
+///     or `$2y$<cost>$…` as written by `htpasswd -B`
 public record PasswordHash(String text) {
-    /// 19 MiB, 2 passes, 1 lane. Source: OWASP Password Storage Cheat Sheet, "Argon2id".
+    /// New hashes use 19 MiB, 2 passes and 1 lane. Source: OWASP Password Storage Cheat Sheet, "Argon2id".
     private static final int MEMORY_KIB = 19_456;
 
     private static final int PASSES = 2;
@@ -25,8 +25,8 @@ public record PasswordHash(String text) {
     private static final int HASH_BYTES = 32;
     private static final int SALT_BYTES = 16;
 
-    private static final int LEAST = 8;
-    private static final int MOST = 1_024;
+    private static final int MIN_PASSWORD_LENGTH = 8;
+    private static final int MAX_PASSWORD_LENGTH = 1_024;
 
     private static final int MAX_MEMORY_KIB = 262_144;
     private static final int MAX_PASSES = 10;
@@ -37,7 +37,7 @@ public record PasswordHash(String text) {
     private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(\\d\\d)\\$[./A-Za-z0-9]{53}");
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /// @throws IllegalArgumentException when it is of no kind we know, or so costly that checking it would hurt
+    /// @throws IllegalArgumentException if the algorithm is unsupported or the hash is too expensive to check
     public PasswordHash {
         Matcher argon = ARGON.matcher(text);
         Matcher bcrypt = BCRYPT.matcher(text);
@@ -61,13 +61,14 @@ public record PasswordHash(String text) {
         }
     }
 
-    /// What is too easily guessed for a new password. Source: NIST SP 800-63B, 5.1.1.2: length counts, not signs.
-    /// @return a sentence with the next step; empty when it may be taken
-    public static Optional<String> objection(String password, UserId user) {
-        if (password.length() < LEAST)
-            return Optional.of("The password is too short. Use at least " + LEAST + " characters.");
-        if (password.length() > MOST)
-            return Optional.of("The password is too long. Use at most " + MOST + " characters.");
+    /// Checks the strength of a new password. Following NIST SP 800-63B, 5.1.1.2, it requires a minimum length but
+    /// no special characters.
+    /// @return a message that tells the user what to change, or empty if the password is acceptable
+    public static Optional<String> checkStrength(String password, UserId user) {
+        if (password.length() < MIN_PASSWORD_LENGTH)
+            return Optional.of("The password is too short. Use at least " + MIN_PASSWORD_LENGTH + " characters.");
+        if (password.length() > MAX_PASSWORD_LENGTH)
+            return Optional.of("The password is too long. Use at most " + MAX_PASSWORD_LENGTH + " characters.");
         boolean isName = password.toLowerCase(Locale.ROOT).contains(user.value());
         return isName || password.chars().distinct().count() < 4
                 ? Optional.of("The password is too easy to guess. It must not contain your user"
@@ -84,19 +85,19 @@ public record PasswordHash(String text) {
                 + base64.encodeToString(salt) + "$" + base64.encodeToString(hash));
     }
 
-    public boolean holds(String password) {
+    public boolean matches(String password) {
         Matcher argon = ARGON.matcher(text);
         if (!argon.matches()) return OpenBSDBCrypt.checkPassword(text, password.getBytes(StandardCharsets.UTF_8));
         Base64.Decoder base64 = Base64.getDecoder();
-        byte[] wanted = base64.decode(argon.group(5));
+        byte[] expected = base64.decode(argon.group(5));
         byte[] found = argon(
                 password,
                 base64.decode(argon.group(4)),
                 Integer.parseInt(argon.group(1)),
                 Integer.parseInt(argon.group(2)),
                 Integer.parseInt(argon.group(3)),
-                wanted.length);
-        return MessageDigest.isEqual(wanted, found);
+                expected.length);
+        return MessageDigest.isEqual(expected, found);
     }
 
     @Override

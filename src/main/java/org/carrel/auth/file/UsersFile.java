@@ -14,43 +14,44 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.carrel.base.file.TextFile;
 import org.carrel.auth.Account;
 import org.carrel.auth.UserDirectory;
-import org.carrel.auth.file.UserLines.Entry;
-import org.carrel.auth.file.UserLines.Fault;
-import org.carrel.domain.user.Owner;
-import org.carrel.base.Cadence;
+import org.carrel.auth.file.UsersFileContent.Entry;
+import org.carrel.auth.file.UsersFileContent.Fault;
 import org.carrel.auth.identity.FileUsers;
+import org.carrel.base.Cadence;
+import org.carrel.base.file.TextFile;
+import org.carrel.domain.user.Owner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The users file, as it is now: looked at every 2 s, read again when it changed. What can't be read changes nothing:
-/// the users of before stay, and the log and the faults say why.
+/// Provides the current content of the users file. The file is polled every 2 seconds and reloaded when it has changed.
+/// If the file cannot be read, the previously loaded users stay in effect, and the error is logged and reported by
+/// `faults`.
 public final class UsersFile implements UserDirectory, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(UsersFile.class);
-    public static final Duration LOOK_EVERY = Duration.ofSeconds(2);
+    public static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
     public static final int MAX_BYTES = 32 << 20;
 
     private final Path file;
     private final Thread watcher;
-    private volatile UserLines lines = new UserLines(Map.of(), List.of());
+    private volatile UsersFileContent lines = new UsersFileContent(Map.of(), List.of());
     private volatile long version;
     private volatile Optional<Fault> unreadable = Optional.empty();
-    private Look last;
+    private FileVersion last;
     private Runnable listener = () -> {};
 
-    /// what tells a changed file from the same one
-    private record Look(FileTime modified, long bytes, Optional<Object> inode) {}
+    /// The file attributes that are compared to detect a change.
+    private record FileVersion(FileTime modified, long bytes, Optional<Object> inode) {}
 
     private UsersFile(Path file) throws IOException {
         this.file = file;
-        this.last = look();
+        this.last = readFileVersion();
         this.lines = read();
         this.watcher = Thread.ofVirtual().name("users-file").unstarted(this::watch);
     }
 
-    /// @throws IOException when the file isn't there or can't be read
+    /// @throws IOException if the file does not exist or cannot be read
     public static UsersFile open(Path file) throws IOException {
         UsersFile usersFile = new UsersFile(file);
         usersFile.watcher.start();
@@ -67,7 +68,7 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
         return version;
     }
 
-    /// @param listener runs now, and whenever the file has been read again
+    /// Sets a listener that runs immediately and after every reload.
     public synchronized void onChange(Runnable listener) {
         this.listener = listener;
         listener.run();
@@ -77,10 +78,11 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
         return Optional.ofNullable(lines.entries().get(user));
     }
 
-    /// For another machine, which has a file of its own.
-    /// @param known digest of such a file; of the same one no users are told
-    public FileUsers told(String known) {
-        UserLines now = lines;
+    /// Summarizes this file for another node, which has its own users file.
+    /// @param knownDigest a digest that the caller already has. If it matches this file, the summary omits the
+    ///     users
+    public FileUsers summarize(String knownDigest) {
+        UsersFileContent now = lines;
         SortedMap<String, String> users = new TreeMap<>();
         now.entries()
                 .forEach((name, entry) -> users.put(
@@ -88,15 +90,15 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
                         Account.stampOf(entry.hash().text() + " "
                                 + new TreeSet<>(entry.account().groups()))));
         String digest = Account.stampOf(users.toString());
-        while (users.size() > FileUsers.MOST) users.remove(users.lastKey());
-        return new FileUsers(digest, digest.equals(known) ? new TreeMap<>() : users);
+        while (users.size() > FileUsers.MAX_USERS) users.remove(users.lastKey());
+        return new FileUsers(digest, digest.equals(knownDigest) ? new TreeMap<>() : users);
     }
 
     public List<Account> accounts() {
         return lines.entries().values().stream().map(Entry::account).toList();
     }
 
-    UserLines lines() {
+    UsersFileContent lines() {
         return lines;
     }
 
@@ -104,30 +106,30 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
         return file;
     }
 
-    /// What doesn't count, with the reason; for the administrator.
+    /// Returns the errors in the file, for display to administrators.
     public List<Fault> faults() {
         return unreadable.map(List::of).orElseGet(() -> lines.faults());
     }
 
-    /// What a start with this file would leave out.
+    /// Returns the errors that Carrel would report if it started with this file.
     public static List<Fault> faultsOf(Path file) {
         return linesOf(file).faults();
     }
 
-    /// What a start with this file would make of it; when nothing can be read of it, one fault of the whole file.
-    public static UserLines linesOf(Path file) {
+    /// Parses the file as Carrel would at startup. An unreadable file results in a single error for the whole file.
+    public static UsersFileContent linesOf(Path file) {
         try {
-            return UserLines.parse(text(file));
-        } catch (IOException trouble) {
-            return new UserLines(
-                    Map.of(), List.of(new Fault(0, "could not read the users file: " + sentence(trouble))));
+            return UsersFileContent.parse(text(file));
+        } catch (IOException failure) {
+            return new UsersFileContent(
+                    Map.of(), List.of(new Fault(0, "could not read the users file: " + describe(failure))));
         }
     }
 
-    /// Reads the file again when it changed.
+    /// Reloads the file if it has changed.
     public synchronized void refresh() {
         try {
-            Look now = look();
+            FileVersion now = readFileVersion();
             if (!now.equals(last)) {
                 lines = read();
                 last = now;
@@ -135,11 +137,11 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
                 version++;
             }
             unreadable = Optional.empty();
-        } catch (IOException trouble) {
+        } catch (IOException failure) {
             Fault fault = new Fault(
                     0,
                     "could not read the users file, so the previously loaded users stay in effect: "
-                            + sentence(trouble));
+                            + describe(failure));
             if (!unreadable.equals(Optional.of(fault)))
                 LOG.error("could not load the users file path={} {}", file, fault.what());
             unreadable = Optional.of(fault);
@@ -155,21 +157,22 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
         Cadence cadence = new Cadence();
         try {
             while (true) {
-                cadence.sleep(LOOK_EVERY);
+                cadence.sleep(POLL_INTERVAL);
                 refresh();
             }
         } catch (InterruptedException _) {
-            // closed
+            // The watcher is interrupted when this object is closed.
         }
     }
 
-    private Look look() throws IOException {
+    private FileVersion readFileVersion() throws IOException {
         BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-        return new Look(attributes.lastModifiedTime(), attributes.size(), Optional.ofNullable(attributes.fileKey()));
+        return new FileVersion(
+                attributes.lastModifiedTime(), attributes.size(), Optional.ofNullable(attributes.fileKey()));
     }
 
-    private UserLines read() throws IOException {
-        UserLines read = UserLines.parse(text(file), lines.entries());
+    private UsersFileContent read() throws IOException {
+        UsersFileContent read = UsersFileContent.parse(text(file), lines.entries());
         for (Fault fault : read.faults())
             LOG.warn("ignored an invalid line in the users file file={} line={} {}", file, fault.line(), fault.what());
         LOG.info(
@@ -184,17 +187,17 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
         return TextFile.read(file, MAX_BYTES);
     }
 
-    private static String sentence(IOException trouble) {
-        return switch (trouble) {
+    private static String describe(IOException failure) {
+        return switch (failure) {
             case NoSuchFileException _ -> "the file does not exist";
-            case AccessDeniedException closed -> closed(closed.getFile());
-            case TextFile.UnfitException unfit ->
-                (unfit.line() == 0 ? "the file " : "line " + unfit.line() + " ") + unfit.what();
-            default -> String.valueOf(trouble.getMessage());
+            case AccessDeniedException denied -> accessDeniedMessage(denied.getFile());
+            case TextFile.InvalidTextException unfit ->
+                (unfit.line() == 0 ? "the file " : "line " + unfit.line() + " ") + unfit.problem();
+            default -> String.valueOf(failure.getMessage());
         };
     }
 
-    private static String closed(String file) {
+    private static String accessDeniedMessage(String file) {
         try {
             Object group = Files.getAttribute(Path.of("/proc/self"), "unix:gid");
             return "the user that Carrel runs as has no read permission; run: chgrp " + group + " " + file

@@ -7,9 +7,10 @@ import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 
-/// Maps user names to account IDs and back. Everything that belongs to a user stores the ID and asks [#owns].
+/// Maps user names to account IDs and back. Everything that belongs to a user stores the account ID and checks it with
+/// [#owns].
 ///
-/// The answers come from the replicated store, so all nodes agree once they have the same records. No method blocks.
+/// The results come from the replicated store, so all nodes agree once they have the same records. No method blocks.
 public interface Accounts {
     /// For programs without a user registry: every name has one account, which is never removed.
     Accounts BY_NAME = new Accounts() {
@@ -20,7 +21,7 @@ public interface Accounts {
 
         @Override
         public Optional<UserId> nameOf(AccountId account) {
-            return Optional.of(account.firstName());
+            return Optional.of(account.originalName());
         }
 
         @Override
@@ -41,7 +42,8 @@ public interface Accounts {
     /// the name was never used, the result is an ID that the first user with this name will own.
     AccountId idOf(UserId name);
 
-    /// The account in the label of an owner's home. An app's storage has a fixed ID that is in no user registry.
+    /// Returns the account to record in the label of an owner's home. An app's storage has a fixed ID that is not
+    /// in the user registry.
     default Optional<AccountId> ofHome(Owner owner) {
         if (owner instanceof UserId name) return Optional.of(idOf(name));
         return owner.is(Owner.Role.STORAGE) ? Optional.of(new AccountId(owner + "~0")) : Optional.empty();
@@ -63,7 +65,8 @@ public interface Accounts {
         return Optional.empty();
     }
 
-    /// Stays true after a hand-over. False for an account that this node has not received yet.
+    /// Returns whether the account was removed, even if its belongings were handed over to another user. Returns
+    /// false for an account that this node has not received yet.
     boolean isRemoved(AccountId account);
 
     /// Whether the user who has this name now owns the belongings of this account. Use this method instead of
@@ -76,7 +79,7 @@ public interface Accounts {
     /// a users file, and a newcomer with that name must inherit nothing.
     default void noteUsed(Collection<UserId> names) {}
 
-    /// Increases whenever an answer may have changed.
+    /// Returns a counter that increases whenever a result may have changed.
     long version();
 
     /// @param listener is called after each increase of [#version], on the thread that made the change; must not block

@@ -5,14 +5,16 @@ import java.util.Locale;
 import java.util.Optional;
 import org.carrel.domain.user.Principal;
 
-/// Who is at the other end of a front's connection.
-/// @param address  where the connection comes from
-/// @param by       whom a token, certificate or cookie proved; empty for who was let in by address
-/// @param way      how the bytes come
-/// @param standing what the proof lives and ends with
-public record Caller(InetSocketAddress address, Optional<Principal> by, Way way, Standing standing) {
-    public enum Way {
-        /// on the bare port
+/// The client of a connection to a front.
+/// @param address the client's address
+/// @param by the user authenticated by a token, certificate or cookie, or empty if the client was allowed by its
+///     address
+/// @param protocol the connection's transport
+/// @param credentialStatus tracks whether the credential is still valid
+public record Caller(
+        InetSocketAddress address, Optional<Principal> by, Protocol protocol, CredentialStatus credentialStatus) {
+    public enum Protocol {
+        /// An unencrypted TCP connection.
         PLAIN,
         TLS,
         WEBSOCKET;
@@ -22,8 +24,8 @@ public record Caller(InetSocketAddress address, Optional<Principal> by, Way way,
         }
     }
 
-    /// let in by address
+    /// Returns a caller that was allowed by its address.
     public static Caller plain(InetSocketAddress address) {
-        return new Caller(address, Optional.empty(), Way.PLAIN, Standing.LASTING);
+        return new Caller(address, Optional.empty(), Protocol.PLAIN, CredentialStatus.ALWAYS_VALID);
     }
 }

@@ -5,14 +5,15 @@ import java.util.Optional;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 
-/// Proves who somebody is that doesn't speak HTTP. Never blocks: event loops ask it.
+/// Authenticates clients that do not use HTTP. No method blocks, because event loops call them.
 public interface ClientLogins {
-    /// @param principal may do at most what the proof was made for
-    record Login(Principal principal, Standing standing) {}
+    /// @param principal the user, limited to the scopes of the credential
+    record Login(Principal principal, CredentialStatus credentialStatus) {}
 
     Optional<Login> byToken(String token);
 
-    /// @param named in a certificate that was checked; there must be such a user
-    /// @param issued a certificate from the time of the name's earlier user is refused
-    Optional<Login> byCertificate(UserId named, Instant issued);
+    /// @param user the user name in a verified certificate; the user must exist
+    /// @param issued when the certificate was issued; a certificate issued to an earlier holder of the name is
+    ///     rejected
+    Optional<Login> byCertificate(UserId user, Instant issued);
 }

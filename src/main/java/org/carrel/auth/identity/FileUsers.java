@@ -4,14 +4,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.carrel.domain.Require;
 
-/// Whom the users file of one machine names, for another one to see whether both know the same people.
-/// @param digest of the whole file
-/// @param users  for each name a digest of password and groups: the first `MOST` by name
+/// A summary of one node's users file, with which another node can check whether both have the same users.
+/// @param digest the digest of the whole file
+/// @param users a digest of each user's password and groups, for the first `MAX_USERS` users in name order
 public record FileUsers(String digest, SortedMap<String, String> users) {
-    public static final int MOST = 10_000;
+    public static final int MAX_USERS = 10_000;
 
     public FileUsers {
-        Require.require(users.size() <= MOST, "the list of users is too long to send to another node");
+        Require.require(users.size() <= MAX_USERS, "the list of users is too long to send to another node");
         users = new TreeMap<>(users);
     }
 }

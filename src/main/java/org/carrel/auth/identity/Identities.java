@@ -2,49 +2,51 @@ package org.carrel.auth.identity;
 
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.base.http.Request.AuthMethod;
+import org.carrel.base.http.RequestHead;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.user.Owner.Unnamed;
 import org.carrel.domain.user.Principal;
-import org.carrel.base.http.Request.Proof;
-import org.carrel.base.http.RequestHead;
 
-/// Proves who sent a request from what its head carries. Never blocks: event loops ask it for every request.
+/// Authenticates a request from its headers. No method blocks, because event loops call them for every request.
 public interface Identities {
-    /// @param origin whose origin was addressed
+    /// @param origin the origin to which the request was sent
     Identity identify(RequestHead head, Origin origin);
 
-    /// What a connection was opened by, after another program of this node has taken it over.
-    /// @param proof the kind it was
-    /// @param claim of its standing
-    /// @param then  whom it proved
-    /// @return empty when it no longer holds
-    default Optional<Identity.Known> again(Proof proof, String claim, Principal then) {
+    /// Validates the credential of a connection again after a hot restart.
+    /// @param authMethod how the connection was authenticated
+    /// @param claim the claim from the credential's status
+    /// @param original the user who was originally authenticated
+    /// @return the identity, or empty if the credential is no longer valid
+    default Optional<Identity.Known> revalidate(AuthMethod authMethod, String claim, Principal original) {
         return Optional.empty();
     }
 
-    /// Names of headers by which proxies in front say who asks. No workload gets them, and what is proved may
-    /// depend on them. Always the same set.
+    /// Returns the names of the headers in which authenticating proxies identify users. Authentication may depend
+    /// on these headers, and apps never receive them. The set never changes.
     default Set<String> proxyHeaders() {
         return Set.of();
     }
 
-    /// Rises whenever a proof that held may hold no more: a sign-out, a revoked token, a changed list of users. Whoever
-    /// keeps something open then asks its standing. One read; what passes with time alone doesn't show here.
+    /// Returns a counter that increases whenever a credential may have become invalid, for example after a
+    /// sign-out, a token revocation or a change of users. Open connections must then check their credentials again.
+    /// The call is a single read, and does not reflect expiry over time.
     long version();
 
     sealed interface Identity {
-        /// @param standing what this proof lives and ends with
-        record Known(Principal principal, Proof proof, Standing standing) implements Identity {
-            /// whoever isn't signed in, where such people may be let in
-            public static final Known ANYBODY =
-                    new Known(new Principal(Unnamed.ANYBODY, Set.of(), Set.of()), Proof.NONE, Standing.LASTING);
+        /// @param credentialStatus tracks whether the credential is still valid
+        record Known(Principal principal, AuthMethod authMethod, CredentialStatus credentialStatus)
+                implements Identity {
+            /// The identity of an anonymous client, for services that allow anonymous access.
+            public static final Known ANYBODY = new Known(
+                    new Principal(Unnamed.ANYBODY, Set.of(), Set.of()), AuthMethod.NONE, CredentialStatus.ALWAYS_VALID);
         }
 
-        /// no proof at all
+        /// The request has no credential.
         record Nobody() implements Identity {}
 
-        /// a proof that doesn't hold: expired, forged, two cookies of one name
-        record Refused(int status, String why) implements Identity {
+        /// The request has an invalid credential, such as an expired, forged or duplicated cookie.
+        record Refused(int status, String reason) implements Identity {
             /// A valid token that was sent to a session or a service but does not have the scope `use`.
             public static final Refused WITHOUT_USE =
                     new Refused(403, "access to sessions requires a token with the scope \"use\"");

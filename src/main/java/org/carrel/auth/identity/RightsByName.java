@@ -5,4 +5,6 @@ import org.carrel.domain.user.UserId;
 /// Reports rights that a feature grants to a user name instead of an account. Whoever registers such a name gets the
 /// rights.
 @FunctionalInterface
-public interface RightsByName { boolean existFor(UserId name); }
+public interface RightsByName {
+    boolean existFor(UserId name);
+}

@@ -3,19 +3,19 @@ package org.carrel.auth.identity;
 import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.Principal;
 
-/// Tokens that are no secret: their client proves each request by a signature. Never blocks.
+/// Looks up tokens that are not secret, because their clients sign each request. No method blocks.
 public interface SignedTokens {
-    /// @param token as its client calls it
+    /// @param token the token as the client sends it
     Claim claimOf(String token);
 
     sealed interface Claim {
-        /// @param who asks, if `key` has signed the request
+        /// @param who the requesting user, provided that the request is signed with `key`
         record Confirmed(Principal who, ClientKey key) implements Claim {}
 
-        /// nobody has said yes yet, or it has expired
+        /// The token has not been approved yet, or has expired.
         record Unknown() implements Claim {}
 
-        /// revoked, or its user is out
+        /// The token was revoked, or its user was disabled or removed.
         record Ended() implements Claim {}
     }
 }

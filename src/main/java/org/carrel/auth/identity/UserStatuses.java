@@ -25,7 +25,8 @@ public record UserStatuses(Accounts accounts, Function<UserId, UserStatus> byNam
         return account.isEmpty() || isHeldBy(name, account.get()) ? byName.apply(name) : new UserStatus.FormerAccount();
     }
 
-    /// The second case is a user whom this node has not received yet.
+    /// Returns whether the name's current user owns the account. The second condition covers a user whom this node
+    /// has not received yet.
     private boolean isHeldBy(UserId name, AccountId account) {
         return accounts.owns(name, account) || accounts.idOf(name).equals(account) && !isGone(name, account);
     }

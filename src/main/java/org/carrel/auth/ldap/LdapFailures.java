@@ -4,37 +4,37 @@ import com.unboundid.ldap.sdk.LDAPException;
 import com.unboundid.ldap.sdk.ResultCode;
 import java.util.regex.Pattern;
 
-/// What a directory couldn't do, said to the administrator with the next step.
+/// Converts LDAP errors into messages that tell the administrator what failed and what to do.
 final class LdapFailures {
-    static final String NO_START_TLS = "StartTLS failed: ";
-    static final String OWN_PASSWORD = "bind failed: ";
-    private static final int LONGEST = 400;
+    static final String START_TLS_FAILED = "StartTLS failed: ";
+    static final String BIND_FAILED = "bind failed: ";
+    private static final int MAX_MESSAGE_LENGTH = 400;
     private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}+");
 
     private LdapFailures() {}
 
-    static String sentence(LDAPException failed) {
-        String said = CONTROL.matcher(String.valueOf(failed.getMessage())).replaceAll(" ");
-        String why = why(failed.getResultCode(), said);
-        String all = why.isEmpty() ? said : why + " (" + said + ")";
-        return all.length() > LONGEST ? all.substring(0, LONGEST) + "…" : all;
+    static String describe(LDAPException failed) {
+        String message = CONTROL.matcher(String.valueOf(failed.getMessage())).replaceAll(" ");
+        String explanation = explain(failed.getResultCode(), message);
+        String all = explanation.isEmpty() ? message : explanation + " (" + message + ")";
+        return all.length() > MAX_MESSAGE_LENGTH ? all.substring(0, MAX_MESSAGE_LENGTH) + "…" : all;
     }
 
-    private static String why(ResultCode code, String said) {
-        if (said.startsWith(NO_START_TLS))
+    private static String explain(ResultCode code, String message) {
+        if (message.startsWith(START_TLS_FAILED))
             return "the LDAP server does not support StartTLS; use ldaps:// if"
                     + " the server supports it, or set `insecure: true`";
-        if (said.startsWith(OWN_PASSWORD))
+        if (message.startsWith(BIND_FAILED))
             return "the LDAP server rejected Carrel's credentials; check `bind` and `password-file`";
-        if (said.contains("PKIX path"))
+        if (message.contains("PKIX path"))
             return "the LDAP server's certificate is not signed by a trusted"
                     + " authority; set `ca-file` to the CA certificate";
-        if (said.contains("CertificateExpired") || said.contains("NotAfter"))
+        if (message.contains("CertificateExpired") || message.contains("NotAfter"))
             return "the LDAP server's certificate has expired; renew it";
-        if (said.contains("No name matching") || said.contains("No subject alternative"))
+        if (message.contains("No name matching") || message.contains("No subject alternative"))
             return "the LDAP server's certificate does not match its host name; set"
                     + " `servers` to a host name that appears in the certificate";
-        if (said.contains("UnknownHost")) return "could not resolve the LDAP server's host name; check `servers`";
+        if (message.contains("UnknownHost")) return "could not resolve the LDAP server's host name; check `servers`";
         if (code.equals(ResultCode.NO_SUCH_OBJECT))
             return "`base` or `groups-from` does not exist in the LDAP directory";
         if (code.equals(ResultCode.INVALID_DN_SYNTAX))

@@ -11,16 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.auth.PasswordProvider;
-import org.carrel.auth.ldap.People.Found;
+import org.carrel.auth.ldap.LdapUserSearch.Found;
 import org.carrel.config.LdapSettings;
 import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.Subject;
 
-/// Sign-in by a directory: Carrel searches for the name that was typed, and signs in as the entry it found.
+/// Authenticates users against an LDAP directory. Carrel searches for the entered name, and then binds as the entry
+/// that it found.
 ///
-/// For a name that nobody has it signs in too, as an entry that isn't there: the time of an answer doesn't tell who
-/// exists.
+/// For an unknown name, Carrel binds as a nonexistent entry, so that the response time does not reveal which users
+/// exist.
 public final class LdapProvider implements PasswordProvider {
     private final ProviderId id;
     private final LdapSettings settings;
@@ -41,31 +42,31 @@ public final class LdapProvider implements PasswordProvider {
 
     @Override
     public Verdict authenticate(Credentials credentials) {
-        if (credentials.password().isEmpty()) return new Verdict.Challenge("no password");
+        if (credentials.password().isEmpty()) return new Verdict.Rejected("no password");
         try {
-            return servers.ask(connection -> verdict(connection, credentials));
+            return servers.execute(connection -> checkCredentials(connection, credentials));
         } catch (LDAPException failed) {
-            return new Verdict.Unreachable(LdapFailures.sentence(failed));
+            return new Verdict.Unreachable(LdapFailures.describe(failed));
         }
     }
 
-    private Verdict verdict(LDAPConnection connection, Credentials credentials) throws LDAPException {
-        DirectoryKind kind = DirectoryKind.of(connection);
-        People people = new People(settings, kind, connection);
-        return switch (people.named(credentials.name())) {
+    private Verdict checkCredentials(LDAPConnection connection, Credentials credentials) throws LDAPException {
+        LdapServerKind kind = LdapServerKind.of(connection);
+        LdapUserSearch userSearch = new LdapUserSearch(settings, kind, connection);
+        return switch (userSearch.findByName(credentials.name())) {
             case Found.Nobody() -> {
-                PasswordCheck.objection(connection, nobody(), credentials.password());
-                yield new Verdict.NotMine();
+                LdapPasswordCheck.check(connection, decoyDn(), credentials.password());
+                yield new Verdict.UnknownUser();
             }
-            case Found.Several(var names) -> new Verdict.Challenge(several(names));
+            case Found.Several(var names) -> new Verdict.Rejected(ambiguousNameMessage(names));
             case Found.One(var entry) -> {
-                Optional<Verdict> objection =
-                        PasswordCheck.objection(connection, entry.getDN(), credentials.password());
-                if (objection.isPresent()) yield objection.get();
-                Optional<String> closed = AccountState.closed(entry, time.instant());
-                if (closed.isPresent()) yield new Verdict.Barred(Bar.ACCOUNT, closed.get());
-                servers.signIn(connection);
-                yield new Verdict.Vouched(claims(connection, people, kind, entry));
+                Optional<Verdict> rejection =
+                        LdapPasswordCheck.check(connection, entry.getDN(), credentials.password());
+                if (rejection.isPresent()) yield rejection.get();
+                Optional<String> disabledReason = LdapAccountState.disabledReason(entry, time.instant());
+                if (disabledReason.isPresent()) yield new Verdict.Blocked(Restriction.ACCOUNT, disabledReason.get());
+                servers.bindServiceAccount(connection);
+                yield new Verdict.ExternallyAuthenticated(claims(connection, userSearch, kind, entry));
             }
         };
     }
@@ -73,95 +74,98 @@ public final class LdapProvider implements PasswordProvider {
     @Override
     public Status find(Subject subject, Optional<String> refreshToken) {
         try {
-            return servers.ask(connection -> status(connection, subject));
+            return servers.execute(connection -> status(connection, subject));
         } catch (LDAPException failed) {
-            return new Status.Unreachable(LdapFailures.sentence(failed));
+            return new Status.Unreachable(LdapFailures.describe(failed));
         }
     }
 
     private Status status(LDAPConnection connection, Subject subject) throws LDAPException {
-        DirectoryKind kind = DirectoryKind.of(connection);
-        People people = new People(settings, kind, connection);
-        return switch (people.of(subject)) {
+        LdapServerKind kind = LdapServerKind.of(connection);
+        LdapUserSearch userSearch = new LdapUserSearch(settings, kind, connection);
+        return switch (userSearch.findBySubject(subject)) {
             case Found.Nobody() -> new Status.Disabled("the user's entry no longer exists in the directory");
             case Found.Several _ -> new Status.Unknown();
             case Found.One(var entry) -> {
-                Optional<String> closed = AccountState.closed(entry, time.instant());
-                yield closed.isPresent()
-                        ? new Status.Disabled(closed.get())
-                        : new Status.Active(claims(connection, people, kind, entry), Optional.empty());
+                Optional<String> disabledReason = LdapAccountState.disabledReason(entry, time.instant());
+                yield disabledReason.isPresent()
+                        ? new Status.Disabled(disabledReason.get())
+                        : new Status.Active(claims(connection, userSearch, kind, entry), Optional.empty());
             }
         };
     }
 
     @Override
-    public List<String> faults() {
+    public List<String> findProblems() {
         List<String> faults = new ArrayList<>();
         for (String server : settings.servers()) {
             try {
-                servers.ask(server, this::fault).ifPresent(why -> faults.add(server + ": " + why));
+                servers.execute(server, this::checkServer).ifPresent(reason -> faults.add(server + ": " + reason));
             } catch (LDAPException failed) {
-                faults.add(server + ": " + LdapFailures.sentence(failed));
+                faults.add(server + ": " + LdapFailures.describe(failed));
             }
         }
         return faults;
     }
 
-    private Optional<String> fault(LDAPConnection connection) throws LDAPException {
-        DirectoryKind kind = DirectoryKind.of(connection);
-        People people = new People(settings, kind, connection);
-        Found somebody = people.anybody();
-        if (somebody instanceof Found.Several(var names)) return Optional.of(several(names));
-        if (!(somebody instanceof Found.One(var entry)))
+    private Optional<String> checkServer(LDAPConnection connection) throws LDAPException {
+        LdapServerKind kind = LdapServerKind.of(connection);
+        LdapUserSearch userSearch = new LdapUserSearch(settings, kind, connection);
+        Found sample = userSearch.findAny();
+        if (sample instanceof Found.Several(var names)) return Optional.of(ambiguousNameMessage(names));
+        if (!(sample instanceof Found.One(var entry)))
             return Optional.of("no users were found under `base`; check `filter`, and"
                     + " check that the `bind` account has read permission");
-        // who can't be told apart, or whose groups can't be read, can't sign in
-        claims(connection, people, kind, entry);
+        // This call throws if the user's ID or groups cannot be read, which would also prevent a sign-in.
+        claims(connection, userSearch, kind, entry);
         return Optional.empty();
     }
 
     @Override
-    public Told tell(String name) {
+    public UserLookup lookUpUser(String name) {
         try {
-            return servers.ask(connection -> told(connection, name));
+            return servers.execute(connection -> lookUpByName(connection, name));
         } catch (LDAPException failed) {
-            return new Told.Untold(LdapFailures.sentence(failed));
+            return new UserLookup.Unavailable(LdapFailures.describe(failed));
         }
     }
 
-    private Told told(LDAPConnection connection, String name) throws LDAPException {
-        DirectoryKind kind = DirectoryKind.of(connection);
-        People people = new People(settings, kind, connection);
-        return switch (people.named(name)) {
-            case Found.Nobody() -> new Told.Nobody();
-            case Found.Several(var names) -> new Told.Untold(several(names));
+    private UserLookup lookUpByName(LDAPConnection connection, String name) throws LDAPException {
+        LdapServerKind kind = LdapServerKind.of(connection);
+        LdapUserSearch userSearch = new LdapUserSearch(settings, kind, connection);
+        return switch (userSearch.findByName(name)) {
+            case Found.Nobody() -> new UserLookup.NotFound();
+            case Found.Several(var names) -> new UserLookup.Unavailable(ambiguousNameMessage(names));
             case Found.One(var entry) ->
-                new Told.Somebody(claims(connection, people, kind, entry), AccountState.closed(entry, time.instant()));
+                new UserLookup.Found(
+                        claims(connection, userSearch, kind, entry),
+                        LdapAccountState.disabledReason(entry, time.instant()));
         };
     }
 
-    private static String several(List<String> names) {
+    private static String ambiguousNameMessage(List<String> names) {
         return "several LDAP entries have this user name: " + String.join(" and ", names)
                 + "; set `base` or `filter` so that only one entry matches";
     }
 
-    private String nobody() throws LDAPException {
+    private String decoyDn() throws LDAPException {
         return new DN(new RDN("cn", "carrel-nobody"), new DN(settings.base())).toString();
     }
 
-    private Claims claims(LDAPConnection connection, People people, DirectoryKind kind, SearchResultEntry entry)
+    private Claims claims(
+            LDAPConnection connection, LdapUserSearch userSearch, LdapServerKind kind, SearchResultEntry entry)
             throws LDAPException {
         return new Claims(
-                new Subject(id, idOf(entry, people.ids())),
-                Optional.ofNullable(entry.getAttributeValue(people.username()))
-                        .orElseThrow(
-                                () -> unreadable(entry, people.username(), "set `username` to a different attribute")),
-                Optional.of(Groups.of(entry, connection, kind, settings.groupsFrom(), time)));
+                new Subject(id, idOf(entry, userSearch.idAttributes())),
+                Optional.ofNullable(entry.getAttributeValue(userSearch.usernameAttribute()))
+                        .orElseThrow(() -> unreadable(
+                                entry, userSearch.usernameAttribute(), "set `username` to a different attribute")),
+                Optional.of(LdapGroupSearch.of(entry, connection, kind, settings.groupsFrom(), time)));
     }
 
     private static String idOf(SearchResultEntry entry, List<String> attributes) throws LDAPException {
         return attributes.stream()
-                .flatMap(attribute -> EntryId.of(entry, attribute).stream())
+                .flatMap(attribute -> LdapEntryId.of(entry, attribute).stream())
                 .findFirst()
                 .orElseThrow(() -> unreadable(
                         entry,

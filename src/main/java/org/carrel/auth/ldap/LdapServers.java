@@ -18,29 +18,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.carrel.config.LdapSettings;
 import org.carrel.base.file.CaFile;
+import org.carrel.config.LdapSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks the first server that answers. One that didn't is asked last for a minute. Blocks: virtual threads only.
+/// Runs an operation on the first LDAP server that responds. A server that failed to respond is tried last for the next
+/// minute. The methods block, so call them only on virtual threads.
 final class LdapServers {
     private static final Logger LOG = LoggerFactory.getLogger(LdapServers.class);
-    /// for a connection, and for each answer
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
-    /// after which no further server is tried
-    private static final Duration PATIENCE_WITH_ALL = Duration.ofSeconds(12);
+    /// The timeout for connecting and for each response.
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    /// No further server is tried after this time.
+    private static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(12);
 
-    private static final Duration REST = Duration.ofMinutes(1);
+    private static final Duration FAILURE_COOLDOWN = Duration.ofMinutes(1);
 
     private final LdapSettings settings;
     private final InstantSource time;
-    private final Map<String, Instant> silentSince = new ConcurrentHashMap<>();
+    private final Map<String, Instant> lastFailures = new ConcurrentHashMap<>();
 
-    /// May be asked again at another server, when the first falls silent in the middle.
-    interface Question<T> {
-        /// @param connection signed in as Carrel
-        T ask(LDAPConnection connection) throws LDAPException;
+    /// An LDAP operation. It may be repeated on another server if the first server stops responding.
+    interface Operation<T> {
+        /// @param connection a connection that is bound with Carrel's service account
+        T execute(LDAPConnection connection) throws LDAPException;
     }
 
     LdapServers(LdapSettings settings, InstantSource time) {
@@ -48,42 +49,42 @@ final class LdapServers {
         this.time = time;
     }
 
-    <T> T ask(Question<T> question) throws LDAPException {
-        Instant began = time.instant();
+    <T> T execute(Operation<T> operation) throws LDAPException {
+        Instant started = time.instant();
         LDAPException last = new LDAPException(ResultCode.CONNECT_ERROR, "no LDAP server is configured");
-        for (String server : inOrder(began)) {
-            if (time.instant().isAfter(began.plus(PATIENCE_WITH_ALL))) break;
+        for (String server : inOrder(started)) {
+            if (time.instant().isAfter(started.plus(FAILOVER_TIMEOUT))) break;
             try {
-                T answer = ask(server, question);
-                silentSince.remove(server);
+                T answer = execute(server, operation);
+                lastFailures.remove(server);
                 return answer;
             } catch (LDAPException failed) {
                 if (failed.getResultCode().isConnectionUsable()) throw failed;
-                silentSince.put(server, time.instant());
-                LOG.warn("LDAP server not responding server={} cause={}", server, LdapFailures.sentence(failed));
+                lastFailures.put(server, time.instant());
+                LOG.warn("LDAP server not responding server={} cause={}", server, LdapFailures.describe(failed));
                 last = failed;
             }
         }
         throw last;
     }
 
-    /// Of one server, whatever it did before.
-    <T> T ask(String server, Question<T> question) throws LDAPException {
+    /// Runs the operation on the given server, even if that server has recently failed.
+    <T> T execute(String server, Operation<T> operation) throws LDAPException {
         try (LDAPConnection connection = connect(server)) {
-            signIn(connection);
-            return question.ask(connection);
+            bindServiceAccount(connection);
+            return operation.execute(connection);
         }
     }
 
     private List<String> inOrder(Instant now) {
         return settings.servers().stream()
-                .sorted(Comparator.comparing(server -> isSilent(server, now)))
+                .sorted(Comparator.comparing(server -> hasFailedRecently(server, now)))
                 .toList();
     }
 
-    private boolean isSilent(String server, Instant now) {
-        return Optional.ofNullable(silentSince.get(server))
-                .filter(since -> now.isBefore(since.plus(REST)))
+    private boolean hasFailedRecently(String server, Instant now) {
+        return Optional.ofNullable(lastFailures.get(server))
+                .filter(since -> now.isBefore(since.plus(FAILURE_COOLDOWN)))
                 .isPresent();
     }
 
@@ -91,24 +92,26 @@ final class LdapServers {
         LDAPURL address = new LDAPURL(server.endsWith("/") ? server.substring(0, server.length() - 1) : server);
         String host = address.getHost();
         if (address.getScheme().equals("ldaps"))
-            return new LDAPConnection(encrypted(host), options(), host, address.getPort());
+            return new LDAPConnection(tlsSocketFactory(host), options(), host, address.getPort());
         LDAPConnection connection = new LDAPConnection(options(), host, address.getPort());
         if (settings.insecure()) return connection;
         try {
-            ExtendedResult answer = connection.processExtendedOperation(new StartTLSExtendedRequest(encrypted(host)));
+            ExtendedResult answer =
+                    connection.processExtendedOperation(new StartTLSExtendedRequest(tlsSocketFactory(host)));
             if (answer.getResultCode().equals(ResultCode.SUCCESS)) return connection;
             throw new LDAPException(answer.getResultCode(), answer.getDiagnosticMessage());
         } catch (LDAPException failed) {
             connection.close();
             if (failed.getResultCode().isClientSideResultCode()) throw failed;
-            throw new LDAPException(ResultCode.CONNECT_ERROR, LdapFailures.NO_START_TLS + failed.getMessage(), failed);
+            throw new LDAPException(
+                    ResultCode.CONNECT_ERROR, LdapFailures.START_TLS_FAILED + failed.getMessage(), failed);
         }
     }
 
-    private TlsSockets encrypted(String host) throws LDAPException {
+    private LdapTlsSocketFactory tlsSocketFactory(String host) throws LDAPException {
         try {
-            // read each time, so that a new authority counts at once
-            return new TlsSockets(CaFile.trusting(settings.caFile()).getSocketFactory(), host, PATIENCE);
+            // The CA file is read for every connection, so that changes take effect immediately.
+            return new LdapTlsSocketFactory(CaFile.trusting(settings.caFile()).getSocketFactory(), host, TIMEOUT);
         } catch (IOException unusable) {
             throw new LDAPException(ResultCode.PARAM_ERROR, "`ca-file`: " + unusable.getMessage(), unusable);
         }
@@ -116,17 +119,17 @@ final class LdapServers {
 
     private static LDAPConnectionOptions options() {
         LDAPConnectionOptions options = new LDAPConnectionOptions();
-        options.setConnectTimeoutMillis((int) PATIENCE.toMillis());
-        options.setResponseTimeoutMillis(PATIENCE.toMillis());
-        // no reading thread beside the one that asks
+        options.setConnectTimeoutMillis((int) TIMEOUT.toMillis());
+        options.setResponseTimeoutMillis(TIMEOUT.toMillis());
+        // Synchronous mode avoids a separate reader thread.
         options.setUseSynchronousMode(true);
-        // another server would be given the passwords
+        // Following a referral would send passwords to another server.
         options.setFollowReferrals(false);
         return options;
     }
 
-    /// As Carrel, which may search.
-    void signIn(LDAPConnection connection) throws LDAPException {
+    /// Binds with the service account that Carrel uses for searches, or anonymously if none is configured.
+    void bindServiceAccount(LDAPConnection connection) throws LDAPException {
         if (settings.bind().isEmpty()) {
             connection.bind(new SimpleBindRequest());
             return;
@@ -136,11 +139,11 @@ final class LdapServers {
         } catch (LDAPException refused) {
             if (!refused.getResultCode().equals(ResultCode.INVALID_CREDENTIALS)) throw refused;
             throw new LDAPException(
-                    ResultCode.INAPPROPRIATE_AUTHENTICATION, LdapFailures.OWN_PASSWORD + refused.getMessage(), refused);
+                    ResultCode.INAPPROPRIATE_AUTHENTICATION, LdapFailures.BIND_FAILED + refused.getMessage(), refused);
         }
     }
 
-    /// Read each time, so that a new one counts at once.
+    /// Reads the password file on every call, so that a new password takes effect immediately.
     private String password() throws LDAPException {
         try {
             return Files.readString(settings.passwordFile().orElseThrow()).strip();

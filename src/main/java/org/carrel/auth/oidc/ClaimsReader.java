@@ -7,13 +7,13 @@ import org.carrel.config.OidcSettings;
 import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.Subject;
 
-/// Finds a user's name and groups in the claims that the settings name.
+/// Reads a user's name and groups from the configured claims.
 record ClaimsReader(OidcSettings settings) {
-    /// Whether a userinfo request is unnecessary.
+    /// Returns whether all required claims are present, so that no userinfo request is needed.
     boolean isComplete(UserClaims claims) {
         return claims.text(settings.username()).isPresent()
                 && !lacksGroups(claims)
-                && claims.violating(settings.allow()).isEmpty()
+                && claims.findViolation(settings.allow()).isEmpty()
                 // The userinfo response may reveal that the address in the ID token is unverified.
                 && (settings.allow().domains().isEmpty()
                         || claims.text("email_verified").isPresent());
@@ -36,9 +36,9 @@ record ClaimsReader(OidcSettings settings) {
         return new Claims(subject, name, lacksGroups(claims) ? Optional.of(Set.of()) : groups(claims));
     }
 
-    /// For an existing user, so no name is needed.
-    /// @param hasIdToken a refresh need not return one (OpenID Connect Core 1.0, section 12.2); missing groups are
-    ///                   then unknown rather than empty
+    /// Reads the claims after a token refresh. The user already exists, so no name is required.
+    /// @param hasIdToken whether the response had an ID token, which is optional (OpenID Connect Core 1.0, section
+    ///     12.2). Without an ID token, missing groups are treated as unknown rather than empty
     Claims atRefresh(Subject subject, UserClaims claims, boolean hasIdToken) {
         return new Claims(
                 subject, subject.id(), hasIdToken && lacksGroups(claims) ? Optional.of(Set.of()) : groups(claims));
@@ -47,13 +47,14 @@ record ClaimsReader(OidcSettings settings) {
     private Optional<Set<String>> groups(UserClaims claims) {
         return claims.values(settings.groups()).map(names -> {
             Set<String> groups = new HashSet<>();
-            names.forEach(name -> addWithOuter(name, groups));
+            names.forEach(name -> addWithParents(name, groups));
             return groups;
         });
     }
 
-    /// Keycloak names the innermost group only, `/staff/stats`: its members are in `/staff` too.
-    private static void addWithOuter(String group, Set<String> groups) {
+    /// Adds a group and its parent groups. Keycloak sends only the innermost group, such as `/staff/stats`, whose
+    /// members also belong to `/staff`.
+    private static void addWithParents(String group, Set<String> groups) {
         groups.add(group);
         if (!group.startsWith("/")) return;
         for (int end = group.lastIndexOf('/'); end > 0; end = group.lastIndexOf('/', end - 1))

@@ -7,20 +7,20 @@ import java.io.IOException;
 import java.text.ParseException;
 import org.carrel.auth.RedirectProvider;
 
-/// An ID token, small enough for a cookie also when it names hundreds of groups: its two parts of JSON are deflated,
-/// the
-/// signature can't be.
+/// Compresses an ID token so that it fits in a cookie, even if it lists hundreds of groups. The header and the payload
+/// are deflated. The signature is not compressible.
 final class IdTokenHint {
     private IdTokenHint() {}
 
-    /// @return empty when it doesn't fit all the same; then the provider asks who it is that signs out
+    /// Returns the compressed token, or `""` if it is still too long. Without a hint, the provider asks which user
+    /// is signing out.
     static String pack(SignedJWT token) {
         Base64URL[] parts = token.getParsedParts();
         try {
             String hint = deflated(parts[0]) + "." + deflated(parts[1]) + "." + parts[2];
-            return hint.length() <= RedirectProvider.HINT_MOST ? hint : "";
+            return hint.length() <= RedirectProvider.MAX_HINT_LENGTH ? hint : "";
         } catch (IOException impossible) {
-            throw new IllegalStateException(impossible); // in memory
+            throw new IllegalStateException(impossible); // In-memory compression cannot fail.
         }
     }
 
@@ -28,11 +28,13 @@ final class IdTokenHint {
         return Base64URL.encode(DeflateUtils.compress(part.decode()));
     }
 
-    /// @param hint from a cookie: a browser may send what it likes, and little text can be inflated to much
-    /// @throws ParseException when it is none of ours
+    /// Restores a token that `pack` compressed.
+    /// @param hint untrusted text from a cookie. Its length is limited, because a short input can inflate to a
+    ///     large output
+    /// @throws ParseException if the hint is malformed
     static SignedJWT unpack(String hint) throws ParseException {
         String[] parts = hint.split("\\.", -1);
-        if (parts.length != 3 || hint.length() > RedirectProvider.HINT_MOST)
+        if (parts.length != 3 || hint.length() > RedirectProvider.MAX_HINT_LENGTH)
             throw new ParseException("invalid ID token hint", 0);
         return new SignedJWT(inflated(parts[0]), inflated(parts[1]), new Base64URL(parts[2]));
     }

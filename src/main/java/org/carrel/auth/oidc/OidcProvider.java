@@ -38,25 +38,27 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.auth.AccessToken;
 import org.carrel.auth.RedirectProvider;
 import org.carrel.auth.SignInAttempt;
-import org.carrel.auth.oidc.ProviderDiscovery.Read;
+import org.carrel.auth.oidc.ProviderDiscovery.Discovered;
+import org.carrel.base.http.client.OutboundHttp;
 import org.carrel.config.OidcSettings;
 import org.carrel.config.ProviderAddresses;
 import org.carrel.config.ProviderSettings;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.Subject;
-import org.carrel.base.http.client.OutboundHttp;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A provider of OpenID Connect: the code flow with PKCE, and the sign-out by the browser and by the provider itself.
+/// Signs users in at an OpenID Connect provider, using the authorization code flow with PKCE. It supports both sign-out
+/// through the browser and back-channel sign-out by the provider.
 public final class OidcProvider implements RedirectProvider {
     private static final Logger LOG = LoggerFactory.getLogger(OidcProvider.class);
-    /// Entra ID dates a new token five minutes back. The nonce ensures that a token is new.
+    /// This limit allows for Entra ID, which backdates new tokens by five minutes. The nonce ensures that a token
+    /// is new.
     private static final Duration MAX_TOKEN_AGE = Duration.ofMinutes(10);
-    /// Clocks of servers differ; beyond this the user is told.
-    private static final Duration SKEW = Duration.ofSeconds(60);
-    private static final Duration UNTOLD = Duration.ofMinutes(5);
-    private static final Set<String> LATER = Set.of("temporarily_unavailable", "server_error");
+    /// If the provider's clock differs from the local clock by more than this, the user sees an error.
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(60);
+    private static final Duration DEFAULT_ACCESS_TOKEN_LIFETIME = Duration.ofMinutes(5);
+    private static final Set<String> TEMPORARY_ERRORS = Set.of("temporarily_unavailable", "server_error");
 
     private final ProviderSettings settings;
     private final URI portal;
@@ -70,8 +72,8 @@ public final class OidcProvider implements RedirectProvider {
     private final ProviderDiscovery discovery;
     private final TokenEndpoint tokens;
 
-    /// @param portal as browsers reach it
-    /// @param clock  the machine's own, as it is by now: the provider's is compared with it
+    /// @param portal the portal's public URL
+    /// @param clock the machine's current system time, which is compared with the provider's time
     public OidcProvider(ProviderSettings settings, OidcSettings oidc, URI portal, InstantSource clock) {
         this.settings = settings;
         this.portal = portal;
@@ -101,27 +103,28 @@ public final class OidcProvider implements RedirectProvider {
         return portal;
     }
 
-    /// Asks for tokens with a code that was never given: a provider that knows this client refuses the code alone.
+    /// Tests the client credentials by requesting tokens with a made-up authorization code. A provider that accepts
+    /// the client rejects only the code.
     @Override
-    public List<String> faults() {
+    public List<String> findProblems() {
         URI callback = new ProviderAddresses(portal, settings.id()).callback();
         try {
-            tokens.ask(
+            tokens.requestTokens(
                     discovery.read().metadata(),
                     new AuthorizationCodeGrant(new AuthorizationCode(), callback, new CodeVerifier()));
             return List.of();
         } catch (TokenEndpoint.RefusedException refused) {
-            return refused.isOfClient
+            return refused.isClientRejected
                     ? List.of(refused.getMessage() + "; check that `client-id` and `client-secret-file` match the"
                             + " client that is registered at the identity provider")
                     : List.of();
-        } catch (IOException silent) {
-            return List.of(String.valueOf(silent.getMessage()));
+        } catch (IOException failure) {
+            return List.of(String.valueOf(failure.getMessage()));
         }
     }
 
     @Override
-    public URI begin(SignInAttempt attempt) throws IOException {
+    public URI start(SignInAttempt attempt) throws IOException {
         AuthenticationRequest.Builder request = new AuthenticationRequest.Builder(
                         ResponseType.CODE, scopes, client, attempt.callback())
                 .endpointURI(discovery.read().metadata().getAuthorizationEndpointURI())
@@ -129,7 +132,7 @@ public final class OidcProvider implements RedirectProvider {
                 .nonce(new Nonce(attempt.nonce()))
                 .codeChallenge(new CodeVerifier(attempt.verifier()), CodeChallengeMethod.S256);
         oidc.parameters().forEach(request::customParameter);
-        if (attempt.anew()) {
+        if (attempt.forceReauthentication()) {
             request.maxAge(0);
             // Google has no `login` prompt, and sends a refresh token only after `consent`.
             if (!oidc.parameters().getOrDefault("prompt", "").contains("consent")) request.prompt(Prompt.Type.LOGIN);
@@ -142,30 +145,32 @@ public final class OidcProvider implements RedirectProvider {
         try {
             String error = parameters.getOrDefault("error", "");
             if (error.equals("access_denied")) return new Verdict.Declined();
-            if (LATER.contains(error)) return new Verdict.Unreachable(error);
+            if (TEMPORARY_ERRORS.contains(error)) return new Verdict.Unreachable(error);
             if (!error.isEmpty())
                 return new Verdict.Refused(error + ": " + parameters.getOrDefault("error_description", ""));
-            Read provider = discovery.read();
-            Optional<String> other = otherIssuer(provider, parameters);
-            if (other.isPresent()) return new Verdict.Refused(other.get());
-            OIDCTokens told = tokens.ask(
+            Discovered provider = discovery.read();
+            Optional<String> issuerError = checkIssuer(provider, parameters);
+            if (issuerError.isPresent()) return new Verdict.Refused(issuerError.get());
+            OIDCTokens response = tokens.requestTokens(
                     provider.metadata(),
                     new AuthorizationCodeGrant(
                             new AuthorizationCode(parameters.getOrDefault("code", "")),
                             attempt.callback(),
                             new CodeVerifier(attempt.verifier())));
-            return vouched(provider, attempt, told);
+            return validateTokens(provider, attempt, response);
         } catch (TokenEndpoint.RefusedException refused) {
             return new Verdict.Refused(String.valueOf(refused.getMessage()));
-        } catch (IOException silent) {
-            return new Verdict.Unreachable(String.valueOf(silent.getMessage()));
-        } catch (BadJOSEException | JOSEException | java.text.ParseException | IllegalArgumentException unfit) {
-            return new Verdict.Refused(String.valueOf(unfit.getMessage()));
+        } catch (IOException failure) {
+            return new Verdict.Unreachable(String.valueOf(failure.getMessage()));
+        } catch (BadJOSEException | JOSEException | java.text.ParseException | IllegalArgumentException invalid) {
+            return new Verdict.Refused(String.valueOf(invalid.getMessage()));
         }
     }
 
-    /// Another provider's answer, led here by somebody between (RFC 9207).
-    private Optional<String> otherIssuer(Read provider, Map<String, String> parameters) {
+    /// Detects a mix-up attack, in which an attacker redirects another provider's response to this callback (RFC
+    /// 9207).
+    /// @return an error message, or empty if the issuer is acceptable
+    private Optional<String> checkIssuer(Discovered provider, Map<String, String> parameters) {
         String named = parameters.get("iss");
         if (named == null)
             return provider.metadata().supportsAuthorizationResponseIssuerParam()
@@ -176,43 +181,44 @@ public final class OidcProvider implements RedirectProvider {
                 : Optional.of("the response is from an unexpected issuer: " + named);
     }
 
-    private Verdict vouched(Read provider, SignInAttempt attempt, OIDCTokens told)
+    private Verdict validateTokens(Discovered provider, SignInAttempt attempt, OIDCTokens response)
             throws IOException, BadJOSEException, JOSEException, java.text.ParseException {
-        if (!(told.getIDToken() instanceof SignedJWT idToken))
+        if (!(response.getIDToken() instanceof SignedJWT idToken))
             return new Verdict.Refused("the ID token is missing or not signed");
         JWTClaimsSet claims = idToken.getJWTClaimsSet();
-        Instant ours = clock.instant();
-        Instant theirs =
-                Optional.ofNullable(claims.getIssueTime()).map(Date::toInstant).orElse(ours);
-        if (clocksDiffer(claims, theirs, ours)) return new Verdict.ClocksDiffer(theirs, ours);
+        Instant localTime = clock.instant();
+        Instant providerTime =
+                Optional.ofNullable(claims.getIssueTime()).map(Date::toInstant).orElse(localTime);
+        if (clocksDiffer(claims, providerTime, localTime)) return new Verdict.ClocksDiffer(providerTime, localTime);
         validator(provider).validate(idToken, new Nonce(attempt.nonce()));
-        // the SDK checks the audience only
-        String asker = claims.getStringClaim("azp");
-        if (asker != null && !asker.equals(client.getValue()))
-            return new Verdict.Refused("the ID token was issued for a different client: " + asker);
-        UserClaims all = all(provider, told, claims.getSubject(), claims.getClaims());
-        Optional<String> violating = all.violating(oidc.allow());
+        // The SDK checks the audience, but not the authorized party.
+        String authorizedParty = claims.getStringClaim("azp");
+        if (authorizedParty != null && !authorizedParty.equals(client.getValue()))
+            return new Verdict.Refused("the ID token was issued for a different client: " + authorizedParty);
+        UserClaims all = collectClaims(provider, response, claims.getSubject(), claims.getClaims());
+        Optional<String> violating = all.findViolation(oidc.allow());
         if (violating.isPresent()) return new Verdict.NotAllowed(notAllowed(violating.get()));
-        Verdict.Vouched vouched = new Verdict.Vouched(
+        Verdict.Authenticated vouched = new Verdict.Authenticated(
                 reader.atSignIn(new Subject(settings.id(), claims.getSubject()), all),
                 Optional.ofNullable(claims.getStringClaim("sid")),
                 IdTokenHint.pack(idToken),
-                Optional.ofNullable(told.getRefreshToken()).map(RefreshToken::getValue));
-        logGapsOnce(all, vouched);
-        return attempt.anew() ? reauthenticated(attempt, claims, vouched) : vouched;
+                Optional.ofNullable(response.getRefreshToken()).map(RefreshToken::getValue));
+        warnOnceAboutMissingData(all, vouched);
+        return attempt.forceReauthentication() ? checkReauthentication(attempt, claims, vouched) : vouched;
     }
 
     private static boolean clocksDiffer(JWTClaimsSet claims, Instant issued, Instant now) {
         Date expires = claims.getExpirationTime();
-        boolean hasExpired = expires != null && expires.toInstant().isBefore(now.minus(SKEW));
-        return issued.isAfter(now.plus(SKEW)) || issued.isBefore(now.minus(hasExpired ? SKEW : MAX_TOKEN_AGE));
+        boolean hasExpired = expires != null && expires.toInstant().isBefore(now.minus(MAX_CLOCK_SKEW));
+        return issued.isAfter(now.plus(MAX_CLOCK_SKEW))
+                || issued.isBefore(now.minus(hasExpired ? MAX_CLOCK_SKEW : MAX_TOKEN_AGE));
     }
 
-    private Verdict reauthenticated(SignInAttempt attempt, JWTClaimsSet claims, Verdict.Vouched vouched)
+    private Verdict checkReauthentication(SignInAttempt attempt, JWTClaimsSet claims, Verdict.Authenticated vouched)
             throws java.text.ParseException {
         Date time = claims.getDateClaim("auth_time");
         if (time == null) return new Verdict.Unconfirmed(Optional.of(vouched).filter(_ -> oidc.confirmBySignIn()));
-        return time.toInstant().isBefore(attempt.began().minus(SKEW))
+        return time.toInstant().isBefore(attempt.startedAt().minus(MAX_CLOCK_SKEW))
                 ? new Verdict.Refused("the identity provider did not re-authenticate the user, or its clock is behind")
                 : vouched;
     }
@@ -221,10 +227,10 @@ public final class OidcProvider implements RedirectProvider {
         return "the claim `" + claim + "` is missing, unverified, or not listed in the `allow` setting";
     }
 
-    private void logGapsOnce(UserClaims claims, Verdict.Vouched vouched) {
+    private void warnOnceAboutMissingData(UserClaims claims, Verdict.Authenticated vouched) {
         if (vouched.refreshToken().isEmpty() && logged.add("refresh token"))
             LOG.warn("identity provider sent no refresh token, so disabled users cannot be detected provider={}", id());
-        if (!settings.groups().theirs().isEmpty() && reader.lacksGroups(claims) && logged.add("groups"))
+        if (!settings.groups().providerGroups().isEmpty() && reader.lacksGroups(claims) && logged.add("groups"))
             LOG.warn(
                     "identity provider sent no groups for a user; check `groups-from` provider={} expected={} received={}",
                     id(),
@@ -232,18 +238,20 @@ public final class OidcProvider implements RedirectProvider {
                     claims.all().keySet());
     }
 
-    private IDTokenValidator validator(Read provider) {
+    private IDTokenValidator validator(Discovered provider) {
         IDTokenValidator validator = new IDTokenValidator(issuer, client, provider.keys(), null);
-        validator.setMaxClockSkew((int) SKEW.toSeconds());
+        validator.setMaxClockSkew((int) MAX_CLOCK_SKEW.toSeconds());
         return validator;
     }
 
-    /// @param inIdToken what needn't be asked for
-    private UserClaims all(Read provider, OIDCTokens told, String subject, Map<String, Object> inIdToken)
+    /// Returns the ID token's claims. If they are incomplete, the claims from the userinfo endpoint are added.
+    private UserClaims collectClaims(
+            Discovered provider, OIDCTokens response, String subject, Map<String, Object> idTokenClaims)
             throws IOException {
-        Map<String, Object> all = new HashMap<>(inIdToken);
-        if (!reader.isComplete(new UserClaims(inIdToken)))
-            tokens.userInfo(provider.metadata(), told.getAccessToken(), subject).forEach(all::putIfAbsent);
+        Map<String, Object> all = new HashMap<>(idTokenClaims);
+        if (!reader.isComplete(new UserClaims(idTokenClaims)))
+            tokens.userInfo(provider.metadata(), response.getAccessToken(), subject)
+                    .forEach(all::putIfAbsent);
         return new UserClaims(all);
     }
 
@@ -251,27 +259,27 @@ public final class OidcProvider implements RedirectProvider {
     public Status find(Subject subject, Optional<String> refreshToken) {
         if (refreshToken.isEmpty()) return new Status.Unknown();
         try {
-            Read provider = discovery.read();
+            Discovered provider = discovery.read();
             RefreshToken token = new RefreshToken(refreshToken.get());
-            OIDCTokens told = tokens.ask(provider.metadata(), new RefreshTokenGrant(token));
+            OIDCTokens response = tokens.requestTokens(provider.metadata(), new RefreshTokenGrant(token));
             Map<String, Object> claims = Map.of();
-            if (told.getIDToken() instanceof SignedJWT idToken) {
+            if (response.getIDToken() instanceof SignedJWT idToken) {
                 validator(provider).validate(idToken, null);
                 claims = idToken.getJWTClaimsSet().getClaims();
                 if (!subject.id().equals(claims.get("sub")))
                     throw new BadJOSEException("the ID token is for a different user");
             }
-            RefreshToken next = told.getRefreshToken() == null ? token : told.getRefreshToken();
-            UserClaims all = all(provider, told, subject.id(), claims);
+            RefreshToken next = response.getRefreshToken() == null ? token : response.getRefreshToken();
+            UserClaims all = collectClaims(provider, response, subject.id(), claims);
             // Without an ID token, a missing claim says nothing about the user.
             boolean hasIdToken = !claims.isEmpty();
-            Optional<String> violating = all.violating(oidc.allow())
+            Optional<String> violating = all.findViolation(oidc.allow())
                     .filter(claim -> hasIdToken || all.values(claim).isPresent());
             if (violating.isPresent()) return new Status.Disabled(notAllowed(violating.get()));
             return new Status.Active(
                     reader.atRefresh(subject, all, hasIdToken),
                     Optional.of(next.getValue()),
-                    oidc.sessionTokens() ? accessToken(told.getAccessToken()) : Optional.empty());
+                    oidc.sessionTokens() ? accessToken(response.getAccessToken()) : Optional.empty());
         } catch (TokenEndpoint.RefusedException refused) {
             return RefreshErrors.statusOf(refused, oidc.isOffline());
         } catch (IOException
@@ -284,27 +292,28 @@ public final class OidcProvider implements RedirectProvider {
     }
 
     private static Optional<AccessToken> accessToken(com.nimbusds.oauth2.sdk.token.AccessToken given) {
-        if (given.getValue().length() > AccessToken.MOST) return Optional.empty();
-        // a provider that doesn't say how long it holds is asked again soon
-        Duration life = given.getLifetime() > 0 ? Duration.ofSeconds(given.getLifetime()) : UNTOLD;
-        return Optional.of(new AccessToken(given.getValue(), life));
+        if (given.getValue().length() > AccessToken.MAX_LENGTH) return Optional.empty();
+        // If the provider reports no lifetime, assume a short one so that the token is refreshed soon.
+        Duration lifetime =
+                given.getLifetime() > 0 ? Duration.ofSeconds(given.getLifetime()) : DEFAULT_ACCESS_TOKEN_LIFETIME;
+        return Optional.of(new AccessToken(given.getValue(), lifetime));
     }
 
     @Override
-    public Optional<URI> signOut(String hint, URI back) throws IOException {
-        URI place = discovery.read().metadata().getEndSessionEndpointURI();
-        if (place == null) return Optional.empty();
+    public Optional<URI> signOut(String hint, URI returnUrl) throws IOException {
+        URI endpoint = discovery.read().metadata().getEndSessionEndpointURI();
+        if (endpoint == null) return Optional.empty();
         SignedJWT idToken = null;
         try {
             if (!hint.isEmpty()) idToken = IdTokenHint.unpack(hint);
         } catch (java.text.ParseException damaged) {
-            // the provider asks who it is
+            // Without a hint, the provider asks which user is signing out.
         }
-        return Optional.of(new LogoutRequest(place, idToken, null, client, back, null, null).toURI());
+        return Optional.of(new LogoutRequest(endpoint, idToken, null, client, returnUrl, null, null).toURI());
     }
 
     @Override
-    public String endedSession(String logoutToken) throws IOException {
+    public String verifyLogoutToken(String logoutToken) throws IOException {
         try {
             LogoutTokenClaimsSet claims = new LogoutTokenValidator(
                             issuer, client, false, discovery.read().keys(), null)
@@ -313,8 +322,8 @@ public final class OidcProvider implements RedirectProvider {
                 throw new IOException("the logout token has no session ID; set"
                         + " `backchannel_logout_session_required` at the identity provider");
             return claims.getSessionID().getValue();
-        } catch (BadJOSEException | JOSEException | java.text.ParseException unfit) {
-            throw new IOException(unfit.getMessage(), unfit);
+        } catch (BadJOSEException | JOSEException | java.text.ParseException invalid) {
+            throw new IOException(invalid.getMessage(), invalid);
         }
     }
 }

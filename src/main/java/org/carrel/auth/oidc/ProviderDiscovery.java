@@ -19,11 +19,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// What a provider says of itself (OpenID Connect Discovery 1.0), read when it is first needed and every hour.
+/// Fetches a provider's metadata (OpenID Connect Discovery 1.0) on first use, and caches it for one hour.
 final class ProviderDiscovery {
-    private static final Duration KEPT = Duration.ofHours(1);
-    /// Signatures with a key of the provider's own. Never `none`, and never one by the client's secret, which is no
-    /// secret in a public client.
+    private static final Duration CACHE_LIFETIME = Duration.ofHours(1);
+    /// Only asymmetric signatures are accepted. This excludes `none`, and also HMAC with the client secret, which a
+    /// public client cannot keep secret.
     private static final Set<JWSAlgorithm> ALGORITHMS = Set.of(
             JWSAlgorithm.RS256,
             JWSAlgorithm.RS384,
@@ -38,7 +38,7 @@ final class ProviderDiscovery {
     private final Issuer issuer;
     private final ProviderHttp http;
     private final InstantSource clock;
-    private volatile Optional<Read> read = Optional.empty();
+    private volatile Optional<Discovered> read = Optional.empty();
 
     ProviderDiscovery(Issuer issuer, ProviderHttp http, InstantSource clock) {
         this.issuer = issuer;
@@ -46,33 +46,34 @@ final class ProviderDiscovery {
         this.clock = clock;
     }
 
-    /// @param keys with which it signs; one that isn't known yet is looked for again
-    record Read(OIDCProviderMetadata metadata, JWSKeySelector<SecurityContext> keys, Instant since) {}
+    /// @param keys the provider's signing keys, which are fetched again when a token uses an unknown key
+    record Discovered(OIDCProviderMetadata metadata, JWSKeySelector<SecurityContext> keys, Instant fetchedAt) {}
 
-    /// @throws IOException when it doesn't answer, or names another issuer
-    Read read() throws IOException {
-        Optional<Read> known = read;
+    /// @throws IOException if no metadata is cached, and the provider does not respond or reports a different
+    ///     issuer
+    Discovered read() throws IOException {
+        Optional<Discovered> known = read;
         Instant now = clock.instant();
-        if (known.isPresent() && now.isBefore(known.get().since().plus(KEPT))) return known.get();
+        if (known.isPresent() && now.isBefore(known.get().fetchedAt().plus(CACHE_LIFETIME))) return known.get();
         try {
-            Read fresh = fresh(known, now);
+            Discovered fresh = fetch(known, now);
             read = Optional.of(fresh);
             return fresh;
-        } catch (IOException silent) {
+        } catch (IOException failure) {
             if (known.isPresent()) return known.get();
-            throw silent;
+            throw failure;
         }
     }
 
-    private Read fresh(Optional<Read> known, Instant now) throws IOException {
-        HTTPResponse answer =
+    private Discovered fetch(Optional<Discovered> known, Instant now) throws IOException {
+        HTTPResponse response =
                 new OIDCProviderConfigurationRequest(issuer).toHTTPRequest().send(http);
         try {
-            answer.ensureStatusCode(200);
-            if (String.valueOf(answer.getBodyAsJSONObject().get("issuer")).contains("{tenantid}"))
+            response.ensureStatusCode(200);
+            if (String.valueOf(response.getBodyAsJSONObject().get("issuer")).contains("{tenantid}"))
                 throw new IOException(issuer + " is shared by all Entra ID tenants; set `issuer` to your tenant's own"
                         + " issuer, https://login.microsoftonline.com/TENANT-ID/v2.0");
-            OIDCProviderMetadata metadata = OIDCProviderMetadata.parse(answer.getBodyAsJSONObject());
+            OIDCProviderMetadata metadata = OIDCProviderMetadata.parse(response.getBodyAsJSONObject());
             if (!metadata.getIssuer().equals(issuer))
                 throw new IOException("the identity provider reports its issuer as " + metadata.getIssuer()
                         + "; if this is the correct provider, set `issuer` to exactly that value");
@@ -84,12 +85,12 @@ final class ProviderDiscovery {
                         + "; select an RSA or EC signing key at the identity provider");
             boolean sameKeys = known.filter(it -> it.metadata().getJWKSetURI().equals(metadata.getJWKSetURI()))
                     .isPresent();
-            return new Read(metadata, sameKeys ? known.get().keys() : keys(metadata), now);
-        } catch (ParseException unfit) {
+            return new Discovered(metadata, sameKeys ? known.get().keys() : keys(metadata), now);
+        } catch (ParseException invalid) {
             throw new IOException(
-                    issuer + " is not an OpenID Connect provider (" + unfit.getMessage()
+                    issuer + " is not an OpenID Connect provider (" + invalid.getMessage()
                             + "); set `issuer` to the issuer URL from your provider's documentation",
-                    unfit);
+                    invalid);
         }
     }
 
@@ -97,7 +98,7 @@ final class ProviderDiscovery {
         JWKSource<SecurityContext> source = JWKSourceBuilder.create(
                         metadata.getJWKSetURI().toURL(), http)
                 .refreshAheadCache(false)
-                .outageTolerant(KEPT.toMillis())
+                .outageTolerant(CACHE_LIFETIME.toMillis())
                 .build();
         return new JWSVerificationKeySelector<>(ALGORITHMS, source);
     }

@@ -17,27 +17,27 @@ import org.carrel.base.http.client.OutboundHttp;
 record ProviderHttp(OutboundHttp http) implements HTTPRequestSender, ResourceRetriever {
 
     @Override
-    public HTTPResponse send(ReadOnlyHTTPRequest asked) throws IOException {
-        String body = asked.getBody();
-        HttpRequest.Builder request = HttpRequest.newBuilder(asked.getURI())
+    public HTTPResponse send(ReadOnlyHTTPRequest sdkRequest) throws IOException {
+        String body = sdkRequest.getBody();
+        HttpRequest.Builder request = HttpRequest.newBuilder(sdkRequest.getURI())
                 .method(
-                        asked.getMethod().name(),
+                        sdkRequest.getMethod().name(),
                         body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
-        asked.getHeaderMap().forEach((name, values) -> values.forEach(value -> request.header(name, value)));
-        HttpResponse<String> answer = http.send(request.build());
-        HTTPResponse told = new HTTPResponse(answer.statusCode());
-        answer.headers().map().forEach((name, values) -> told.setHeader(name, values.toArray(String[]::new)));
-        told.setBody(answer.body());
-        return told;
+        sdkRequest.getHeaderMap().forEach((name, values) -> values.forEach(value -> request.header(name, value)));
+        HttpResponse<String> response = http.send(request.build());
+        HTTPResponse sdkResponse = new HTTPResponse(response.statusCode());
+        response.headers().map().forEach((name, values) -> sdkResponse.setHeader(name, values.toArray(String[]::new)));
+        sdkResponse.setBody(response.body());
+        return sdkResponse;
     }
 
     @Override
     public Resource retrieveResource(URL address) throws IOException {
-        HttpResponse<String> answer =
+        HttpResponse<String> response =
                 http.send(HttpRequest.newBuilder(URI.create(address.toString())).build());
-        if (answer.statusCode() != 200)
-            throw new IOException(address + " responded with status " + answer.statusCode());
+        if (response.statusCode() != 200)
+            throw new IOException(address + " responded with status " + response.statusCode());
         return new Resource(
-                answer.body(), answer.headers().firstValue("Content-Type").orElse(null));
+                response.body(), response.headers().firstValue("Content-Type").orElse(null));
     }
 }

@@ -29,7 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/// What is asked without the browser: tokens, and what they tell of their user.
+/// Calls a provider's token and userinfo endpoints directly, without the browser.
 final class TokenEndpoint {
     private final ClientID client;
     private final Optional<Path> secretFile;
@@ -41,51 +41,53 @@ final class TokenEndpoint {
         this.http = http;
     }
 
-    /// Trying again won't help: the provider said no, or couldn't be asked as the settings have it.
+    /// Thrown if the provider rejects the request or the client is misconfigured. Retrying does not help.
     static final class RefusedException extends IOException {
         private static final long serialVersionUID = 1;
 
         /// The OAuth error code, or `""` if the response had none.
         final String code;
-        /// whoever asks for whatever is refused: the id or the secret is wrong
-        final boolean isOfClient;
+        /// True if the client ID or secret is wrong, so that every request will be rejected.
+        final boolean isClientRejected;
 
-        /// @param why the client can't prove who it is
-        private RefusedException(String why) {
-            super(why);
+        /// @param reason explains why the client cannot authenticate
+        private RefusedException(String reason) {
+            super(reason);
             code = "";
-            isOfClient = true;
+            isClientRejected = true;
         }
 
         private RefusedException(ErrorObject error) {
             super(Objects.toString(error.getCode(), "status " + error.getHTTPStatusCode())
                     + (error.getDescription() == null ? "" : ": " + error.getDescription()));
             code = Objects.toString(error.getCode(), "");
-            isOfClient = OAuth2Error.INVALID_CLIENT.equals(error) || OAuth2Error.UNAUTHORIZED_CLIENT.equals(error);
+            isClientRejected =
+                    OAuth2Error.INVALID_CLIENT.equals(error) || OAuth2Error.UNAUTHORIZED_CLIENT.equals(error);
         }
     }
 
-    OIDCTokens ask(OIDCProviderMetadata provider, AuthorizationGrant grant) throws IOException {
+    OIDCTokens requestTokens(OIDCProviderMetadata provider, AuthorizationGrant grant) throws IOException {
         TokenRequest request = secretFile.isPresent()
-                ? new TokenRequest.Builder(provider.getTokenEndpointURI(), proof(provider, secretFile.get()), grant)
+                ? new TokenRequest.Builder(
+                                provider.getTokenEndpointURI(), clientAuthentication(provider, secretFile.get()), grant)
                         .build()
                 : new TokenRequest.Builder(provider.getTokenEndpointURI(), client, grant).build();
-        HTTPResponse answer = request.toHTTPRequest().send(http);
+        HTTPResponse response = request.toHTTPRequest().send(http);
         try {
-            TokenResponse told = OIDCTokenResponseParser.parse(answer);
-            if (!told.indicatesSuccess())
-                throw new RefusedException(told.toErrorResponse().getErrorObject());
-            return ((OIDCTokenResponse) told.toSuccessResponse()).getOIDCTokens();
-        } catch (ParseException unfit) {
+            TokenResponse parsed = OIDCTokenResponseParser.parse(response);
+            if (!parsed.indicatesSuccess())
+                throw new RefusedException(parsed.toErrorResponse().getErrorObject());
+            return ((OIDCTokenResponse) parsed.toSuccessResponse()).getOIDCTokens();
+        } catch (ParseException invalid) {
             throw new IOException(
-                    provider.getTokenEndpointURI() + " responded with status " + answer.getStatusCode()
+                    provider.getTokenEndpointURI() + " responded with status " + response.getStatusCode()
                             + " and no token",
-                    unfit);
+                    invalid);
         }
     }
 
-    /// The secret is read each time: it may be renewed while Carrel runs.
-    private ClientAuthentication proof(OIDCProviderMetadata provider, Path file) throws IOException {
+    /// Reads the client secret on every call, because the secret may be rotated while Carrel is running.
+    private ClientAuthentication clientAuthentication(OIDCProviderMetadata provider, Path file) throws IOException {
         Secret secret;
         try {
             secret = new Secret(Files.readString(file).strip());
@@ -97,31 +99,32 @@ final class TokenEndpoint {
         return basic ? new ClientSecretBasic(client, secret) : new ClientSecretPost(client, secret);
     }
 
-    /// @param subject whose it must be
-    /// @return nothing if the provider has no userinfo endpoint, or if the token is for another API
+    /// Fetches the user's claims from the userinfo endpoint.
+    /// @param subject the subject that the response must have
+    /// @return an empty map if the provider has no userinfo endpoint, or if the token is for another API
     Map<String, Object> userInfo(OIDCProviderMetadata provider, AccessToken access, String subject) throws IOException {
         if (provider.getUserInfoEndpointURI() == null) return Map.of();
-        HTTPResponse answer = new UserInfoRequest(provider.getUserInfoEndpointURI(), access)
+        HTTPResponse response = new UserInfoRequest(provider.getUserInfoEndpointURI(), access)
                 .toHTTPRequest()
                 .send(http);
         // Entra ID's endpoint is part of Microsoft Graph, which refuses access tokens for other APIs.
-        if (answer.getStatusCode() == 401 && String.valueOf(answer.getBody()).contains("InvalidAuthenticationToken"))
-            return Map.of();
+        if (response.getStatusCode() == 401
+                && String.valueOf(response.getBody()).contains("InvalidAuthenticationToken")) return Map.of();
         try {
-            UserInfoResponse told = UserInfoResponse.parse(answer);
-            if (!told.indicatesSuccess())
+            UserInfoResponse parsed = UserInfoResponse.parse(response);
+            if (!parsed.indicatesSuccess())
                 throw new IOException(
-                        provider.getUserInfoEndpointURI() + " responded with status " + answer.getStatusCode());
-            UserInfo info = told.toSuccessResponse().getUserInfo();
+                        provider.getUserInfoEndpointURI() + " responded with status " + response.getStatusCode());
+            UserInfo info = parsed.toSuccessResponse().getUserInfo();
             if (info == null)
                 throw new IOException("signed userinfo responses are not supported; configure the"
                         + " identity provider to include groups in the ID token");
             if (!info.getSubject().getValue().equals(subject))
                 throw new IOException("the userinfo response is for a different user");
             return info.toJSONObject();
-        } catch (ParseException unfit) {
+        } catch (ParseException invalid) {
             throw new IOException(
-                    provider.getUserInfoEndpointURI() + " responded with status " + answer.getStatusCode(), unfit);
+                    provider.getUserInfoEndpointURI() + " responded with status " + response.getStatusCode(), invalid);
         }
     }
 }

@@ -9,9 +9,9 @@ import org.carrel.config.AllowRule;
 
 /// The claims of an ID token, together with those of a userinfo response.
 record UserClaims(Map<String, Object> all) {
-    /// @param name a dot leads into a nested object, unless it is part of a name, as in Auth0's
-    ///             `https://lab.example/roles`
-    /// @return empty if the claim is missing
+    /// Returns the values of a claim, or empty if the claim is missing.
+    /// @param name the claim's name. A dot selects a field of a nested object, unless the dot is part of a name
+    ///     such as Auth0's `https://lab.example/roles`
     Optional<List<String>> values(String name) {
         return find(all, name)
                 .map(value -> (value instanceof Collection<?> several ? several : List.of(value))
@@ -29,18 +29,20 @@ record UserClaims(Map<String, Object> all) {
                 .filter(it -> !it.isEmpty());
     }
 
-    /// Entra ID and other providers whose administrators assign the addresses send no `email_verified`.
+    /// Returns the email address unless it is marked as unverified. Providers whose administrators assign the
+    /// addresses, such as Entra ID, send no `email_verified` claim.
     Optional<String> trustedEmail() {
         return text("email").filter(_ -> text("email_verified").orElse("true").equalsIgnoreCase("true"));
     }
 
-    /// Entra ID only refers to a claim that has too many values (OpenID Connect Core 1.0, section 5.6.2).
+    /// Returns whether the provider sent a reference instead of the claim (OpenID Connect Core 1.0, section 5.6.2).
+    /// Entra ID does this if a claim has too many values.
     boolean isWithheld(String name) {
         return values("_claim_names." + name).isPresent();
     }
 
-    /// @return the first claim that does not meet the rule
-    Optional<String> violating(AllowRule rule) {
+    /// Returns the name of the first claim that violates the rule.
+    Optional<String> findViolation(AllowRule rule) {
         boolean isInDomain = trustedEmail()
                 .map(email -> email.toLowerCase(Locale.ROOT))
                 .filter(email -> rule.domains().stream().anyMatch(domain -> email.endsWith("@" + domain)))

@@ -13,18 +13,21 @@ import java.lang.invoke.MethodHandle;
 import java.time.Duration;
 import java.util.Optional;
 
-/// The functions of libpam that say who somebody is. Platform threads only: modules take as long as they like.
-/// Sources: pam_start(3), pam_authenticate(3), pam_acct_mgmt(3), pam_set_item(3); the numbers stand in `_pam_types.h`.
-@SuppressWarnings("restricted") // native calls are what this class is for
+/// Calls the authentication functions of libpam. Use this class only on platform threads, because a PAM module can
+/// block indefinitely.
+///
+/// Sources: pam_start(3), pam_authenticate(3), pam_acct_mgmt(3) and pam_set_item(3). The constants are from
+/// `_pam_types.h`.
+@SuppressWarnings("restricted") // This class exists to make native calls.
 final class LibPam {
     static final int SUCCESS = 0;
 
     private static final int TTY = 3;
     private static final int FAIL_DELAY = 10;
-    /// PAM_SILENT and PAM_DISALLOW_NULL_AUTHTOK
+    /// Combines PAM_SILENT and PAM_DISALLOW_NULL_AUTHTOK.
     private static final int FLAGS = 0x8000 | 1;
-    /// more than any of its sentences has
-    private static final int WORDS_BYTES = 512;
+    /// Every message from pam_strerror is shorter than this.
+    private static final int MAX_MESSAGE_BYTES = 512;
 
     private static final Linker LINKER = Linker.nativeLinker();
     private static final SymbolLookup LIBRARY = SymbolLookup.libraryLookup("libpam.so.0", Arena.global());
@@ -38,27 +41,30 @@ final class LibPam {
 
     private LibPam() {}
 
-    /// @param proven the password was right, or wasn't asked for, and `code` is about the account
-    /// @param delay  to be waited for before anybody hears of it, against guessers
-    record Said(boolean proven, int code, String words, Duration delay) {}
+    /// @param authenticated true if the password was correct or was not checked. In that case, `code` is the result
+    ///     of the account check
+    /// @param delay how long to wait before reporting the result, to slow down password guessing
+    record Result(boolean authenticated, int code, String message, Duration delay) {}
 
-    /// @param password empty: only whether the account is open
-    static Said ask(PamService service, String account, Optional<String> password) {
+    /// Checks the password and the account.
+    /// @param password the password, or empty to check only that the account is active
+    static Result check(PamService service, String account, Optional<String> password) {
         try (Arena arena = Arena.ofConfined()) {
             PamConversation conversation = new PamConversation(arena, password.orElse(""));
-            MemorySegment begun = arena.allocate(ADDRESS);
-            int code = start(arena, service, account, conversation.function(), begun);
-            if (code != SUCCESS) return new Said(false, code, words(code), Duration.ZERO);
-            MemorySegment handle = begun.get(ADDRESS, 0);
+            MemorySegment handlePointer = arena.allocate(ADDRESS);
+            int code = start(arena, service, account, conversation.function(), handlePointer);
+            if (code != SUCCESS) return new Result(false, code, message(code), Duration.ZERO);
+            MemorySegment handle = handlePointer.get(ADDRESS, 0);
             try {
-                // some modules want one; sshd and cron give theirs such a name, too
-                int named = (int) SET_ITEM.invokeExact(handle, TTY, arena.allocateFrom(service.name()));
-                int waits = (int) SET_ITEM.invokeExact(handle, FAIL_DELAY, conversation.delayFunction());
-                if (named != SUCCESS || waits != SUCCESS) throw new IllegalStateException("libpam is out of memory");
+                // Some modules require a terminal name. sshd and cron also pass a placeholder.
+                int ttyResult = (int) SET_ITEM.invokeExact(handle, TTY, arena.allocateFrom(service.name()));
+                int delayResult = (int) SET_ITEM.invokeExact(handle, FAIL_DELAY, conversation.delayFunction());
+                if (ttyResult != SUCCESS || delayResult != SUCCESS)
+                    throw new IllegalStateException("libpam is out of memory");
                 if (password.isPresent()) code = (int) AUTHENTICATE.invokeExact(handle, FLAGS);
-                boolean proven = code == SUCCESS;
-                if (proven) code = (int) ACCT_MGMT.invokeExact(handle, FLAGS);
-                return new Said(proven, code, words(code), conversation.delay());
+                boolean authenticated = code == SUCCESS;
+                if (authenticated) code = (int) ACCT_MGMT.invokeExact(handle, FLAGS);
+                return new Result(authenticated, code, message(code), conversation.delay());
             } finally {
                 int ignored = (int) END.invokeExact(handle, code);
             }
@@ -70,24 +76,24 @@ final class LibPam {
     }
 
     private static int start(
-            Arena arena, PamService service, String account, MemorySegment conversation, MemorySegment begun)
+            Arena arena, PamService service, String account, MemorySegment conversation, MemorySegment handlePointer)
             throws Throwable {
         MemorySegment name = arena.allocateFrom(service.name());
         MemorySegment user = arena.allocateFrom(account);
-        if (service.directory().isEmpty()) return (int) START.invokeExact(name, user, conversation, begun);
-        // not among the others: Linux-PAM has it since 1.4
+        if (service.directory().isEmpty()) return (int) START.invokeExact(name, user, conversation, handlePointer);
+        // This function is looked up only when needed, because Linux-PAM versions before 1.4 lack it.
         return (int) handle("pam_start_confdir", ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS)
                 .invokeExact(
                         name,
                         user,
                         conversation,
                         arena.allocateFrom(service.directory().get().toString()),
-                        begun);
+                        handlePointer);
     }
 
-    private static String words(int code) throws Throwable {
-        MemorySegment words = (MemorySegment) STRERROR.invokeExact(MemorySegment.NULL, code);
-        return words.reinterpret(WORDS_BYTES).getString(0);
+    private static String message(int code) throws Throwable {
+        MemorySegment message = (MemorySegment) STRERROR.invokeExact(MemorySegment.NULL, code);
+        return message.reinterpret(MAX_MESSAGE_BYTES).getString(0);
     }
 
     private static MethodHandle handle(String name, MemoryLayout... parameters) {

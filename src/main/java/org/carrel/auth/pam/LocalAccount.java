@@ -15,49 +15,55 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/// An account as the machine's name services know it (files, SSSD, …), with the names of its groups. Platform
-/// threads only. Sources: getpwnam_r(3), getgrouplist(3), getgrgid_r(3); of `struct passwd` with glibc on 64 bits the
-/// name is at 0, the uid at 16, the gid at 20; of `struct group` the name is at 0.
-/// @param name as they spell it
-/// @param uid  unsigned
+/// An account and its group names, as reported by the machine's name services (such as files or SSSD). Look up accounts
+/// only on platform threads.
+///
+/// With 64-bit glibc, `struct passwd` has the name at offset 0, the UID at 16 and the GID at 20. `struct group` has the
+/// name at offset 0. Sources: getpwnam_r(3), getgrouplist(3) and getgrgid_r(3).
+/// @param name the name as the name service spells it
+/// @param uid the UID, as an unsigned value
 @SuppressWarnings("restricted")
 record LocalAccount(String name, int uid, Set<String> groups) {
-    /// below are those of the system
-    private static final int LEAST_UID = 1_000;
-    /// what the kernel calls whom it can't name
+    /// Lower UIDs belong to system accounts.
+    private static final int MIN_UID = 1_000;
+    /// The overflow UID, which the kernel reports for unmapped users.
     private static final int NOBODY = 65_534;
 
-    private static final int GROUPS_MOST = 4_096;
-    /// more than either structure takes
+    private static final int MAX_GROUPS = 4_096;
+    /// This size is enough for both `struct passwd` and `struct group`.
     private static final int ENTRY_BYTES = 128;
-    private static final int UID_AT = 16;
-    private static final int GID_AT = 20;
-    /// A group's entry holds all its members.
-    private static final long TEXT_MOST = 16 << 20;
+    private static final int UID_OFFSET = 16;
+    private static final int GID_OFFSET = 20;
+    /// The limit is large because a group's entry lists all its members.
+    private static final long MAX_BUFFER_BYTES = 16 << 20;
 
     private static final int ERANGE = 34;
-    /// What these functions return where there is no such entry: 0, ENOENT, ESRCH, EBADF or EPERM.
+    /// The codes that the lookup functions can return if an entry does not exist: 0, ENOENT, ESRCH, EBADF and
+    /// EPERM.
     private static final Set<Integer> NOT_FOUND = Set.of(0, 2, 3, 9, 1);
 
     private static final MethodHandle GETPWNAM = handle("getpwnam_r", ADDRESS, ADDRESS, ADDRESS, JAVA_LONG, ADDRESS);
     private static final MethodHandle GETGRGID = handle("getgrgid_r", JAVA_INT, ADDRESS, ADDRESS, JAVA_LONG, ADDRESS);
     private static final MethodHandle GETGROUPLIST = handle("getgrouplist", ADDRESS, JAVA_INT, ADDRESS, ADDRESS);
 
-    boolean isPersons() {
-        return Integer.compareUnsigned(uid, LEAST_UID) >= 0 && uid != NOBODY;
+    boolean isRegularUser() {
+        return Integer.compareUnsigned(uid, MIN_UID) >= 0 && uid != NOBODY;
     }
 
-    /// @throws IOException when the name services don't answer, which isn't to know nobody of that name
-    static Optional<LocalAccount> named(String name) throws IOException {
+    /// Returns the account, or empty if it does not exist.
+    /// @throws IOException if the name services fail, in which case the account may still exist
+    static Optional<LocalAccount> findByName(String name) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment entry = arena.allocate(ENTRY_BYTES, 8);
-            MemorySegment asked = arena.allocateFrom(name);
-            boolean found = find(
-                    arena, (text, result) -> (int) GETPWNAM.invokeExact(asked, entry, text, text.byteSize(), result));
+            MemorySegment nativeName = arena.allocateFrom(name);
+            boolean found = find(arena, (buffer, result) ->
+                    (int) GETPWNAM.invokeExact(nativeName, entry, buffer, buffer.byteSize(), result));
             if (!found) return Optional.empty();
-            String own = text(entry);
-            return Optional.of(
-                    new LocalAccount(own, entry.get(JAVA_INT, UID_AT), groups(own, entry.get(JAVA_INT, GID_AT))));
+            String canonicalName = readName(entry);
+            return Optional.of(new LocalAccount(
+                    canonicalName,
+                    entry.get(JAVA_INT, UID_OFFSET),
+                    groups(canonicalName, entry.get(JAVA_INT, GID_OFFSET))));
         } catch (IOException | RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {
@@ -65,14 +71,14 @@ record LocalAccount(String name, int uid, Set<String> groups) {
         }
     }
 
-    /// Who is in more has the first ones.
-    private static Set<String> groups(String account, int first) throws Throwable {
+    /// Returns the names of the account's groups. Groups beyond `MAX_GROUPS` are ignored.
+    private static Set<String> groups(String account, int primaryGid) throws Throwable {
         Set<String> names = new HashSet<>();
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment list = arena.allocate(JAVA_INT, GROUPS_MOST);
-            MemorySegment count = arena.allocateFrom(JAVA_INT, GROUPS_MOST);
-            int found = (int) GETGROUPLIST.invokeExact(arena.allocateFrom(account), first, list, count);
-            for (int i = 0; i < (found < 0 ? GROUPS_MOST : found); i++)
+            MemorySegment list = arena.allocate(JAVA_INT, MAX_GROUPS);
+            MemorySegment count = arena.allocateFrom(JAVA_INT, MAX_GROUPS);
+            int found = (int) GETGROUPLIST.invokeExact(arena.allocateFrom(account), primaryGid, list, count);
+            for (int i = 0; i < (found < 0 ? MAX_GROUPS : found); i++)
                 group(list.getAtIndex(JAVA_INT, i)).ifPresent(names::add);
         }
         return names;
@@ -81,33 +87,33 @@ record LocalAccount(String name, int uid, Set<String> groups) {
     private static Optional<String> group(int gid) throws Throwable {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment entry = arena.allocate(ENTRY_BYTES, 8);
-            boolean found = find(
-                    arena, (text, result) -> (int) GETGRGID.invokeExact(gid, entry, text, text.byteSize(), result));
-            return found ? Optional.of(text(entry)) : Optional.empty();
+            boolean found = find(arena, (buffer, result) ->
+                    (int) GETGRGID.invokeExact(gid, entry, buffer, buffer.byteSize(), result));
+            return found ? Optional.of(readName(entry)) : Optional.empty();
         }
     }
 
     private interface Lookup {
-        /// @param text   room for what the entry names
-        /// @param result where a pointer to the entry is left, or none
-        int into(MemorySegment text, MemorySegment result) throws Throwable;
+        /// @param buffer the buffer for the entry's strings
+        /// @param result receives a pointer to the entry, or NULL if there is no entry
+        int call(MemorySegment buffer, MemorySegment result) throws Throwable;
     }
 
     private static boolean find(Arena arena, Lookup lookup) throws Throwable {
         MemorySegment result = arena.allocate(ADDRESS);
         long bytes = 4 << 10;
-        int error = lookup.into(arena.allocate(bytes), result);
-        while (error == ERANGE && bytes < TEXT_MOST) {
+        int error = lookup.call(arena.allocate(bytes), result);
+        while (error == ERANGE && bytes < MAX_BUFFER_BYTES) {
             bytes *= 8;
-            error = lookup.into(arena.allocate(bytes), result);
+            error = lookup.call(arena.allocate(bytes), result);
         }
         if (!NOT_FOUND.contains(error))
             throw new IOException("could not look up system accounts (name service error " + error + ")");
         return result.get(ADDRESS, 0).address() != 0;
     }
 
-    private static String text(MemorySegment entry) {
-        return entry.get(ADDRESS, 0).reinterpret(TEXT_MOST).getString(0);
+    private static String readName(MemorySegment entry) {
+        return entry.get(ADDRESS, 0).reinterpret(MAX_BUFFER_BYTES).getString(0);
     }
 
     private static MethodHandle handle(String name, MemoryLayout... parameters) {

@@ -5,43 +5,46 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 
-/// One question, asked of the machine's name services and of PAM.
-/// @param delay to be waited for before anybody hears the answer
-record PamCheck(PamAnswer answer, Duration delay) {
-    static PamCheck of(PamQuestion question, PamService service) {
+/// The result of checking one request against the machine's name services and PAM.
+/// @param delay how long to wait before sending the response
+record PamCheck(PamResponse response, Duration delay) {
+    static PamCheck of(PamRequest request, PamService service) {
         try {
-            // phones begin with a capital
-            String lower = question.name().toLowerCase(Locale.ROOT);
-            Optional<LocalAccount> account = LocalAccount.named(question.name());
-            if (account.isEmpty() && !lower.equals(question.name())) account = LocalAccount.named(lower);
-            Optional<LocalAccount> systems = account.filter(it -> !it.isPersons());
-            return systems.isPresent() ? refused(systems.get()) : asked(question, service, account, lower);
+            // Also try the name in lower case, because phone keyboards capitalize the first letter.
+            String lower = request.name().toLowerCase(Locale.ROOT);
+            Optional<LocalAccount> account = LocalAccount.findByName(request.name());
+            if (account.isEmpty() && !lower.equals(request.name())) account = LocalAccount.findByName(lower);
+            Optional<LocalAccount> systemAccount = account.filter(it -> !it.isRegularUser());
+            return systemAccount.isPresent()
+                    ? refuseSystemAccount(systemAccount.get())
+                    : callPam(request, service, account, lower);
         } catch (IOException | RuntimeException | LinkageError failed) {
             return new PamCheck(
-                    PamAnswer.unavailable(question.name(), String.valueOf(failed.getMessage())), Duration.ZERO);
+                    PamResponse.unavailable(request.name(), String.valueOf(failed.getMessage())), Duration.ZERO);
         }
     }
 
-    /// Else passwords of root could be guessed by way of Carrel.
-    private static PamCheck refused(LocalAccount account) {
-        String why = "the account " + account.name() + " has the UID " + Integer.toUnsignedString(account.uid())
+    /// Refuses a system account without calling PAM, so that Carrel cannot be used to guess root's password.
+    private static PamCheck refuseSystemAccount(LocalAccount account) {
+        String reason = "the account " + account.name() + " has the UID " + Integer.toUnsignedString(account.uid())
                 + ", which is outside the range for regular users";
         return new PamCheck(
-                new PamAnswer(PamOutcome.OF_THE_SYSTEM, why, account.name(), Optional.of(account.groups())),
+                new PamResponse(PamOutcome.OF_THE_SYSTEM, reason, account.name(), Optional.of(account.groups())),
                 Duration.ZERO);
     }
 
-    /// @param otherwise the name of somebody without an account here: two spellings of it are one person
-    private static PamCheck asked(
-            PamQuestion question, PamService service, Optional<LocalAccount> account, String otherwise) {
-        String name = account.map(LocalAccount::name).orElse(otherwise);
-        LibPam.Said said = LibPam.ask(service, name, question.password());
+    /// @param fallbackName the name to use if there is no local account. It is in lower case, so that different
+    ///     spellings identify the same user
+    private static PamCheck callPam(
+            PamRequest request, PamService service, Optional<LocalAccount> account, String fallbackName) {
+        String name = account.map(LocalAccount::name).orElse(fallbackName);
+        LibPam.Result result = LibPam.check(service, name, request.password());
         return new PamCheck(
-                new PamAnswer(
-                        PamOutcome.of(said.proven(), said.code()),
-                        said.words(),
+                new PamResponse(
+                        PamOutcome.of(result.authenticated(), result.code()),
+                        result.message(),
                         name,
                         account.map(LocalAccount::groups)),
-                said.delay());
+                result.delay());
     }
 }

@@ -14,15 +14,17 @@ import java.lang.invoke.MethodType;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
-/// What modules of PAM ask, and are told: the password, wherever they want something that isn't shown while it is
-/// typed. What would be shown, as a one-time code may be, can't be answered. Sources: pam_conv(3), pam_fail_delay(3);
-/// of `struct pam_message` the style is at 0, of `struct pam_response` the text.
+/// Responds to the prompts of PAM modules. Every prompt for hidden input receives the password. A prompt for visible
+/// input, such as a one-time code, fails the conversation.
+///
+/// The style in `struct pam_message` and the text in `struct pam_response` are both at offset 0. Sources: pam_conv(3)
+/// and pam_fail_delay(3).
 @SuppressWarnings("restricted")
 final class PamConversation {
     private static final int BUF_ERR = 5;
     private static final int CONV_ERR = 19;
-    /// PAM_MAX_NUM_MSG
-    private static final int MESSAGES_MOST = 32;
+    /// The value of PAM_MAX_NUM_MSG.
+    private static final int MAX_MESSAGES = 32;
     private static final int PROMPT_ECHO_OFF = 1;
     private static final int ERROR_MSG = 3;
     private static final int TEXT_INFO = 4;
@@ -39,25 +41,26 @@ final class PamConversation {
     private final MemorySegment password;
     private Duration delay = Duration.ZERO;
 
-    /// @param arena open for as long as PAM is asked
+    /// @param arena must stay open until the PAM transaction ends
     PamConversation(Arena arena, String password) {
         this.arena = arena;
         this.password = arena.allocateFrom(password);
     }
 
-    /// a `struct pam_conv`
+    /// Returns a `struct pam_conv` that calls this object.
     MemorySegment function() {
         MemorySegment function = arena.allocate(ADDRESS, 2);
         function.set(ADDRESS, 0, upcall("converse", CONVERSE));
         return function;
     }
 
-    /// For the item PAM_FAIL_DELAY: PAM doesn't wait itself, and keeps no thread for it.
+    /// Returns the callback for PAM_FAIL_DELAY. With this callback, PAM reports the delay instead of blocking a
+    /// thread.
     MemorySegment delayFunction() {
         return upcall("delayed", DELAY);
     }
 
-    /// What PAM would have waited for after a wrong password.
+    /// Returns the delay that PAM requested after a wrong password.
     Duration delay() {
         return delay;
     }
@@ -66,22 +69,22 @@ final class PamConversation {
         if (status != LibPam.SUCCESS) delay = Duration.of(Integer.toUnsignedLong(micros), ChronoUnit.MICROS);
     }
 
-    /// PAM frees what it gets.
+    /// Implements the conversation callback. PAM frees the memory of the responses.
     int converse(int count, MemorySegment messages, MemorySegment responses, MemorySegment ignored) {
         try {
-            if (count < 1 || count > MESSAGES_MOST) return CONV_ERR;
-            MemorySegment asked = messages.reinterpret(count * ADDRESS.byteSize());
-            for (int i = 0; i < count; i++) if (!isAnswerable(style(asked, i))) return CONV_ERR;
-            MemorySegment room = (MemorySegment) CALLOC.invokeExact((long) count, RESPONSE_BYTES);
-            if (room.address() == 0) return BUF_ERR;
-            MemorySegment answers = room.reinterpret(count * RESPONSE_BYTES);
+            if (count < 1 || count > MAX_MESSAGES) return CONV_ERR;
+            MemorySegment prompts = messages.reinterpret(count * ADDRESS.byteSize());
+            for (int i = 0; i < count; i++) if (!isAnswerable(style(prompts, i))) return CONV_ERR;
+            MemorySegment allocated = (MemorySegment) CALLOC.invokeExact((long) count, RESPONSE_BYTES);
+            if (allocated.address() == 0) return BUF_ERR;
+            MemorySegment answers = allocated.reinterpret(count * RESPONSE_BYTES);
             for (int i = 0; i < count; i++)
-                if (style(asked, i) == PROMPT_ECHO_OFF)
+                if (style(prompts, i) == PROMPT_ECHO_OFF)
                     answers.set(ADDRESS, i * RESPONSE_BYTES, (MemorySegment) STRDUP.invokeExact(password));
             responses.reinterpret(ADDRESS.byteSize()).set(ADDRESS, 0, answers);
             return LibPam.SUCCESS;
         } catch (Throwable thrown) {
-            // passed on to a module, it would end this process
+            // An exception that reached native code would terminate this process.
             return CONV_ERR;
         }
     }

@@ -19,66 +19,70 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// The process that asks PAM. Each line of its standard input is a question. It ends with that input, or when a module
-/// hangs. Its answers go to descriptor 3, since modules may print.
+/// The main class of the PAM helper process. It reads one request per line from standard input, and exits when the
+/// input ends or a module hangs. Responses go to file descriptor 3, because modules may print to standard output.
 public final class PamMain {
-    private static final Path ANSWERS = Path.of("/proc/self/fd/3");
-    private static final int AT_ONCE = 4;
-    /// as much as the first thread of a program has, for which modules are written
+    private static final Path RESPONSE_PATH = Path.of("/proc/self/fd/3");
+    private static final int WORKER_COUNT = 4;
+    /// PAM modules expect the stack size of a program's main thread.
     private static final long STACK_BYTES = 8 << 20;
 
-    private final OutputStream answers;
-    private final Duration patience;
+    private final OutputStream responses;
+    private final Duration timeout;
     private final PamService service;
     private final ExecutorService workers = Executors.newFixedThreadPool(
-            AT_ONCE,
+            WORKER_COUNT,
             Thread.ofPlatform().daemon().name("pam-", 0).stackSize(STACK_BYTES).factory());
-    /// writes all answers
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(
+    /// All responses are written on this executor's single thread.
+    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("pam-clock").factory());
 
-    private PamMain(OutputStream answers, Duration patience, PamService service) {
-        this.answers = answers;
-        this.patience = patience;
+    private PamMain(OutputStream responses, Duration timeout, PamService service) {
+        this.responses = responses;
+        this.timeout = timeout;
         this.service = service;
     }
 
-    /// @param words milliseconds that a question may take; the service, which nobody can choose later, since who asks
-    ///              has given up root; and the directory of its file, if it isn't the machine's own
-    static void main(String[] words) throws IOException {
+    /// @param arguments the request timeout in milliseconds, the PAM service, and optionally the directory of the
+    ///     service file. The service is fixed at startup, because the requests come from a process that has dropped
+    ///     its root privileges
+    static void main(String[] arguments) throws IOException {
         PamMain main = new PamMain(
-                Files.newOutputStream(ANSWERS, StandardOpenOption.WRITE),
-                Duration.ofMillis(Long.parseLong(words[0])),
+                Files.newOutputStream(RESPONSE_PATH, StandardOpenOption.WRITE),
+                Duration.ofMillis(Long.parseLong(arguments[0])),
                 new PamService(
-                        words[1], Arrays.stream(words).skip(2).findFirst().map(Path::of)));
-        BufferedReader questions = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        for (String line = questions.readLine(); line != null; line = questions.readLine())
-            if (!line.isEmpty()) main.take(PamLine.words(line));
-        Runtime.getRuntime().halt(0); // whatever a module does
+                        arguments[1],
+                        Arrays.stream(arguments).skip(2).findFirst().map(Path::of)));
+        BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String line = requests.readLine(); line != null; line = requests.readLine())
+            if (!line.isEmpty()) main.handleRequest(PamProtocol.decode(line));
+        Runtime.getRuntime().halt(0); // Exit even if a module is still running.
     }
 
-    private void take(List<String> words) {
-        PamQuestion question = PamQuestion.of(words.subList(1, words.size()));
+    private void handleRequest(List<String> fields) {
+        PamRequest request = PamRequest.of(fields.subList(1, fields.size()));
         workers.execute(() -> {
-            Future<?> end = clock.schedule(this::end, patience.toMillis(), TimeUnit.MILLISECONDS);
-            PamCheck check = PamCheck.of(question, service);
-            end.cancel(false);
-            clock.schedule(
-                    () -> tell(words.getFirst(), check.answer()), check.delay().toMillis(), TimeUnit.MILLISECONDS);
+            Future<?> watchdog = scheduler.schedule(this::exitOnTimeout, timeout.toMillis(), TimeUnit.MILLISECONDS);
+            PamCheck check = PamCheck.of(request, service);
+            watchdog.cancel(false);
+            scheduler.schedule(
+                    () -> sendResponse(fields.getFirst(), check.response()),
+                    check.delay().toMillis(),
+                    TimeUnit.MILLISECONDS);
         });
     }
 
-    private void end() {
-        System.err.println("PAM did not respond within " + patience.toSeconds()
+    private void exitOnTimeout() {
+        System.err.println("PAM did not respond within " + timeout.toSeconds()
                 + " s, so the PAM helper process is exiting; check the modules in the PAM service file");
         Runtime.getRuntime().halt(1);
     }
 
-    private void tell(String number, PamAnswer answer) {
-        List<String> words = new ArrayList<>(List.of(number));
-        words.addAll(answer.words());
+    private void sendResponse(String requestId, PamResponse response) {
+        List<String> fields = new ArrayList<>(List.of(requestId));
+        fields.addAll(response.fields());
         try {
-            answers.write(PamLine.of(words).getBytes(StandardCharsets.UTF_8));
+            responses.write(PamProtocol.encode(fields).getBytes(StandardCharsets.UTF_8));
         } catch (IOException gone) {
             throw new UncheckedIOException(gone);
         }

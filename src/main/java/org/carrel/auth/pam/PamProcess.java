@@ -17,47 +17,51 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The process that asks PAM, as Carrel sees it: begun with the first question, and again with the next one after it
-/// has crashed or hung. To be opened while this program is still root, which most modules need; closing it ends it.
+/// Sends requests to the PAM helper process. The helper starts with the first request. After a crash or a hang, the
+/// next request restarts it.
+///
+/// Open this object while Carrel still runs as root, because most PAM modules need root privileges. Closing the object
+/// stops the helper.
 public final class PamProcess implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PamProcess.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    /// for those in front
-    private static final Duration IN_LINE = Duration.ofSeconds(30);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
+    /// The extra time that a request may spend waiting behind earlier requests.
+    private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(30);
 
-    private static final String ENDED = "ended";
+    private static final String EXIT_MARKER = "ended";
 
-    /// A shell that stays root and does nothing until a line comes. From there on the process reads the lines itself.
-    private static final String KEEPER = """
+    /// A shell script that keeps root privileges and starts the helper when a line arrives. The helper then reads
+    /// the following lines itself.
+    private static final String SUPERVISOR_SCRIPT = """
             while read -r begin; do
                 "$@" 3>&1 >&2
                 echo %s
             done
-            """.formatted(ENDED);
+            """.formatted(EXIT_MARKER);
 
     private final PamService service;
-    private final Process keeper;
-    private final Duration patience;
-    private final Map<String, CompletableFuture<PamAnswer>> asked = new HashMap<>();
-    private long last;
+    private final Process supervisor;
+    private final Duration timeout;
+    private final Map<String, CompletableFuture<PamResponse>> pending = new HashMap<>();
+    private long lastRequestId;
     private boolean running;
 
-    private PamProcess(PamService service, Process keeper, Duration patience) {
+    private PamProcess(PamService service, Process supervisor, Duration timeout) {
         this.service = service;
-        this.keeper = keeper;
-        this.patience = patience;
+        this.supervisor = supervisor;
+        this.timeout = timeout;
     }
 
     public static PamProcess open(PamService service) throws IOException {
-        return open(service, PATIENCE);
+        return open(service, DEFAULT_TIMEOUT);
     }
 
-    /// @param patience with the modules, for each question
-    static PamProcess open(PamService service, Duration patience) throws IOException {
+    /// @param timeout how long the PAM modules may take for each request
+    static PamProcess open(PamService service, Duration timeout) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 "/bin/sh",
                 "-c",
-                KEEPER,
+                SUPERVISOR_SCRIPT,
                 "carrel-pam",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx32m",
@@ -67,20 +71,21 @@ public final class PamProcess implements AutoCloseable {
                 "-cp",
                 System.getProperty("java.class.path"),
                 PamMain.class.getName(),
-                Long.toString(patience.toMillis()),
+                Long.toString(timeout.toMillis()),
                 service.name()));
         service.directory().map(Path::toString).ifPresent(command::add);
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().clear();
         builder.environment().put("PATH", "/usr/sbin:/usr/bin:/sbin:/bin");
         builder.environment().put("LC_ALL", "C.UTF-8");
-        PamProcess process = new PamProcess(service, builder.start(), patience.plus(IN_LINE));
-        Thread.ofPlatform().daemon().name("pam-answers").start(process::hear);
-        // through this program, whose own outputs may become others in a hot restart
+        PamProcess process = new PamProcess(service, builder.start(), timeout.plus(QUEUE_TIMEOUT));
+        Thread.ofPlatform().daemon().name("pam-answers").start(process::readResponses);
+        // The helper's errors are forwarded through this process, because a hot restart can replace this process's
+        // output streams.
         Thread.ofPlatform()
                 .daemon()
                 .name("pam-errors")
-                .start(() -> process.keeper.errorReader().lines().forEach(System.err::println));
+                .start(() -> process.supervisor.errorReader().lines().forEach(System.err::println));
         return process;
     }
 
@@ -88,78 +93,80 @@ public final class PamProcess implements AutoCloseable {
         return service;
     }
 
-    /// @throws IOException when there is no answer, with a sentence
-    PamAnswer ask(PamQuestion question) throws IOException, InterruptedException {
-        Optional<String> absence = service.absence();
-        if (absence.isPresent()) throw new IOException(absence.get());
-        CompletableFuture<PamAnswer> answer = new CompletableFuture<>();
-        String number = send(question, answer);
+    /// Sends a request and waits for the response.
+    /// @throws IOException if no response arrives. The message explains the cause
+    PamResponse call(PamRequest request) throws IOException, InterruptedException {
+        Optional<String> missingFile = service.missingFileProblem();
+        if (missingFile.isPresent()) throw new IOException(missingFile.get());
+        CompletableFuture<PamResponse> response = new CompletableFuture<>();
+        String requestId = send(request, response);
         try {
-            return answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException ended) {
             throw new IOException("the PAM helper process exited; try again", ended);
-        } catch (TimeoutException silent) {
-            throw new IOException("PAM did not respond within " + patience.toSeconds() + " s", silent);
+        } catch (TimeoutException timedOut) {
+            throw new IOException("PAM did not respond within " + timeout.toSeconds() + " s", timedOut);
         } finally {
-            forget(number);
+            removePending(requestId);
         }
     }
 
-    /// Holds the lock while it writes: lines of two at once would be one. Who reads them does nothing else.
-    private synchronized String send(PamQuestion question, CompletableFuture<PamAnswer> answer) throws IOException {
-        String number = Long.toString(++last);
-        List<String> words = new ArrayList<>(List.of(number));
-        words.addAll(question.words());
-        // an empty line is for the shell; a process that runs all the same passes over it
-        String lines = (running ? "" : "\n") + PamLine.of(words);
+    /// Writes a request while holding the lock, so that concurrent requests do not interleave. The helper has a
+    /// dedicated thread for reading them.
+    private synchronized String send(PamRequest request, CompletableFuture<PamResponse> response) throws IOException {
+        String requestId = Long.toString(++lastRequestId);
+        List<String> fields = new ArrayList<>(List.of(requestId));
+        fields.addAll(request.fields());
+        // An empty line makes the shell start the helper. A helper that is already running ignores the line.
+        String lines = (running ? "" : "\n") + PamProtocol.encode(fields);
         try {
-            keeper.getOutputStream().write(lines.getBytes(StandardCharsets.UTF_8));
-            keeper.getOutputStream().flush();
+            supervisor.getOutputStream().write(lines.getBytes(StandardCharsets.UTF_8));
+            supervisor.getOutputStream().flush();
         } catch (IOException gone) {
             throw new IOException("the PAM helper process was killed; restart Carrel", gone);
         }
         running = true;
-        asked.put(number, answer);
-        return number;
+        pending.put(requestId, response);
+        return requestId;
     }
 
-    private synchronized Optional<CompletableFuture<PamAnswer>> forget(String number) {
-        return Optional.ofNullable(asked.remove(number));
+    private synchronized Optional<CompletableFuture<PamResponse>> removePending(String requestId) {
+        return Optional.ofNullable(pending.remove(requestId));
     }
 
-    private void hear() {
-        try (BufferedReader answers = keeper.inputReader(StandardCharsets.UTF_8)) {
-            for (String line = answers.readLine(); line != null; line = answers.readLine()) {
-                if (line.equals(ENDED)) ended();
+    private void readResponses() {
+        try (BufferedReader responses = supervisor.inputReader(StandardCharsets.UTF_8)) {
+            for (String line = responses.readLine(); line != null; line = responses.readLine()) {
+                if (line.equals(EXIT_MARKER)) onHelperExit();
                 else {
-                    List<String> words = PamLine.words(line);
-                    forget(words.getFirst())
-                            .ifPresent(answer -> answer.complete(PamAnswer.of(words.subList(1, words.size()))));
+                    List<String> fields = PamProtocol.decode(line);
+                    removePending(fields.getFirst())
+                            .ifPresent(response -> response.complete(PamResponse.of(fields.subList(1, fields.size()))));
                 }
             }
         } catch (IOException closed) {
-            // nothing more is asked
+            // The stream was closed, so there will be no more requests.
         }
-        ended();
+        onHelperExit();
     }
 
-    private void ended() {
-        List<CompletableFuture<PamAnswer>> unanswered;
+    private void onHelperExit() {
+        List<CompletableFuture<PamResponse>> unanswered;
         synchronized (this) {
             running = false;
-            unanswered = List.copyOf(asked.values());
-            asked.clear();
+            unanswered = List.copyOf(pending.values());
+            pending.clear();
         }
         if (!unanswered.isEmpty())
             LOG.warn(
                     "the PAM helper process exited before it finished responding unanswered_requests={}",
                     unanswered.size());
-        for (CompletableFuture<PamAnswer> each : unanswered)
+        for (CompletableFuture<PamResponse> each : unanswered)
             each.completeExceptionally(new IOException("no response from PAM"));
     }
 
     @Override
     public void close() throws IOException {
-        keeper.getOutputStream().close();
+        supervisor.getOutputStream().close();
     }
 }

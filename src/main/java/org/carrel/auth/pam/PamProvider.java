@@ -17,23 +17,25 @@ import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.Subject;
 
-/// People with an account of the machine, and whoever else its PAM lets in.
+/// Authenticates the machine's local accounts, and any other users whom PAM accepts.
 ///
-/// They are known by the account's name: PAM has nothing better, and uids of local accounts differ between machines.
+/// Users are identified by account name, because PAM has no better identifier and local UIDs differ between machines.
 public final class PamProvider implements PasswordProvider {
-    /// Half of those who may be signing in at once: while PAM is slow, the users file still lets people in.
-    private static final int AT_ONCE = 32;
-    /// Name services that begin anew know nobody for a moment.
-    private static final Duration GONE_AFTER = Duration.ofMinutes(10);
+    /// This is half the limit for all concurrent sign-ins, so that users in the users file can still sign in while
+    /// PAM is slow.
+    private static final int MAX_CONCURRENT_SIGN_INS = 32;
+    /// An account counts as deleted only after this time, because a name service briefly finds no accounts while it
+    /// restarts.
+    private static final Duration MISSING_GRACE_PERIOD = Duration.ofMinutes(10);
 
     private final ProviderId id;
     private final PamProcess process;
     private final InstantSource time;
-    private final Semaphore places = new Semaphore(AT_ONCE);
-    /// accounts of users here that aren't found, and since when
-    private final Map<String, Instant> missing = new ConcurrentHashMap<>();
+    private final Semaphore permits = new Semaphore(MAX_CONCURRENT_SIGN_INS);
+    /// For each user whose account cannot be found, the time of the first failed lookup.
+    private final Map<String, Instant> missingSince = new ConcurrentHashMap<>();
 
-    /// @param process closed by whoever opened it
+    /// @param process the helper process, which the caller must close
     public PamProvider(ProviderId id, PamProcess process, InstantSource time) {
         this.id = id;
         this.process = process;
@@ -47,83 +49,88 @@ public final class PamProvider implements PasswordProvider {
 
     @Override
     public Verdict authenticate(Credentials credentials) throws InterruptedException {
-        if (credentials.password().isEmpty()) return new Verdict.Challenge("no password");
-        if (!isName(credentials.name()) || credentials.password().indexOf('\0') >= 0) return new Verdict.NotMine();
-        if (!places.tryAcquire()) return new Verdict.Unreachable(AT_ONCE + " sign-ins are already waiting for PAM");
+        if (credentials.password().isEmpty()) return new Verdict.Rejected("no password");
+        if (!isSafeName(credentials.name()) || credentials.password().indexOf('\0') >= 0)
+            return new Verdict.UnknownUser();
+        if (!permits.tryAcquire())
+            return new Verdict.Unreachable(MAX_CONCURRENT_SIGN_INS + " sign-ins are already waiting for PAM");
         try {
-            PamAnswer answer = ask(credentials.name(), Optional.of(credentials.password()));
-            return switch (answer.outcome()) {
-                case OPEN -> new Verdict.Vouched(claims(answer));
-                case REFUSED -> answer.isKnown() ? new Verdict.Challenge(answer.why()) : new Verdict.NotMine();
-                case PASSWORD_EXPIRED -> new Verdict.Barred(Bar.PASSWORD, answer.why());
-                case CLOSED -> new Verdict.Barred(Bar.ACCOUNT, answer.why());
-                case OF_THE_SYSTEM -> new Verdict.NotMine();
-                case UNAVAILABLE -> new Verdict.Unreachable(answer.why());
+            PamResponse response = callPam(credentials.name(), Optional.of(credentials.password()));
+            return switch (response.outcome()) {
+                case OPEN -> new Verdict.ExternallyAuthenticated(claims(response));
+                case REFUSED ->
+                    response.isKnown() ? new Verdict.Rejected(response.reason()) : new Verdict.UnknownUser();
+                case PASSWORD_EXPIRED -> new Verdict.Blocked(Restriction.PASSWORD, response.reason());
+                case CLOSED -> new Verdict.Blocked(Restriction.ACCOUNT, response.reason());
+                case OF_THE_SYSTEM -> new Verdict.UnknownUser();
+                case UNAVAILABLE -> new Verdict.Unreachable(response.reason());
             };
         } finally {
-            places.release();
+            permits.release();
         }
     }
 
-    /// A password that has expired since shuts nobody out who is in.
+    /// An expired password does not disable a user who is already signed in.
     @Override
     public Status find(Subject subject, Optional<String> refreshToken) throws InterruptedException {
         String name = URLDecoder.decode(subject.id(), StandardCharsets.UTF_8);
-        PamAnswer answer = ask(name, Optional.empty());
-        if (answer.outcome() == PamOutcome.UNAVAILABLE) return new Status.Unreachable(answer.why());
-        boolean open = answer.outcome() == PamOutcome.OPEN || answer.outcome() == PamOutcome.PASSWORD_EXPIRED;
-        // another spelling is another account
-        if (!answer.name().equals(name) || (!open && !answer.isKnown())) return gone(name);
-        missing.remove(name);
-        return open ? new Status.Active(claims(answer), Optional.empty()) : new Status.Disabled(answer.why());
+        PamResponse response = callPam(name, Optional.empty());
+        if (response.outcome() == PamOutcome.UNAVAILABLE) return new Status.Unreachable(response.reason());
+        boolean active = response.outcome() == PamOutcome.OPEN || response.outcome() == PamOutcome.PASSWORD_EXPIRED;
+        // A name with a different spelling belongs to a different account.
+        if (!response.name().equals(name) || (!active && !response.isKnown())) return missingAccountStatus(name);
+        missingSince.remove(name);
+        return active ? new Status.Active(claims(response), Optional.empty()) : new Status.Disabled(response.reason());
     }
 
-    private Status gone(String name) {
-        Instant since = missing.computeIfAbsent(name, _ -> time.instant());
-        return since.plus(GONE_AFTER).isAfter(time.instant())
+    private Status missingAccountStatus(String name) {
+        Instant since = missingSince.computeIfAbsent(name, _ -> time.instant());
+        return since.plus(MISSING_GRACE_PERIOD).isAfter(time.instant())
                 ? new Status.Unreachable("the system account " + name + " cannot be found at the moment")
                 : new Status.Disabled("the system account " + name + " no longer exists");
     }
 
     @Override
-    public List<String> faults() throws InterruptedException {
-        PamAnswer answer = ask("carrel-nobody", Optional.empty());
-        return answer.outcome() == PamOutcome.UNAVAILABLE
-                ? List.of(answer.why())
-                : process.service().codes().stream().toList();
+    public List<String> findProblems() throws InterruptedException {
+        PamResponse response = callPam("carrel-nobody", Optional.empty());
+        return response.outcome() == PamOutcome.UNAVAILABLE
+                ? List.of(response.reason())
+                : process.service().oneTimeCodeProblem().stream().toList();
     }
 
     @Override
-    public Told tell(String name) throws InterruptedException {
-        if (!isName(name)) return new Told.Nobody();
-        PamAnswer answer = ask(name, Optional.empty());
-        return switch (answer.outcome()) {
-            case OPEN -> new Told.Somebody(claims(answer), Optional.empty());
+    public UserLookup lookUpUser(String name) throws InterruptedException {
+        if (!isSafeName(name)) return new UserLookup.NotFound();
+        PamResponse response = callPam(name, Optional.empty());
+        return switch (response.outcome()) {
+            case OPEN -> new UserLookup.Found(claims(response), Optional.empty());
             case REFUSED, PASSWORD_EXPIRED, CLOSED ->
-                answer.isKnown() ? new Told.Somebody(claims(answer), Optional.of(answer.why())) : new Told.Nobody();
-            case OF_THE_SYSTEM, UNAVAILABLE -> new Told.Untold(answer.why());
+                response.isKnown()
+                        ? new UserLookup.Found(claims(response), Optional.of(response.reason()))
+                        : new UserLookup.NotFound();
+            case OF_THE_SYSTEM, UNAVAILABLE -> new UserLookup.Unavailable(response.reason());
         };
     }
 
-    private PamAnswer ask(String name, Optional<String> password) throws InterruptedException {
+    private PamResponse callPam(String name, Optional<String> password) throws InterruptedException {
         try {
-            return process.ask(new PamQuestion(name, password));
-        } catch (IOException silent) {
-            return PamAnswer.unavailable(name, String.valueOf(silent.getMessage()));
+            return process.call(new PamRequest(name, password));
+        } catch (IOException failure) {
+            return PamResponse.unavailable(name, String.valueOf(failure.getMessage()));
         }
     }
 
-    private Claims claims(PamAnswer answer) {
-        return new Claims(new Subject(id, encoded(answer.name())), answer.name(), answer.groups());
+    private Claims claims(PamResponse response) {
+        return new Claims(new Subject(id, encoded(response.name())), response.name(), response.groups());
     }
 
-    /// Modules make paths and lines of names.
-    private static boolean isName(String name) {
+    /// Returns whether the name is safe to pass to PAM modules, which use names in file paths and in lines of text.
+    private static boolean isSafeName(String name) {
         return name.chars().noneMatch(c -> c <= ' ' || c == 0x7f || c == ':' || c == '/')
-                && encoded(name).length() <= Subject.ID_MOST;
+                && encoded(name).length() <= Subject.MAX_ID_LENGTH;
     }
 
-    /// As it is, where it is of letters and digits.
+    /// URL-encodes the name, which leaves ASCII letters and digits unchanged.
     private static String encoded(String name) {
         return URLEncoder.encode(name, StandardCharsets.UTF_8);
     }

@@ -11,24 +11,26 @@ import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Subject;
 import org.carrel.domain.user.UserId;
 
-/// Makes the IDs of new accounts.
+/// Generates the IDs of new accounts.
 ///
-/// An ID is computed from fields that nodes of earlier versions also keep, so an account has the same ID when it
-/// arrives through such a node. A user of an identity provider gets the same ID at every gateway, so two simultaneous
-/// first sign-ins create one account. Any other ID is unique because of the random digits in the creation time.
+/// An ID is computed from fields that earlier versions also store, so it stays the same when an older node replicates
+/// the account. A user of an identity provider gets the same ID at every gateway, so two simultaneous first sign-ins
+/// create one account. Any other ID is unique because of the random digits in the creation time.
 public final class NewAccountIds {
     private static final int NANOS_PER_MILLI = 1_000_000;
     private static final int HASH_LENGTH = 16;
 
     private NewAccountIds() {}
 
-    /// @param salt differs between nodes
+    /// Returns the time with a nonzero fraction of a millisecond that is derived from the salt.
+    /// @param salt a value that differs between nodes
     static Instant creationTime(Instant now, int salt) {
         return now.truncatedTo(ChronoUnit.MILLIS).plusNanos(1 + Math.floorMod(salt, NANOS_PER_MILLI - 1));
     }
 
-    /// A creation time in whole milliseconds marks an account that an earlier version created, or that was imported
-    /// from a users file. Such an account has the derived ID.
+    /// Returns the ID of an account. A creation time in whole milliseconds means that the account was created by an
+    /// earlier version or imported from a users file. The ID of such an account depends only on its name and
+    /// generation.
     public static AccountId of(UserId name, int generation, Instant since, Optional<Subject> subject) {
         if (since.get(ChronoField.NANO_OF_SECOND) % NANOS_PER_MILLI == 0) return AccountId.derived(name, generation);
         String origin = subject.map(it -> it.provider() + " " + it.id()).orElseGet(since::toString);

@@ -11,7 +11,8 @@ import java.util.Set;
 import org.carrel.auth.Account;
 import org.carrel.auth.Enrolments;
 import org.carrel.auth.UserDirectory;
-import org.carrel.auth.registry.NamesElsewhere.Standing;
+import org.carrel.auth.registry.RemoteUserNames.Availability;
+import org.carrel.base.AlertSource;
 import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.GroupMapping;
 import org.carrel.domain.user.ProviderId;
@@ -20,45 +21,45 @@ import org.carrel.domain.user.RegisteredUser.Provided;
 import org.carrel.domain.user.RegisteredUser.State;
 import org.carrel.domain.user.Transliteration;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.Troubles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Puts people for whom a provider vouches into the register. Whoever was here before keeps their name, whatever they
-/// are called there by now; a name that is somebody else's is refused, or a newcomer would get that user's files.
-public final class ProviderEnrolments implements Enrolments, Troubles {
+/// Adds users whom an identity provider has authenticated to the user registry. An existing user keeps the same name in
+/// Carrel, even after a rename at the provider. A name that belongs to another user is refused, because the new user
+/// would otherwise get that user's files.
+public final class ProviderEnrolments implements Enrolments, AlertSource {
     private static final Logger LOG = LoggerFactory.getLogger(ProviderEnrolments.class);
     private static final Enrolled.Refused NAME_TAKEN = new Enrolled.Refused(
             "name-taken", "Your user name is already used by another account. Contact an administrator.");
 
-    private final UserRegister register;
-    private final UserDirectory file;
-    private final NamesElsewhere elsewhere;
+    private final UserRegistry registry;
+    private final UserDirectory usersFile;
+    private final RemoteUserNames remoteNames;
     private final Map<ProviderId, GroupMapping> groups;
     private final InstantSource clock;
-    private final UntoldGroups untold;
+    private final MissingGroupsAlerts missingGroups;
 
-    /// @param file      whose users keep their names
-    /// @param elsewhere asked before somebody new gets a name
-    /// @param groups which groups of each provider count
+    /// @param usersFile the users file, whose names are not available to new users
+    /// @param remoteNames checks a new name against the users files of other nodes
+    /// @param groups the group mapping of each provider
     public ProviderEnrolments(
-            UserRegister register,
-            UserDirectory file,
-            NamesElsewhere elsewhere,
+            UserRegistry registry,
+            UserDirectory usersFile,
+            RemoteUserNames remoteNames,
             Map<ProviderId, GroupMapping> groups,
             InstantSource clock) {
-        this.register = register;
-        this.file = file;
-        this.elsewhere = elsewhere;
+        this.registry = registry;
+        this.usersFile = usersFile;
+        this.remoteNames = remoteNames;
         this.groups = Map.copyOf(groups);
         this.clock = clock;
-        untold = new UntoldGroups(clock);
+        missingGroups = new MissingGroupsAlerts(clock);
     }
 
     @Override
     public Enrolled enrol(Claims claims, Optional<String> refreshToken) throws IOException, InterruptedException {
         while (true) {
-            Optional<UserId> name = register.user(claims.subject())
+            Optional<UserId> name = registry.user(claims.subject())
                     .map(RegisteredUser::user)
                     .or(() -> Transliteration.userId(claims.username(), claims.subject()));
             if (name.isEmpty() || Account.isReserved(name.get()))
@@ -66,40 +67,40 @@ public final class ProviderEnrolments implements Enrolments, Troubles {
                         "no-name",
                         "Your user name is not allowed on this site. Ask an"
                                 + " administrator to help you sign in with a different name.");
-            Optional<RegisteredUser> before = register.user(name.get());
-            Optional<Enrolled.Refused> objection = objection(name.get(), before, claims);
-            if (objection.isPresent()) return objection.get();
+            Optional<RegisteredUser> before = registry.user(name.get());
+            Optional<Enrolled.Refused> refusal = findRefusal(name.get(), before, claims);
+            if (refusal.isPresent()) return refusal.get();
             RegisteredUser user = before.filter(it -> !it.isRemoved())
-                    .orElseGet(() -> register.newcomer(name.get(), Optional.of(claims.subject())));
-            RegisteredUser after = signedIn(user, claims, refreshToken);
-            if (before.equals(Optional.of(after)) || register.replace(before, after)) {
-                if (!mapping(claims).equals(GroupMapping.NONE)) untold.signedIn(name.get(), claims);
-                return new Enrolled.As(UserRegister.account(after));
+                    .orElseGet(() -> registry.newAccount(name.get(), Optional.of(claims.subject())));
+            RegisteredUser after = withSignIn(user, claims, refreshToken);
+            if (before.equals(Optional.of(after)) || registry.replace(before, after)) {
+                if (!mapping(claims).equals(GroupMapping.NONE)) missingGroups.recordSignIn(name.get(), claims);
+                return new Enrolled.Accepted(UserRegistry.account(after));
             }
         }
     }
 
-    private Optional<Enrolled.Refused> objection(UserId name, Optional<RegisteredUser> before, Claims claims)
+    private Optional<Enrolled.Refused> findRefusal(UserId name, Optional<RegisteredUser> before, Claims claims)
             throws InterruptedException {
         Optional<RegisteredUser> holder = before.filter(it -> !it.isRemoved());
-        if (file.find(name).isPresent()
+        if (usersFile.find(name).isPresent()
                 || holder.filter(it -> !it.subject().equals(Optional.of(claims.subject())))
                         .isPresent()) return Optional.of(NAME_TAKEN);
         if (holder.filter(it -> it.administered().state() == State.DISABLED).isPresent())
             return Optional.of(
                     new Enrolled.Refused("disabled", "Your account is disabled. Ask an administrator to enable it."));
-        if (holder.isEmpty() && register.isFull())
+        if (holder.isEmpty() && registry.isFull())
             return Optional.of(new Enrolled.Refused(
                     "full",
                     "The maximum number of users has been reached. Ask"
                             + " an administrator to remove unused accounts."));
-        return holder.isPresent() ? Optional.empty() : objectionElsewhere(name);
+        return holder.isPresent() ? Optional.empty() : checkRemoteNames(name);
     }
 
-    private Optional<Enrolled.Refused> objectionElsewhere(UserId name) throws InterruptedException {
-        return switch (elsewhere.of(name)) {
-            case Standing.Free() -> Optional.empty();
-            case Standing.Taken(var at) -> {
+    private Optional<Enrolled.Refused> checkRemoteNames(UserId name) throws InterruptedException {
+        return switch (remoteNames.check(name)) {
+            case Availability.Free() -> Optional.empty();
+            case Availability.Taken(var at) -> {
                 LOG.warn(
                         "refused a new user, because the user name is already"
                                 + " in another node's users file user={} node={}",
@@ -107,7 +108,7 @@ public final class ProviderEnrolments implements Enrolments, Troubles {
                         at);
                 yield Optional.of(NAME_TAKEN);
             }
-            case Standing.Untold(var by) -> {
+            case Availability.Unknown(var by) -> {
                 LOG.warn("could not check another node's users file, so new users are refused for now node={}", by);
                 yield Optional.of(new Enrolled.Refused(
                         "untold",
@@ -117,18 +118,19 @@ public final class ProviderEnrolments implements Enrolments, Troubles {
         };
     }
 
-    private RegisteredUser signedIn(RegisteredUser user, Claims claims, Optional<String> refreshToken) {
-        return user.with(provided(user, claims, refreshToken)).seen(hour());
+    private RegisteredUser withSignIn(RegisteredUser user, Claims claims, Optional<String> refreshToken) {
+        return user.with(provided(user, claims, refreshToken)).seen(currentHour());
     }
 
-    /// What the provider now reports about a user; equal to the user's present part if nothing has changed.
+    /// Returns the user's provider data, updated from the claims. The result equals the stored data if nothing has
+    /// changed.
     Provided provided(RegisteredUser user, Claims claims, Optional<String> refreshToken) {
         Provided known = user.provided();
-        return known.confirmed(mapped(claims).orElse(known.groups()), refreshToken, register.writer());
+        return known.confirmed(mappedGroups(claims).orElse(known.groups()), refreshToken, registry.writer());
     }
 
-    private Optional<Set<String>> mapped(Claims claims) {
-        return claims.groups().map(mapping(claims)::ours);
+    private Optional<Set<String>> mappedGroups(Claims claims) {
+        return claims.groups().map(mapping(claims)::toLocalGroups);
     }
 
     private GroupMapping mapping(Claims claims) {
@@ -136,11 +138,11 @@ public final class ProviderEnrolments implements Enrolments, Troubles {
     }
 
     @Override
-    public List<Trouble> present() {
-        return untold.present();
+    public List<Alert> activeAlerts() {
+        return missingGroups.activeAlerts();
     }
 
-    private Instant hour() {
+    private Instant currentHour() {
         return clock.instant().truncatedTo(ChronoUnit.HOURS);
     }
 }

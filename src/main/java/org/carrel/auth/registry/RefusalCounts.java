@@ -16,17 +16,18 @@ final class RefusalCounts {
     /// The users whose first refusal came after the provider last confirmed any user.
     private final Set<UserId> sinceLastSuccess = new HashSet<>();
 
-    /// @return `Refused` while it is too early to decide
+    /// Counts a refusal, and returns the status to act on. The status stays `Refused` while there are too few
+    /// refusals to decide.
     synchronized Status interpret(UserId user, Status status) {
         if (status instanceof Status.Active) {
             counts.remove(user);
             sinceLastSuccess.clear();
         }
-        if (!(status instanceof Status.Refused(var why))) return status;
+        if (!(status instanceof Status.Refused(var reason))) return status;
         int count = counts.merge(user, 1, Integer::sum);
         if (count == 1) sinceLastSuccess.add(user);
-        if (sinceLastSuccess.size() > 1) return new Status.Unreachable(why);
-        return count < MAX_REFUSALS ? status : new Status.SignInRequired(why);
+        if (sinceLastSuccess.size() > 1) return new Status.Unreachable(reason);
+        return count < MAX_REFUSALS ? status : new Status.SignInRequired(reason);
     }
 
     synchronized void retain(Set<UserId> users) {

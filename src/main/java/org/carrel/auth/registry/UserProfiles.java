@@ -2,22 +2,24 @@ package org.carrel.auth.registry;
 
 import java.io.IOException;
 import java.time.Instant;
-import org.carrel.domain.replication.Latest;
-import org.carrel.domain.user.AccountId;
-import org.carrel.domain.user.UserProfile;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.domain.replication.Latest;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.UserProfile;
 
-/// The real names and email addresses of accounts. They have their own record type, so that only gateways receive them.
+/// Stores the real names and email addresses of accounts. Profiles have their own record type, so that only gateways
+/// receive them.
 public final class UserProfiles {
-    /// By account ID.
+    /// The records are keyed by account ID.
     static final RecordType<Stored> TYPE =
-            RecordType.of("user-profiles", Stored.class, Stored::merged, UserRegister.USERS_MOST);
+            RecordType.of("user-profiles", Stored.class, Stored::merged, UserRegistry.MAX_USERS);
 
     private final ReplicatedMap<Stored> records;
 
-    /// @param erased is final, so that no concurrent import brings back the details of a removed user
+    /// @param erased whether the profile was erased. This is permanent, so that a concurrent import cannot restore
+    ///     the details of a removed user
     record Stored(Latest<UserProfile> profile, Latest<Instant> invitationMailed, boolean erased) {
         static final Stored NONE = new Stored(Latest.initial(UserProfile.NONE), Latest.initial(Instant.EPOCH), false);
         static final Stored ERASED = new Stored(NONE.profile, NONE.invitationMailed, true);
@@ -53,12 +55,12 @@ public final class UserProfiles {
             records.update(account.value(), known -> known.orElse(Stored.NONE).with(profile, records.writer()));
     }
 
-    /// When an invitation was last sent to the account's current address; the epoch if none was.
+    /// Returns when an invitation was last sent to the account's current address, or the epoch if none was sent.
     public Instant invitationMailed(AccountId account) {
         return stored(account).invitationMailed().value();
     }
 
-    public void noteInvitationMailed(AccountId account, Instant time) throws IOException {
+    public void recordInvitationMailed(AccountId account, Instant time) throws IOException {
         records.enforce(account.value(), known -> known.orElse(Stored.NONE).mailedAt(time, records.writer()));
     }
 

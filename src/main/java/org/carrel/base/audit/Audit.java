@@ -5,87 +5,88 @@ import java.util.Locale;
 import java.util.Map;
 import org.carrel.base.http.RequestHead;
 
-/// Where it is written down who did what. Taking an entry never blocks and never fails: what can't be written is
-/// counted and goes to the program's log.
+/// The audit log, which records who did what. Adding an entry never blocks or fails. An entry that cannot be written is
+/// counted and sent to Carrel's ordinary log.
 public interface Audit {
-    /// keeps nothing
+    /// An audit log that discards all entries.
     Audit NONE = entry -> {};
 
     void note(Entry entry);
 
-    enum What {
-        /// with a password, on the page or for a token
+    enum EventType {
+        /// A user signed in with a password, either on the sign-in page or to create a token.
         SIGN_IN,
         SIGN_OUT,
-        /// a signed-in browser was led to a session's own origin
+        /// A signed-in browser was handed over to a session origin.
         HAND_OVER,
         TOKEN_MADE,
         TOKEN_REVOKED,
-        /// an administrator added a user, alone or by a list
+        /// An administrator added a user, individually or from a class list.
         USER_ADDED,
-        /// other groups or another password, let in again, or not any more
+        /// A user's groups or password changed, or the user was enabled or disabled.
         USER_CHANGED,
         USER_REMOVED,
-        /// a link was made by which somebody chooses a password
+        /// An invitation link was created, with which a user can choose a password.
         USER_INVITED,
-        /// by the user, or who had such a link
+        /// A password was changed by its user or through an invitation link.
         PASSWORD_CHANGED,
-        /// somebody asked for a session
+        /// A user requested a session.
         SESSION_ASKED,
         SESSION_STARTED,
-        /// somebody asked for its end
+        /// A user requested that a session be stopped.
         SESSION_STOP,
         SESSION_ENDED,
-        /// a session's user made a link into it
+        /// A session's owner created a sharing link.
         SHARE_MADE,
-        /// somebody came into another's session by such a link
+        /// A user joined another user's session through a sharing link.
         SHARE_JOINED,
-        /// a session's user ended a link or sent somebody away, or these went
+        /// A session's owner revoked a link or removed a participant, or a participant left.
         SHARE_ENDED,
-        /// an administrator wanted to come into a session
+        /// An administrator requested to join a session.
         JOIN_ASKED,
-        /// its user answered
+        /// A session's owner approved or denied a request to join.
         JOIN_ANSWERED,
-        /// an administrator read somebody's log
+        /// An administrator read the log of another user's session.
         LOG_READ,
         NODE_DRAIN,
-        /// somebody said how many copies of a service there are to be
+        /// The number of replicas of a service was set.
         SERVICE_LAUNCH,
-        /// the process of a front's connection was ended
+        /// The process that served a front's connection was terminated.
         CONNECTION_END,
-        /// what a machine was told to remember was changed
+        /// A node's metadata was changed.
         NODE_METADATA,
-        /// a token by which a machine may join was given out
+        /// A token for joining the cluster was issued.
         NODE_INVITED,
-        /// a machine came with a token
+        /// A machine presented a token to join the cluster.
         NODE_JOIN,
-        /// a machine was taken off the list of nodes for good
+        /// A node was permanently removed from the list of nodes.
         NODE_FORGET,
-        /// a machine was shut out of the cluster
+        /// A node's access to the cluster was revoked.
         NODE_SHUT_OUT,
-        /// a machine that was shut out is let in again
+        /// A revoked node was admitted again.
         NODE_LET_IN,
-        /// a user's files were sent to another machine
+        /// A home directory was moved to another node.
         HOME_MOVE,
-        /// a user went on with a copy of the files, whose machine was dead
+        /// A home directory was restored from its replica after its node failed.
         HOME_RESTORE,
-        /// root of a machine took a backup of the cluster
+        /// The root user of a node created a backup of the cluster.
         BACKUP,
-        /// an administrator gave a user more than the rules allow, or ended that
+        /// An administrator added or revoked a temporary increase of a user's limits.
         QUOTA_GRANT,
-        /// a pool of machines got another size, or was drained
+        /// A pool was resized or drained.
         POOL_CHANGE,
-        /// somebody wanted a machine of a pool for a user
+        /// A pool machine was requested for a user.
         MACHINE_WANTED,
-        /// somebody gave a machine back, or had it ended
+        /// A pool machine was released or retired.
         MACHINE_END,
-        /// an administrator told all users something, or took it back
+        /// An administrator announced or withdrew a notice to all users.
         NOTICE,
-        /// somebody planned, changed or deleted a course
+        /// A course was scheduled, changed or deleted.
         COURSE,
-        /// somebody made a published app, uploaded a version, or changed its title, audience or variables
+        /// A published app was created, received a new version, or had its title, audience or variables
+        /// changed.
         PUBLISHED_CHANGED,
-        /// somebody had a version built, or made it the live one
+        /// A version of a published app was built or made live.
         PUBLISHED_DEPLOYED,
         PUBLISHED_DELETED,
         SETTINGS_READ;
@@ -95,14 +96,15 @@ public interface Audit {
         }
     }
 
-    /// Never a secret: no password, token, cookie, code or what a program printed.
-    /// @param who     a user, or a part of the program such as `culler`; empty when nobody is known
-    /// @param outcome `ok`, or why not, in words
-    /// @param more    for example `session`, `app`, `owner`, `token` (its id), `from`, `request`; in this order
-    record Entry(What what, String who, String outcome, Map<String, String> more) {
+    /// An audit log entry. It must never contain a password, token, cookie, code or program output.
+    /// @param who a user, a Carrel component such as `culler`, or an empty string if unknown
+    /// @param outcome `ok`, or a description of the failure
+    /// @param more additional fields in order, such as `session`, `app`, `owner`, `token` (only its ID), `from` and
+    ///     `request`
+    record Entry(EventType what, String who, String outcome, Map<String, String> more) {
         public static final String OK = "ok";
 
-        public static Entry of(What what, Object who, String outcome) {
+        public static Entry of(EventType what, Object who, String outcome) {
             return new Entry(what, who.toString(), outcome, Map.of());
         }
 
@@ -112,8 +114,9 @@ public interface Audit {
             return new Entry(what, who, outcome, longer);
         }
 
-        /// from which address, and under which request id the log has more
-        public Entry asked(RequestHead head) {
+        /// Returns a copy with the client's address and the request ID, under which the ordinary log has more
+        /// details.
+        public Entry withRequest(RequestHead head) {
             return with("from", head.remote().getHostAddress()).with("request", head.id());
         }
     }

@@ -14,60 +14,60 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// `audit.jsonl` and the nine before it, `audit.jsonl.1` the newest of these: at most 100 MiB in all. Written at
-/// its end only; nobody else may read it. Belongs to one thread.
+/// Appends to `audit.jsonl` and rotates it. Nine older files are kept, of which `audit.jsonl.1` is the newest, for a
+/// total of at most 100 MiB. Only the owner can read the files. This class is not thread-safe.
 final class AuditFile implements AutoCloseable {
     static final String NAME = "audit.jsonl";
-    static final long BYTES_MOST = 10L << 20;
-    static final int KEPT = 9;
+    static final long MAX_BYTES = 10L << 20;
+    static final int MAX_ROTATED_FILES = 9;
 
     private final Path directory;
     private final Path file;
-    private final long most;
+    private final long maxBytes;
     private @Nullable FileChannel channel;
     private long length;
 
-    private AuditFile(Path directory, long most) {
+    private AuditFile(Path directory, long maxBytes) {
         this.directory = directory;
         this.file = directory.resolve(NAME);
-        this.most = most;
+        this.maxBytes = maxBytes;
     }
 
-    /// @param most bytes before the next file begins
-    static AuditFile open(Path directory, long most) throws IOException {
+    /// @param maxBytes the file size in bytes at which the log is rotated
+    static AuditFile open(Path directory, long maxBytes) throws IOException {
         if (!Files.isDirectory(directory))
             Files.createDirectories(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        AuditFile audit = new AuditFile(directory, most);
+        AuditFile audit = new AuditFile(directory, maxBytes);
         try {
-            audit.opened();
-        } catch (AccessDeniedException notOurs) {
-            throw notOurs;
+            audit.ensureOpen();
+        } catch (AccessDeniedException denied) {
+            throw denied;
         } catch (IOException full) {
-            // the first entry tries again, and what it can't write is counted
+            // The first write tries again, and entries that cannot be written are counted.
             audit.closeQuietly();
         }
         return audit;
     }
 
-    /// Whole or not at all: what a full disk took half of is cut off again.
-    /// @param line with its end
+    /// Appends a line completely or not at all. A partial write on a full disk is truncated.
+    /// @param line the line, including its terminator
     void append(byte[] line) throws IOException {
-        FileChannel to = opened();
-        if (length > 0 && length + line.length > most) to = next();
+        FileChannel to = ensureOpen();
+        if (length > 0 && length + line.length > maxBytes) to = rotate();
         try {
             ByteBuffer rest = ByteBuffer.wrap(line);
             while (rest.hasRemaining()) to.write(rest);
             length += line.length;
         } catch (IOException broken) {
-            undo(to);
+            truncatePartialWrite(to);
             throw broken;
         }
     }
 
-    /// Those there can be, the newest first. Any thread may ask.
-    List<Path> all() {
-        return IntStream.rangeClosed(0, KEPT)
+    /// Returns the paths of all possible log files, newest first. May be called from any thread.
+    List<Path> paths() {
+        return IntStream.rangeClosed(0, MAX_ROTATED_FILES)
                 .mapToObj(number -> number == 0 ? file : numbered(number))
                 .toList();
     }
@@ -76,16 +76,16 @@ final class AuditFile implements AutoCloseable {
         if (channel != null) channel.force(false);
     }
 
-    private void undo(FileChannel to) {
+    private void truncatePartialWrite(FileChannel to) {
         try {
             to.truncate(length);
         } catch (IOException e) {
-            // the next to open it ends the broken line
+            // The partial line is terminated when the file is next opened.
             closeQuietly();
         }
     }
 
-    private FileChannel opened() throws IOException {
+    private FileChannel ensureOpen() throws IOException {
         FileChannel present = channel;
         if (present != null && present.isOpen()) return present;
         FileChannel fresh = FileChannel.open(
@@ -94,24 +94,24 @@ final class AuditFile implements AutoCloseable {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         channel = fresh;
         length = fresh.size();
-        if (length > 0 && !endsWithLine()) length += fresh.write(ByteBuffer.wrap(new byte[] {'\n'}));
+        if (length > 0 && !endsWithNewline()) length += fresh.write(ByteBuffer.wrap(new byte[] {'\n'}));
         return fresh;
     }
 
-    /// A crash may have left half a line.
-    private boolean endsWithLine() throws IOException {
+    /// Returns whether the file ends with a newline. A crash may have left a partial line.
+    private boolean endsWithNewline() throws IOException {
         try (FileChannel in = FileChannel.open(file, StandardOpenOption.READ)) {
             ByteBuffer last = ByteBuffer.allocate(1);
             return in.read(last, length - 1) == 1 && last.get(0) == '\n';
         }
     }
 
-    private FileChannel next() throws IOException {
+    private FileChannel rotate() throws IOException {
         force();
         closeQuietly();
-        for (int i = KEPT - 1; i >= 1; i--) shift(numbered(i), numbered(i + 1));
+        for (int i = MAX_ROTATED_FILES - 1; i >= 1; i--) shift(numbered(i), numbered(i + 1));
         shift(file, numbered(1));
-        FileChannel fresh = opened();
+        FileChannel fresh = ensureOpen();
         try (FileChannel renames = FileChannel.open(directory)) {
             renames.force(true);
         }
@@ -130,7 +130,7 @@ final class AuditFile implements AutoCloseable {
         try {
             close();
         } catch (IOException e) {
-            // it was forced before, or is broken anyway
+            // The file has already been flushed or is unusable.
         }
     }
 

@@ -7,22 +7,23 @@ import java.time.format.DateTimeParseException;
 import java.util.Comparator;
 import java.util.Map;
 
-/// An entry as it is read from an audit log, which a newer version may have written.
-/// @param what as `Audit.What` words it
-/// @param who  empty when nobody is known
+/// An entry read from an audit log, which a newer version of Carrel may have written.
+/// @param what the event type, in the text form of `Audit.EventType`
+/// @param who the actor, or an empty string if unknown
 public record AuditLine(Mark mark, String what, String who, String outcome, Map<String, String> more) {
-    /// Where an entry stands among those of all machines, whatever is written later and wherever its file has moved.
-    /// @param digest of its line: tells entries of one instant apart
+    /// The position of an entry in the combined logs of all nodes. It is not affected by later entries or by moving
+    /// the log file.
+    /// @param digest a hash of the entry's line, which orders entries that have the same time
     public record Mark(Instant time, int digest) implements Comparable<Mark> {
         private static final Comparator<Mark> ORDER =
                 Comparator.comparing(Mark::time).thenComparingInt(Mark::digest);
 
-        /// Before all entries of this instant.
+        /// Returns the position before all entries with the given time.
         public static Mark at(Instant time) {
             return new Mark(time, Integer.MIN_VALUE);
         }
 
-        /// Reads what `text` wrote.
+        /// Parses the format that `text` produces.
         public static Mark parse(String text) {
             String wanted = "must be the value of the 'older' field in a previous response";
             String[] parts = text.split("_", -1);

@@ -16,23 +16,23 @@ import org.carrel.base.json.Json;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Entries as JSON, a line each, on their way to `audit.jsonl`. One thread writes; whoever notes something goes on.
+/// Writes audit entries to `audit.jsonl`, with one JSON object per line. A background thread does the writing, so
+/// callers never block.
 ///
-/// An entry is in the file, and forced to the disk, as soon as that thread gets to it: mostly within milliseconds,
-/// many with one `fsync` when many come. A crash of the program loses what came in that moment, a crash of the
-/// machine no more. What can't be written (a full disk, more than `WAITING_MOST` at once) is in the program's log,
-/// and counted.
+/// Entries usually reach the disk within milliseconds, with one `fsync` per batch. A crash of the process or machine
+/// loses only the entries from that interval. If the disk is full or more than `MAX_QUEUED` entries are queued, entries
+/// go to the application log instead and are counted as lost.
 public final class AuditLog implements Audit, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
-    static final int WAITING_MOST = 10_000;
-    static final int TEXT_MOST = 300;
+    static final int MAX_QUEUED = 10_000;
+    static final int MAX_VALUE_LENGTH = 300;
     private static final int BATCH = 256;
-    private static final String NOTHING = "";
-    private static final Duration FAREWELL = Duration.ofSeconds(5);
+    private static final String WAKE_UP = "";
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final InstantSource time;
     private final AuditFile file;
-    private final BlockingQueue<String> waiting = new ArrayBlockingQueue<>(WAITING_MOST);
+    private final BlockingQueue<String> queue = new ArrayBlockingQueue<>(MAX_QUEUED);
     private final AtomicLong written = new AtomicLong();
     private final AtomicLong lost = new AtomicLong();
     private final Thread writer;
@@ -44,10 +44,10 @@ public final class AuditLog implements Audit, AutoCloseable {
         this.writer = Thread.ofVirtual().name("audit").unstarted(this::run);
     }
 
-    /// @param directory made when missing, for nobody else to read
-    /// @throws IOException when nothing can be written there now
+    /// @param directory the log directory, which is created with owner-only permissions if it is missing
+    /// @throws IOException if the directory is not writable
     public static AuditLog open(Path directory, InstantSource time) throws IOException {
-        return open(AuditFile.open(directory, AuditFile.BYTES_MOST), time);
+        return open(AuditFile.open(directory, AuditFile.MAX_BYTES), time);
     }
 
     static AuditLog open(AuditFile file, InstantSource time) {
@@ -58,21 +58,21 @@ public final class AuditLog implements Audit, AutoCloseable {
 
     @Override
     public void note(Entry entry) {
-        String line = line(entry);
-        if (closing || !waiting.offer(line)) lose(line, "the write queue is full");
+        String line = format(entry);
+        if (closing || !queue.offer(line)) recordLost(line, "the write queue is full");
     }
 
-    /// Of what is in its files by now, the newest first.
+    /// Searches the entries that have been written so far, and returns the newest first.
     public List<AuditLine> find(AuditQuery query) throws IOException {
-        return AuditSearch.find(file.all(), query);
+        return AuditSearch.find(file.paths(), query);
     }
 
-    /// entries in the file
+    /// Returns the number of entries written to the file.
     public long written() {
         return written.get();
     }
 
-    /// entries that are in the program's log only
+    /// Returns the number of entries that went only to the application log.
     public long lost() {
         return lost.get();
     }
@@ -80,11 +80,12 @@ public final class AuditLog implements Audit, AutoCloseable {
     @Override
     public void close() throws IOException {
         closing = true;
-        // so that it is seen at once; an interrupt would close the file under what is still to be written
-        waiting.offer(NOTHING);
+        // Wake the writer with a marker. An interrupt would close the file channel before the remaining entries are
+        // written.
+        queue.offer(WAKE_UP);
         try {
-            writer.join(FAREWELL);
-        } catch (InterruptedException hurry) {
+            writer.join(CLOSE_TIMEOUT);
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
         file.close();
@@ -93,16 +94,16 @@ public final class AuditLog implements Audit, AutoCloseable {
     private void run() {
         List<String> batch = new ArrayList<>();
         try {
-            while (!closing || !waiting.isEmpty()) {
-                String first = waiting.take();
+            while (!closing || !queue.isEmpty()) {
+                String first = queue.take();
                 if (first.isEmpty()) continue;
                 batch.add(first);
-                waiting.drainTo(batch, BATCH);
-                batch.remove(NOTHING);
+                queue.drainTo(batch, BATCH);
+                batch.remove(WAKE_UP);
                 write(batch);
                 batch.clear();
             }
-        } catch (InterruptedException nobodyDoes) {
+        } catch (InterruptedException unexpected) {
             Thread.currentThread().interrupt();
         }
     }
@@ -119,27 +120,27 @@ public final class AuditLog implements Audit, AutoCloseable {
             written.addAndGet(done);
         } catch (IOException full) {
             written.addAndGet(done);
-            for (String line : batch.subList(done, batch.size())) lose(line, full.toString());
+            for (String line : batch.subList(done, batch.size())) recordLost(line, full.toString());
             if (done == batch.size()) log.error("could not flush the audit log to disk cause=\"{}\"", full.toString());
         }
     }
 
-    private void lose(String line, String cause) {
+    private void recordLost(String line, String cause) {
         lost.incrementAndGet();
         log.error("could not write audit log entry cause=\"{}\" entry={}", cause, line);
     }
 
-    private String line(Entry entry) {
+    private String format(Entry entry) {
         Map<String, String> fields = new LinkedHashMap<>();
         fields.put("time", time.instant().toString());
         fields.put("what", entry.what().word());
-        if (!entry.who().isEmpty()) fields.put("who", cut(entry.who()));
-        fields.put("outcome", cut(entry.outcome()));
-        entry.more().forEach((name, value) -> fields.putIfAbsent(name, cut(value)));
+        if (!entry.who().isEmpty()) fields.put("who", truncate(entry.who()));
+        fields.put("outcome", truncate(entry.outcome()));
+        entry.more().forEach((name, value) -> fields.putIfAbsent(name, truncate(value)));
         return new String(Json.bytes(fields), StandardCharsets.UTF_8);
     }
 
-    private static String cut(String text) {
-        return text.length() > TEXT_MOST ? text.substring(0, TEXT_MOST) + "…" : text;
+    private static String truncate(String text) {
+        return text.length() > MAX_VALUE_LENGTH ? text.substring(0, MAX_VALUE_LENGTH) + "…" : text;
     }
 }

@@ -6,34 +6,34 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.carrel.domain.user.Owner;
 import org.carrel.base.audit.AuditLine.Mark;
+import org.carrel.domain.user.Owner;
 
-/// Which entries of the audit log are wanted: the newest first.
-/// @param user   who did it, or to whom it was done
-/// @param whats  words of `Audit.What`; none: all
-/// @param from   included
-/// @param before not included
-/// @param most   1 to `MOST`
-public record AuditQuery(Optional<Owner> user, Set<String> whats, Instant from, Mark before, int most) {
-    public static final int MOST = 500;
-    /// where entries name the user to whom something was done
-    private static final List<String> CONCERNED = List.of("user", "owner", "to");
+/// A query for audit log entries, which are returned newest first.
+/// @param user the user who performed the action or was affected by it
+/// @param eventTypes the text forms of the `Audit.EventType` values to include, or empty for all
+/// @param from the earliest time, inclusive
+/// @param before the latest position, exclusive
+/// @param limit the maximum number of entries, from 1 to `MAX_LIMIT`
+public record AuditQuery(Optional<Owner> user, Set<String> eventTypes, Instant from, Mark before, int limit) {
+    public static final int MAX_LIMIT = 500;
+    /// The fields in which an entry names the affected user.
+    private static final List<String> AFFECTED_USER_FIELDS = List.of("user", "owner", "to");
 
     public AuditQuery {
-        require(most >= 1 && most <= MOST, "an audit log query must request 1 to " + MOST + " entries");
-        whats = Set.copyOf(whats);
+        require(limit >= 1 && limit <= MAX_LIMIT, "an audit log query must request 1 to " + MAX_LIMIT + " entries");
+        eventTypes = Set.copyOf(eventTypes);
     }
 
-    public boolean wants(AuditLine line) {
+    public boolean matches(AuditLine line) {
         return !line.mark().time().isBefore(from)
                 && line.mark().isBefore(before)
-                && (whats.isEmpty() || whats.contains(line.what()))
-                && user.filter(it -> !names(line, it.value())).isEmpty();
+                && (eventTypes.isEmpty() || eventTypes.contains(line.what()))
+                && user.filter(it -> !mentions(line, it.value())).isEmpty();
     }
 
-    private static boolean names(AuditLine line, String name) {
+    private static boolean mentions(AuditLine line, String name) {
         return line.who().equals(name)
-                || CONCERNED.stream().map(line.more()::get).anyMatch(name::equals);
+                || AFFECTED_USER_FIELDS.stream().map(line.more()::get).anyMatch(name::equals);
     }
 }

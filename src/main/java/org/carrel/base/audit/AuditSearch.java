@@ -14,26 +14,26 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import org.carrel.base.json.Json;
 import org.carrel.base.audit.AuditLine.Mark;
+import org.carrel.base.json.Json;
 
-/// One look through the files of an audit log, beside whoever writes them. Lines that are no entries, such as what a
-/// crash left, are passed over.
+/// Searches the audit log files while they may still be written. Invalid lines, such as those left by a crash, are
+/// ignored.
 ///
-/// All files are read, since a clock may have been set back. What makes that cheap: the newest lines come first, and
-/// most others are ruled out by their text, without being parsed.
+/// All files are read, because the clock may have been set back. This is cheap because the newest lines are read first,
+/// and most other lines are ruled out by text comparison without being parsed.
 final class AuditSearch {
-    /// as `AuditLog` begins each line
-    private static final String BEGINNING = "{\"time\":\"";
+    /// The prefix of every line that `AuditLog` writes.
+    private static final String LINE_PREFIX = "{\"time\":\"";
 
-    private static final int TO_THE_SECOND = BEGINNING.length() + "2026-12-01T12:00:00".length();
-    private static final Set<String> OF_ALL = Set.of("time", "what", "who", "outcome");
+    private static final int TIME_PREFIX_LENGTH = LINE_PREFIX.length() + "2026-12-01T12:00:00".length();
+    private static final Set<String> COMMON_FIELDS = Set.of("time", "what", "who", "outcome");
 
     private final AuditQuery query;
     private final Optional<String> user;
-    private final List<String> whats;
+    private final List<String> eventTypes;
     private final NavigableMap<Mark, AuditLine> newest = new TreeMap<>();
-    /// beginnings of lines, which sort as their times do: what lies outside these two isn't wanted
+    /// This field and `earliest` bound the time range as line prefixes, which sort in time order.
     private final String latest;
 
     private String earliest;
@@ -41,51 +41,52 @@ final class AuditSearch {
     private AuditSearch(AuditQuery query) {
         this.query = query;
         this.user = query.user().map(it -> Json.text(it.value()));
-        this.whats = query.whats().stream().map(Json::text).toList();
-        this.latest = beginning(query.before().time());
-        this.earliest = beginning(query.from());
+        this.eventTypes = query.eventTypes().stream().map(Json::text).toList();
+        this.latest = timePrefix(query.before().time());
+        this.earliest = timePrefix(query.from());
     }
 
-    /// @param files the newest first: one that gets its next number meanwhile is met twice, and none is missed
-    /// @return the newest first
+    /// @param files the log files, newest first, so that a concurrent rotation can repeat a file but cannot skip
+    ///     one
+    /// @return the matching entries, newest first
     static List<AuditLine> find(List<Path> files, AuditQuery query) throws IOException {
         AuditSearch search = new AuditSearch(query);
         for (Path file : files)
             try {
-                LinesBackwards.read(file, search::consider);
+                ReverseLineReader.read(file, search::consider);
             } catch (NoSuchFileException notYet) {
-                // the log isn't that long, or its files are just being renamed
+                // The log does not have this many files yet, or is being rotated.
             }
         return List.copyOf(search.newest.descendingMap().values());
     }
 
     private void consider(String text) {
-        if (!mayBeWanted(text)) return;
-        entry(text).filter(query::wants).ifPresent(line -> newest.put(line.mark(), line));
-        if (newest.size() > query.most()) newest.pollFirstEntry();
-        if (newest.size() == query.most())
-            earliest = beginning(newest.firstKey().time());
+        if (!mayMatch(text)) return;
+        parse(text).filter(query::matches).ifPresent(line -> newest.put(line.mark(), line));
+        if (newest.size() > query.limit()) newest.pollFirstEntry();
+        if (newest.size() == query.limit())
+            earliest = timePrefix(newest.firstKey().time());
     }
 
-    private boolean mayBeWanted(String text) {
-        if (text.length() < TO_THE_SECOND) return false;
-        String second = text.substring(0, TO_THE_SECOND);
+    private boolean mayMatch(String text) {
+        if (text.length() < TIME_PREFIX_LENGTH) return false;
+        String second = text.substring(0, TIME_PREFIX_LENGTH);
         return second.compareTo(earliest) >= 0
                 && second.compareTo(latest) <= 0
                 && (user.isEmpty() || text.contains(user.get()))
-                && (whats.isEmpty() || whats.stream().anyMatch(text::contains));
+                && (eventTypes.isEmpty() || eventTypes.stream().anyMatch(text::contains));
     }
 
-    private static String beginning(Instant time) {
-        return (BEGINNING + time).substring(0, TO_THE_SECOND);
+    private static String timePrefix(Instant time) {
+        return (LINE_PREFIX + time).substring(0, TIME_PREFIX_LENGTH);
     }
 
-    private static Optional<AuditLine> entry(String text) {
+    private static Optional<AuditLine> parse(String text) {
         try {
             JsonNode fields = Json.readTree(text.getBytes(StandardCharsets.UTF_8));
             Map<String, String> more = new LinkedHashMap<>();
             for (var field : fields.properties())
-                if (!OF_ALL.contains(field.getKey()))
+                if (!COMMON_FIELDS.contains(field.getKey()))
                     more.put(field.getKey(), field.getValue().asText());
             return Optional.of(new AuditLine(
                     new Mark(Instant.parse(fields.path("time").asText()), text.hashCode()),

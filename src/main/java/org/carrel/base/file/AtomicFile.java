@@ -9,51 +9,51 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/// Replaces a small file as a whole: readers and crashes see the old one or the new one, never a part. Several may
-/// write the same file at once, and the last one stands.
+/// Replaces a small file atomically. Readers see either the old or the new content, even after a crash. If there are
+/// concurrent writers, the last one wins.
 public final class AtomicFile {
-    /// ends the name of what is still being written; a crash may leave such a file behind
-    public static final String UNFINISHED = ".new";
+    /// The suffix of temporary files. A crash may leave such a file behind.
+    public static final String TEMP_SUFFIX = ".new";
 
     private AtomicFile() {}
 
-    /// For nobody else to read. Returns when it would survive a power cut.
+    /// Replaces the file and makes it readable only by its owner. The content is durable when this method returns.
     public static void replace(Path file, byte[] content) throws IOException {
         replace(file, content, "rw-------");
     }
 
-    /// @param mode as `rw-r--r--`, whatever the umask is
+    /// @param mode the permissions, such as `rw-r--r--`; the umask does not apply
     public static void replace(Path file, byte[] content, String mode) throws IOException {
-        put(file, content, mode);
+        writeAndRename(file, content, mode);
         sync(parent(file));
     }
 
-    /// Two copies in one directory, one after the other: at any moment one of them is whole.
+    /// Writes two copies in the same directory, one after the other, so that at least one is intact at all times.
     public static void replace(Path file, Path copy, byte[] content) throws IOException {
-        put(file, content, "rw-------");
+        writeAndRename(file, content, "rw-------");
         replace(copy, content);
     }
 
-    /// Returns when a power cut wouldn't undo which files a directory holds.
+    /// Flushes the directory's entries to disk, so that they survive a power failure.
     public static void sync(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory)) {
             channel.force(true);
         }
     }
 
-    private static void put(Path file, byte[] content, String mode) throws IOException {
-        // made for its owner alone, so that nobody reads a secret before it has its mode
-        Path fresh = Files.createTempFile(parent(file), "." + file.getFileName() + ".", UNFINISHED);
+    private static void writeAndRename(Path file, byte[] content, String mode) throws IOException {
+        // The temporary file starts with owner-only permissions, so other users can never read a secret from it.
+        Path temporary = Files.createTempFile(parent(file), "." + file.getFileName() + ".", TEMP_SUFFIX);
         try {
-            Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString(mode));
-            try (FileChannel channel = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
+            Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString(mode));
+            try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
                 ByteBuffer rest = ByteBuffer.wrap(content);
                 while (rest.hasRemaining()) channel.write(rest);
                 channel.force(true);
             }
-            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {
-            Files.deleteIfExists(fresh);
+            Files.deleteIfExists(temporary);
         }
     }
 

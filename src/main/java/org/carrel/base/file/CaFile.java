@@ -33,12 +33,13 @@ public final class CaFile {
 
     private static volatile Optional<Cached> cached = Optional.empty();
 
-    /// Parsing a bundle takes longer than a TLS handshake.
+    /// Caches the trust managers, because parsing a bundle takes longer than a TLS handshake.
     private record Cached(List<Long> modified, List<TrustManager> managers) {}
 
     private CaFile() {}
 
-    /// @param authorities PEM; may also hold a server's self-signed certificate. Empty: the machine's authorities
+    /// @param authorities a PEM file, which may also contain a server's self-signed certificate; if empty, the
+    ///     machine's authorities are used
     public static SSLContext trusting(Optional<Path> authorities) throws IOException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
@@ -51,7 +52,8 @@ public final class CaFile {
         }
     }
 
-    /// The client certificate that an administrator has given to Java, which Java's default context would send.
+    /// Loads the client certificate configured in `javax.net.ssl.keyStore`, which Java's default context would also
+    /// send.
     private static KeyManager[] clientKeys() throws GeneralSecurityException, IOException {
         Path file = Path.of(System.getProperty("javax.net.ssl.keyStore", ""));
         if (!Files.isRegularFile(file)) return new KeyManager[0];
@@ -62,7 +64,7 @@ public final class CaFile {
         return keys.getKeyManagers();
     }
 
-    /// For libraries that use Java's default context.
+    /// Makes Java's default SSL context trust the machine's authorities, for libraries that use that context.
     public static void useMachineByDefault() {
         try {
             SSLContext.setDefault(trusting(Optional.empty()));
@@ -71,19 +73,20 @@ public final class CaFile {
         }
     }
 
-    /// Java's trust store and the operating system's bundle. Many Java runtimes, including the one in Carrel's
-    /// packages, do not follow that bundle. A trust store that an administrator has given to Java is used alone.
+    /// Returns trust managers for both Java's trust store and the operating system's bundle. Many Java runtimes,
+    /// including the one in Carrel's packages, ignore that bundle. If `javax.net.ssl.trustStore` is set, only that
+    /// trust store is used.
     public static TrustManager[] ofMachine() {
         List<Path> bundles = System.getProperty("javax.net.ssl.trustStore") == null ? SYSTEM_BUNDLES : List.of();
         List<Long> modified =
                 bundles.stream().map(it -> it.toFile().lastModified()).toList();
         Cached current = cached.filter(it -> it.modified().equals(modified))
-                .orElseGet(() -> new Cached(modified, List.of(javaAnd(bundles))));
+                .orElseGet(() -> new Cached(modified, List.of(javaTrustWith(bundles))));
         cached = Optional.of(current);
         return current.managers().toArray(TrustManager[]::new);
     }
 
-    static TrustManager[] javaAnd(List<Path> bundles) {
+    static TrustManager[] javaTrustWith(List<Path> bundles) {
         try {
             TrustManagerFactory java = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             java.init((KeyStore) null);

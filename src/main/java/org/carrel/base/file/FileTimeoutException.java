@@ -3,7 +3,7 @@ package org.carrel.base.file;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// A disk or a file server has not answered in time; it may later.
+/// Signals that a disk or file server did not respond in time. The operation may still complete later.
 public final class FileTimeoutException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -13,50 +13,51 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Work with files that may lie on a disk that hangs, such as a lost file server's. Nothing can break off a call that
-/// hangs in the kernel, and one on a virtual thread would keep a carrier from everybody else. So each path has a
-/// platform thread of its own, one at a time, and who waits for it does so for a limited time.
+/// Runs file operations with a timeout, for storage that may hang, such as an unreachable file server.
 ///
-/// That time counts from when the path began to hang: nobody waits for what has kept another waiting for as long. The
-/// thread ends, and the path is usable again, when the disk answers.
+/// A call that hangs in the kernel cannot be interrupted, and on a virtual thread it would block a carrier thread. Each
+/// operation therefore runs on its own platform thread, with one operation per path at a time.
+///
+/// The timeout counts from the start of the operation that is blocking the path, so later callers fail quickly. The
+/// path becomes usable again when the storage responds.
 public final class FileTimeouts {
-    /// No disk that is awake keeps anybody waiting for so long.
-    public static final Duration HANGS = Duration.ofSeconds(5);
+    /// An operation that takes longer than this is considered hung. An active, healthy disk is never this slow.
+    public static final Duration HANG_THRESHOLD = Duration.ofSeconds(5);
 
-    /// threads at once, and so paths that hang; beyond, others wait for one of these
-    static final int MOST = 256;
+    /// The maximum number of threads, and thus of hung paths. Further callers wait for a free thread.
+    static final int MAX_THREADS = 256;
 
-    /// Who asks after so many others wait for a path that has kept them for `SLOW` is told at once: the threads of one
-    /// user's requests are bounded by it.
-    static final int WAITING_MOST = 16;
+    /// If this many callers are waiting for a path that has been blocked for `SLOW`, further callers fail
+    /// immediately. This limits the threads that one user's requests can occupy.
+    static final int MAX_WAITERS = 16;
 
     private static final Duration SLOW = Duration.ofSeconds(1);
 
     private static final int STACK_BYTES = 256 * 1024;
 
     private final Map<Path, Call<?>> running = new ConcurrentHashMap<>();
-    private final Semaphore room = new Semaphore(MOST);
+    private final Semaphore permits = new Semaphore(MAX_THREADS);
 
-    /// What is done with files.
+    /// A file operation.
     public interface Work<T> {
         T run() throws IOException;
     }
 
-    private record Call<T>(long began, CompletableFuture<T> result, AtomicInteger waiting) {
+    private record Call<T>(long startNanos, CompletableFuture<T> result, AtomicInteger waiting) {
         Call() {
             this(System.nanoTime(), new CompletableFuture<>(), new AtomicInteger());
         }
 
         long age() {
-            return System.nanoTime() - began;
+            return System.nanoTime() - startNanos;
         }
 
         T await(Path path, Duration timeout) throws IOException, InterruptedException, ExecutionException {
             try {
-                if (waiting.getAndIncrement() >= WAITING_MOST && age() > SLOW.toNanos())
+                if (waiting.getAndIncrement() >= MAX_WAITERS && age() > SLOW.toNanos())
                     throw new FileTimeoutException(path);
                 return result.get(Math.max(0, timeout.toNanos() - age()), TimeUnit.NANOSECONDS);
-            } catch (TimeoutException hangs) {
+            } catch (TimeoutException timedOut) {
                 throw new FileTimeoutException(path);
             } finally {
                 waiting.getAndDecrement();
@@ -64,24 +65,25 @@ public final class FileTimeouts {
         }
     }
 
-    /// @param path the same for all that would hang together
-    /// @throws FileTimeoutException when it takes longer; the work may still be done, whenever the disk answers
+    /// Runs the operation and returns its result.
+    /// @param path the key shared by all operations that would hang together
+    /// @throws FileTimeoutException if the timeout expires; the operation may still complete later
     public <T> T run(Path path, Duration timeout, Work<T> work) throws IOException, InterruptedException {
-        if (!room.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) throw new FileTimeoutException(path);
-        Call<T> mine;
+        if (!permits.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) throw new FileTimeoutException(path);
+        Call<T> call;
         try {
-            mine = takeTurn(path, timeout);
-        } catch (IOException | InterruptedException notBegun) {
-            room.release();
-            throw notBegun;
+            call = acquirePath(path, timeout);
+        } catch (IOException | InterruptedException notStarted) {
+            permits.release();
+            throw notStarted;
         }
         Thread.ofPlatform()
                 .daemon()
                 .name("files " + path)
                 .stackSize(STACK_BYTES)
-                .start(() -> finish(path, mine, work));
+                .start(() -> execute(path, call, work));
         try {
-            return mine.await(path, timeout);
+            return call.await(path, timeout);
         } catch (ExecutionException failed) {
             switch (failed.getCause()) {
                 case IOException e -> throw e;
@@ -92,37 +94,37 @@ public final class FileTimeouts {
         }
     }
 
-    private <T> Call<T> takeTurn(Path path, Duration timeout) throws IOException, InterruptedException {
+    private <T> Call<T> acquirePath(Path path, Duration timeout) throws IOException, InterruptedException {
         while (true) {
-            Call<T> mine = new Call<>();
-            Call<?> before = running.putIfAbsent(path, mine);
-            if (before == null) return mine;
+            Call<T> call = new Call<>();
+            Call<?> before = running.putIfAbsent(path, call);
+            if (before == null) return call;
             try {
                 before.await(path, timeout);
-            } catch (ExecutionException theirs) {
-                // whoever began it is told
+            } catch (ExecutionException earlierFailure) {
+                // The caller that started the earlier operation receives its failure.
             }
         }
     }
 
-    private <T> void finish(Path path, Call<T> call, Work<T> work) {
+    private <T> void execute(Path path, Call<T> call, Work<T> work) {
         try {
             T result = work.run();
-            free(path, call);
+            release(path, call);
             call.result().complete(result);
         } catch (Throwable e) {
-            free(path, call);
+            release(path, call);
             call.result().completeExceptionally(e);
         }
     }
 
-    private void free(Path path, Call<?> call) {
+    private void release(Path path, Call<?> call) {
         running.remove(path, call);
-        room.release();
+        permits.release();
     }
 
-    /// Paths that have been awaited for longer than this.
-    public List<Path> hung(Duration time) {
+    /// Returns the paths whose current operation has been running for longer than `time`.
+    public List<Path> hungPaths(Duration time) {
         return running.entrySet().stream()
                 .filter(entry -> entry.getValue().age() > time.toNanos())
                 .map(Map.Entry::getKey)

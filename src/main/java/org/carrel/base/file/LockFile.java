@@ -8,29 +8,30 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
-/// Keeps a second program out of a directory. The kernel takes the lock back from whoever dies.
+/// Prevents two processes from using the same directory. The kernel releases the lock when its holder exits.
 ///
-/// On a read-only disk there are only locks for readers. One keeps nobody out who comes later, but is refused while
-/// somebody holds the directory from before.
+/// On a read-only disk, only a shared lock is possible. A shared lock does not exclude later processes, but it is
+/// refused while an earlier process holds the exclusive lock.
 public final class LockFile {
     private LockFile() {}
 
-    /// @param file made when missing
-    /// @return to be closed when the directory is free again; empty while another program holds it
-    public static Optional<FileChannel> take(Path file) throws IOException {
+    /// Tries to acquire the lock.
+    /// @param file the lock file, which is created if necessary
+    /// @return the channel to close to release the lock, or empty if the lock is already held
+    public static Optional<FileChannel> tryLock(Path file) throws IOException {
         boolean readOnly = false;
         FileChannel channel;
         try {
             channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (IOException refused) {
-            if (!WriteFault.isOfDisk(refused) || !Files.exists(file)) throw refused;
+            if (!WriteFault.isDiskFault(refused) || !Files.exists(file)) throw refused;
             channel = FileChannel.open(file, StandardOpenOption.READ);
             readOnly = true;
         }
         try {
             if (channel.tryLock(0, Long.MAX_VALUE, readOnly) != null) return Optional.of(channel);
-        } catch (OverlappingFileLockException here) {
-            // this very program holds it
+        } catch (OverlappingFileLockException alreadyHeld) {
+            // This process already holds the lock.
         }
         channel.close();
         return Optional.empty();

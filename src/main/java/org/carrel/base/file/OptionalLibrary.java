@@ -13,17 +13,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Jars that only some settings need. They lie in a directory beside the program's own (`lib/ec2`), not on its class
-/// path, and are opened when they are asked for: nobody else's start finds them.
+/// Loads JAR files that only some settings need. They are stored in a separate directory, such as `lib/ec2`, which is
+/// not on the class path. They are opened on demand, so other installations do not load them at startup.
 public final class OptionalLibrary {
     private static final Map<String, ClassLoader> OPENED = new HashMap<>();
 
     private OptionalLibrary() {}
 
-    /// Opens the jars, which stay open. To be called before root is given up: where the program lies may be closed
-    /// to the user it becomes.
-    /// @param directory below `lib`
-    /// @param plugIn    package of ours, with a dot at its end, whose classes use the jars; nobody else's see them
+    /// Opens the JAR files and keeps them open. Call this before dropping root privileges, because the unprivileged
+    /// user may be unable to read the installation directory.
+    /// @param directory a subdirectory of `lib`
+    /// @param plugIn the only Carrel package whose classes can see the JAR files, with a trailing dot
     public static synchronized ClassLoader open(String directory, String plugIn) throws IOException {
         ClassLoader opened = OPENED.get(directory);
         if (opened == null) {
@@ -34,22 +34,25 @@ public final class OptionalLibrary {
     }
 
     private static ClassLoader loader(String directory, String plugIn) throws IOException {
-        URL place = OptionalLibrary.class.getProtectionDomain().getCodeSource().getLocation();
-        Path jars = Path.of(URI.create(place.toString())).resolveSibling("lib").resolve(directory);
-        // where it is developed, everything is on one class path
+        URL location =
+                OptionalLibrary.class.getProtectionDomain().getCodeSource().getLocation();
+        Path jars =
+                Path.of(URI.create(location.toString())).resolveSibling("lib").resolve(directory);
+        // In a development build, everything is on one class path.
         if (!Files.isDirectory(jars)) return OptionalLibrary.class.getClassLoader();
-        List<URL> urls = new ArrayList<>(List.of(place));
+        List<URL> urls = new ArrayList<>(List.of(location));
         try (DirectoryStream<Path> found = Files.newDirectoryStream(jars, "*.jar")) {
             for (Path jar : found) urls.add(jar.toUri().toURL());
         }
         PlugInLoader loader = new PlugInLoader(urls.toArray(URL[]::new), plugIn);
-        // once for classes and once for what is read by its address
+        // Open each JAR file twice: once for loading classes, and once for resources that are read by URL.
         for (URL found : Collections.list(loader.findResources("META-INF/MANIFEST.MF")))
             found.openConnection().connect();
         return loader;
     }
 
-    /// Everything comes from the program itself, but for the plug-in: its classes must see the jars.
+    /// Defines the plug-in's classes itself, so that they can see the JAR files. All other classes are delegated to
+    /// the parent loader first.
     private static final class PlugInLoader extends URLClassLoader {
         private final String plugIn;
 

@@ -10,32 +10,34 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/// Disks that take nothing just now: full, without a free inode, or read-only. What runs goes on with what can be read.
+/// Handles write failures on a disk that is full, out of inodes or read-only. Carrel keeps running with the data that
+/// it can read.
 public final class WriteFault {
     private WriteFault() {}
 
-    /// Whether it is the disk, not the rights or the path. The JDK has a class for each of these, and none for a disk.
-    public static boolean isOfDisk(IOException failed) {
+    /// Returns whether the disk caused the failure, rather than the permissions or the path. The JDK has exception
+    /// subclasses for those causes, but none for disk problems.
+    public static boolean isDiskFault(IOException failed) {
         return failed.getClass() == FileSystemException.class || failed.getClass() == IOException.class;
     }
 
-    /// without the path, for people who needn't know it
+    /// Returns the reason without the file's path, for users who do not need to know the path.
     public static String reason(IOException failed) {
         return failed instanceof FileSystemException disk && disk.getReason() != null
                 ? String.valueOf(disk.getReason())
                 : String.valueOf(failed.getMessage());
     }
 
-    /// For whoever asked for the change.
-    /// @param what hasn't happened, as the beginning of a sentence
-    public static UncheckedIOException unwritten(String what, IOException disk) {
+    /// Creates the error for the user who requested the change.
+    /// @param what the start of the message, which says what failed
+    public static UncheckedIOException toUserError(String what, IOException disk) {
         return new UncheckedIOException(
                 what + " (" + reason(disk) + "); try again after an administrator has freed up disk space", disk);
     }
 
-    /// Touches nothing that is right already: a read-only disk refuses that too.
-    /// @param mode as `rwx------`
-    public static void permit(Path path, String mode) throws IOException {
+    /// Sets the permissions only if they differ, because a read-only disk rejects even a change that has no effect.
+    /// @param mode the permissions, such as `rwx------`
+    public static void ensurePermissions(Path path, String mode) throws IOException {
         Set<PosixFilePermission> wanted = PosixFilePermissions.fromString(mode);
         if (!Files.getPosixFilePermissions(path, LinkOption.NOFOLLOW_LINKS).equals(wanted))
             Files.setPosixFilePermissions(path, wanted);

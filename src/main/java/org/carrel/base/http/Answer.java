@@ -4,10 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What a handler answers.
+/// The HTTP response that a handler returns.
 public sealed interface Answer {
-    /// An answer held whole in memory. `Content-Length` and `Date` are added by the listener.
-    /// @param body never changed after it was given
+    /// A response that is held entirely in memory. The listener adds `Content-Length` and `Date`.
+    /// @param body the body, which must not be modified afterward
     record Whole(int status, List<Header> headers, byte[] body) implements Answer {
         public Whole {
             headers = List.copyOf(headers);
@@ -20,11 +20,11 @@ public sealed interface Answer {
         }
     }
 
-    /// Server-sent events, until the feed ends or the browser goes. The listener closes the feed, and writes a
-    /// comment line when nothing came for 15 s.
+    /// A stream of server-sent events, which lasts until the feed ends or the browser disconnects. The listener
+    /// closes the feed, and sends a comment line after 15 seconds without an event.
     record Events(Feed<Event> feed) implements Answer {}
 
-    /// @param name of the event; empty for an unnamed one
+    /// @param name the event's name, or an empty string for an unnamed event
     /// @param data one line of JSON
     record Event(String name, String data) {}
 
@@ -48,7 +48,7 @@ public sealed interface Answer {
         return new Whole(status, List.of(), new byte[0]);
     }
 
-    /// @param location already checked by the caller
+    /// @param location the target URL, which the caller must have validated
     static Whole redirect(int status, String location) {
         return empty(status).with("Location", location);
     }

@@ -3,10 +3,11 @@ package org.carrel.base.http;
 import java.time.Duration;
 import java.util.Optional;
 
-/// A stream of values with one reader. The reader closes it; closing wakes a reader that waits.
+/// A stream of values with a single reader, which must close it. Closing the feed wakes a waiting reader.
 public interface Feed<T> extends AutoCloseable {
-    /// Waits for the next value. @return empty when none came in time, or when the feed has ended: see `ended()`
-    Optional<T> next(Duration patience) throws InterruptedException;
+    /// Waits for the next value.
+    /// @return the value, or empty if the timeout expired or the feed has ended; see `ended()`
+    Optional<T> next(Duration timeout) throws InterruptedException;
 
     boolean ended();
 

@@ -2,8 +2,8 @@ package org.carrel.base.http;
 
 import java.io.IOException;
 
-/// Answers one request. Runs on a virtual thread and may block; an exception becomes a 500 with the request id and one
-/// log line.
+/// Handles one HTTP request. A handler runs on a virtual thread and may block. An exception is logged, and results in a
+/// 500 response that contains the request ID.
 @FunctionalInterface
 public interface Handler {
     Answer answer(Request request) throws IOException, InterruptedException;

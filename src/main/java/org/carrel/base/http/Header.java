@@ -1,4 +1,4 @@
 package org.carrel.base.http;
 
-/// One header field.
+/// The name and value of an HTTP header field.
 public record Header(String name, String value) {}

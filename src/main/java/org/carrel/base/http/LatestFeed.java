@@ -6,7 +6,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// A feed that holds one value: a newer one replaces what was not read yet.
+/// A feed that holds only the latest value. A new value replaces one that has not been read yet.
 public final class LatestFeed<T> implements Feed<T> {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -18,7 +18,7 @@ public final class LatestFeed<T> implements Feed<T> {
         this.onClose = onClose;
     }
 
-    /// Never blocks but for the time another thread takes to read a field.
+    /// Publishes a value. The call only takes a briefly held lock, and never waits for the reader.
     public void offer(T value) {
         lock.lock();
         try {
@@ -31,8 +31,8 @@ public final class LatestFeed<T> implements Feed<T> {
     }
 
     @Override
-    public Optional<T> next(Duration patience) throws InterruptedException {
-        long left = patience.toNanos();
+    public Optional<T> next(Duration timeout) throws InterruptedException {
+        long left = timeout.toNanos();
         lock.lockInterruptibly();
         try {
             while (waiting == null && !ended && left > 0) left = changed.awaitNanos(left);

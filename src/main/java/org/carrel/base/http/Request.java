@@ -14,15 +14,16 @@ import org.carrel.domain.access.Requester;
 import org.carrel.domain.machine.AddressRange;
 import org.carrel.domain.user.Principal;
 
-/// What a page or an API resource is written against.
+/// An HTTP request, as pages and API resources see it.
 public interface Request {
     RequestHead head();
 
-    /// who is asking, when proved
+    /// Returns the authenticated user, if any.
     Optional<Principal> principal();
 
-    /// how it was proved: a cookie needs an Origin and a token for unsafe methods, a bearer token doesn't
-    Proof proof();
+    /// Returns how the request was authenticated. With a cookie, unsafe methods also require an `Origin` header and
+    /// a CSRF token. With a bearer token, they do not.
+    AuthMethod authMethod();
 
     /// The sender of this request, as `AccessPolicy` sees it.
     default Requester requester() {
@@ -31,7 +32,7 @@ public interface Request {
 
     /// @param networks the networks that the settings list for the requested API
     default Requester requester(List<AddressRange> networks) {
-        Credential credential = switch (proof()) {
+        Credential credential = switch (authMethod()) {
             case NONE -> Credential.NONE;
             case COOKIE -> Credential.COOKIE;
             case TOKEN -> Credential.TOKEN;
@@ -47,7 +48,8 @@ public interface Request {
                 direct && networks.stream().anyMatch(network -> network.contains(remote.getAddress())));
     }
 
-    /// Behind an undeclared proxy all clients have one address, so the address of a forwarded request does not count.
+    /// Returns whether the request has no proxy headers. The address of a forwarded request is not trusted, because
+    /// all clients behind an undeclared proxy share one address.
     private static boolean isDirect(RequestHead head) {
         return head.header("X-Forwarded-For").isEmpty()
                 && head.header("Forwarded").isEmpty()
@@ -55,18 +57,20 @@ public interface Request {
                 && head.header("Via").isEmpty();
     }
 
-    /// The body, streamed, at most `Limits.pageBodyBytes`. Reading past the limit throws; so does a client that is too
-    /// slow.
+    /// Returns the body as a stream of at most `GatewayLimits.pageBodyBytes`. Reading throws an exception if the
+    /// limit is exceeded or the client is too slow.
     InputStream body() throws IOException;
 
-    /// The same for an upload, of somebody who is known to be allowed one.
-    /// @param mostBytes instead of the usual limit
-    /// @throws BodyTooLarge at once where its length was announced, else while it is read
-    default InputStream body(long mostBytes) throws IOException {
+    /// Returns the body with a different size limit. Use this method only for an upload that has already been
+    /// authorized.
+    /// @param maxBytes the limit that replaces the default
+    /// @throws BodyTooLargeException immediately if the declared length is too large, otherwise while the body is
+    ///     read
+    default InputStream body(long maxBytes) throws IOException {
         return body();
     }
 
-    /// The parameters behind `?`, decoded; of equal names the first, and 1000 at most.
+    /// Returns at most 1000 decoded query parameters. If a name is repeated, its first value is used.
     default Map<String, String> parameters() {
         Map<String, String> parameters = new LinkedHashMap<>();
         for (String pair : head().query().split("&")) {
@@ -78,7 +82,7 @@ public interface Request {
         return parameters;
     }
 
-    /// A broken escape stays as it is.
+    /// Decodes percent-encoded text, or returns it unchanged if it has an invalid escape.
     private static String decoded(String text) {
         try {
             return URLDecoder.decode(text, StandardCharsets.UTF_8);
@@ -87,12 +91,12 @@ public interface Request {
         }
     }
 
-    enum Proof {
+    enum AuthMethod {
         NONE,
         COOKIE,
         TOKEN,
         PASSWORD,
-        /// the command line on the node itself, by peer uid
+        /// The command line on the node itself, authenticated by the user ID of its socket connection.
         LOCAL
     }
 }

@@ -4,41 +4,42 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 
-/// The first part of a request, as the listener accepted it: syntactically sound, exactly one known `Host`.
+/// The request line and headers of a request. The listener has checked that they are well-formed and have exactly one
+/// known `SimulatedHost`.
 public interface RequestHead {
-    /// upper case, for example `GET`
+    /// Returns the method in upper case, such as `GET`.
     String method();
 
-    /// the path as sent, still percent-encoded; begins with `/`, holds no `..`, no control byte
+    /// Returns the path as sent, still percent-encoded. It starts with `/`, and contains no `..` segment and no
+    /// control character.
     String path();
 
-    /// what stands behind `?`, as sent, without the `?`; empty when there is none
+    /// Returns the query as sent, without the `?`, or an empty string if there is none.
     String query();
 
-    /// host name in lower case, without port
+    /// Returns the host name in lower case, without the port.
     String host();
 
-    /// host and port as sent
+    /// Returns the host and port as sent.
     String authority();
 
-    /// `https` or `http`, as the browser sees it
+    /// Returns the scheme that the browser uses, `https` or `http`.
     String scheme();
 
-    /// @param name any case
-    /// @return the first value, trimmed
+    /// Returns the trimmed first value of a header. The name is case-insensitive.
     Optional<String> header(String name);
 
     List<String> headers(String name);
 
-    /// all fields in order, names as sent
+    /// Returns all headers in order, with their names as sent.
     List<Header> allHeaders();
 
-    /// of the browser, behind trusted proxies too
+    /// Returns the browser's address, which trusted proxies may have forwarded.
     InetAddress remote();
 
-    /// who is connected to us: the browser, or the proxy nearest to us
+    /// Returns the address of the direct connection, which belongs to the browser or the nearest proxy.
     InetAddress peer();
 
-    /// one for each request, made here, in every log line about it
+    /// Returns the unique ID that this node assigned to the request. Every log line about the request includes it.
     RequestId id();
 }

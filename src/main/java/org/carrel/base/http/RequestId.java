@@ -1,6 +1,6 @@
 package org.carrel.base.http;
 
-/// Names one request in logs; asking twice with the same one is harmless.
+/// Identifies a request in logs. Repeating a request with the same ID is harmless.
 /// @param value 1 to 64 visible ASCII characters
 public record RequestId(String value) {
     @Override

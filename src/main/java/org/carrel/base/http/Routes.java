@@ -11,7 +11,7 @@ import org.carrel.domain.machine.AddressRange;
 
 /// A table of routes, each with its access rule. A route's handler runs only after `AccessPolicy` has allowed the
 /// request. The first path pattern that matches is used, so specific patterns come before general ones.
-/// @param refuser words a denial in the format that the clients of these routes expect
+/// @param refuser converts a denial to the response that the clients of these routes expect
 /// @param networks the listed networks, for rules that accept them instead of a credential
 public record Routes(List<Row> rows, Refuser refuser, List<AddressRange> networks) {
     public static final String READ = "GET, HEAD";
@@ -63,7 +63,7 @@ public record Routes(List<Row> rows, Refuser refuser, List<AddressRange> network
         return Optional.empty();
     }
 
-    public boolean knows(String path) {
+    public boolean hasRoute(String path) {
         return rows.stream().anyMatch(row -> row.matches(path));
     }
 

@@ -2,7 +2,7 @@ package org.carrel.base.json;
 
 import java.util.List;
 
-/// A list, always as an object, so that it can grow other fields.
+/// Wraps a list in a JSON object, so that other fields can be added later.
 public record Items<T>(List<T> items) {
     public Items {
         items = List.copyOf(items);

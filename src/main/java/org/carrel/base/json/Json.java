@@ -32,19 +32,19 @@ import java.util.stream.Collectors;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 
-/// JSON as this program speaks it: instants as ISO 8601 texts in UTC, numbers as numbers, absent fields left out.
+/// Reads and writes JSON with Carrel's conventions: instants are ISO 8601 strings in UTC, numbers are JSON numbers, and
+/// absent fields are omitted.
 ///
-/// Requests are read strictly: an unknown field, a field twice, a wrong type or anything behind the value is refused
-/// with a sentence that names the field. Answers are read leniently, since servers may be newer than their clients.
+/// Requests are parsed strictly. Unknown fields, duplicate fields, wrong types and trailing content are rejected with a
+/// message that names the field. Responses are parsed leniently, because a server may be newer than its client.
 public final class Json {
-    /// most bytes of a request body
     public static final int MAX_REQUEST_BYTES = 64 * 1024;
 
-    /// deepest nesting of a request body
+    /// The maximum nesting depth of a request body.
     public static final int MAX_DEPTH = 32;
 
     private static final int MAX_STRING = 16 * 1024;
-    private static final int MAX_ANSWER_STRING = 16 * 1024 * 1024;
+    private static final int MAX_RESPONSE_STRING = 16 * 1024 * 1024;
     private static final int MAX_NUMBER = 40;
     private static final int MAX_NAME = 256;
 
@@ -60,14 +60,14 @@ public final class Json {
             })
             .build();
 
-    private static final ObjectMapper LENIENT = mapper(MAX_ANSWER_STRING)
+    private static final ObjectMapper LENIENT = mapper(MAX_RESPONSE_STRING)
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();
 
     private Json() {}
 
-    /// Reads a request body.
-    /// @throws BadJson with a sentence for the sender, which names the field
+    /// Parses a request body strictly.
+    /// @throws BadJson if the body is invalid; the message is meant for the sender and names the field
     public static <T> T read(byte[] body, Class<T> type) throws BadJson {
         if (body.length > MAX_REQUEST_BYTES)
             throw new BadJson("the request body is larger than " + MAX_REQUEST_BYTES + " bytes");
@@ -76,29 +76,30 @@ public final class Json {
             if (value == null) throw new BadJson("the request body must be a JSON object, not `null`");
             return value;
         } catch (UnrecognizedPropertyException unknown) {
-            throw new BadJson("unknown field \"" + shown(unknown.getPropertyName()) + "\"; valid fields: "
+            throw new BadJson("unknown field \"" + sanitize(unknown.getPropertyName()) + "\"; valid fields: "
                     + names(unknown.getKnownPropertyIds()));
         } catch (MismatchedInputException mismatch) {
             if (mismatch.getPath().isEmpty() && isTrailing(mismatch))
                 throw new BadJson("unexpected content after the JSON value");
-            throw new BadJson(place(mismatch) + "has the wrong type" + wanted(mismatch));
+            throw new BadJson(describeField(mismatch) + "has the wrong type" + describeExpectedType(mismatch));
         } catch (JsonProcessingException malformed) {
-            throw new BadJson("invalid JSON" + where(malformed) + ": " + shown(malformed.getOriginalMessage()));
+            throw new BadJson(
+                    "invalid JSON" + describeLocation(malformed) + ": " + sanitize(malformed.getOriginalMessage()));
         } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible); // from memory
+            throw new UncheckedIOException(impossible); // Reading from a byte array cannot fail.
         }
     }
 
-    /// Reads an answer of a server that may be newer than this program: unknown fields are skipped.
-    /// @throws IOException when it isn't the JSON that was expected
-    public static <T> T readAnswer(byte[] body, Class<T> type) throws IOException {
+    /// Parses a response. Unknown fields are ignored, because the server may be newer than this program.
+    /// @throws IOException if the body is not the expected JSON
+    public static <T> T readResponse(byte[] body, Class<T> type) throws IOException {
         T value = LENIENT.readValue(body, type);
         if (value == null) throw new IOException("expected " + type.getSimpleName() + ", got null");
         return value;
     }
 
-    /// Converts part of an answer that was read as a tree.
-    public static <T> T readAnswer(JsonNode tree, Class<T> type) throws IOException {
+    /// Converts part of a response that was parsed as a tree.
+    public static <T> T readResponse(JsonNode tree, Class<T> type) throws IOException {
         T value = LENIENT.treeToValue(tree, type);
         if (value == null) throw new IOException("expected " + type.getSimpleName() + ", got null");
         return value;
@@ -121,7 +122,7 @@ public final class Json {
         return LENIENT.readTree(body);
     }
 
-    /// one line, UTF-8
+    /// Serializes the value as a single line of UTF-8.
     public static byte[] bytes(Object value) {
         try {
             return LENIENT.writeValueAsBytes(value);
@@ -130,7 +131,7 @@ public final class Json {
         }
     }
 
-    /// one line
+    /// Serializes the value as a single line.
     public static String text(Object value) {
         try {
             return LENIENT.writeValueAsString(value);
@@ -139,7 +140,7 @@ public final class Json {
         }
     }
 
-    /// indented, for people
+    /// Serializes the value with indentation, for display.
     public static String pretty(Object value) {
         try {
             return LENIENT.writerWithDefaultPrettyPrinter().writeValueAsString(value);
@@ -148,9 +149,9 @@ public final class Json {
         }
     }
 
-    /// An owner of whatever kind is `{"value": name}` between nodes.
+    /// Serializes every type of owner as `{"value": name}` in messages between nodes.
     @JsonIncludeProperties("value")
-    private interface NameOnly {
+    private interface OwnerMixIn {
         @JsonProperty
         String value();
 
@@ -183,7 +184,7 @@ public final class Json {
         return JsonMapper.builder(factory)
                 .addModule(new JavaTimeModule())
                 .addModule(new Jdk8Module())
-                .addMixIn(Owner.class, NameOnly.class)
+                .addMixIn(Owner.class, OwnerMixIn.class)
                 .addMixIn(AccountId.class, AccountIdAsText.class)
                 .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
                 .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
@@ -191,7 +192,8 @@ public final class Json {
     }
 
     private static boolean isTrailing(MismatchedInputException mismatch) {
-        return mismatch.getOriginalMessage().startsWith("Trailing token"); // Jackson has no type of its own for it
+        // Jackson has no specific exception type for this error.
+        return mismatch.getOriginalMessage().startsWith("Trailing token");
     }
 
     private static String names(Collection<Object> known) {
@@ -200,14 +202,14 @@ public final class Json {
                 .collect(Collectors.joining(", "));
     }
 
-    private static String place(JsonMappingException wrong) {
+    private static String describeField(JsonMappingException wrong) {
         String path = wrong.getPath().stream()
                 .map(step -> step.getFieldName() != null ? step.getFieldName() : "[" + step.getIndex() + "]")
                 .collect(Collectors.joining("."));
-        return path.isEmpty() ? "the request body " : "field \"" + shown(path) + "\" ";
+        return path.isEmpty() ? "the request body " : "field \"" + sanitize(path) + "\" ";
     }
 
-    private static String wanted(MismatchedInputException mismatch) {
+    private static String describeExpectedType(MismatchedInputException mismatch) {
         Class<?> type = mismatch.getTargetType();
         if (type == null) return "";
         if (type == String.class) return "; expected a string";
@@ -218,20 +220,20 @@ public final class Json {
         return "";
     }
 
-    private static String where(JsonProcessingException malformed) {
+    private static String describeLocation(JsonProcessingException malformed) {
         var location = malformed.getLocation();
         return location == null ? "" : " at line " + location.getLineNr() + ", column " + location.getColumnNr();
     }
 
-    private static String shown(String text) {
+    private static String sanitize(String text) {
         String clean = text.replaceAll("\\p{Cntrl}", " ");
         return clean.length() > 120 ? clean.substring(0, 120) + "…" : clean;
     }
 
-    /// What a sender must change in a body.
+    /// Signals an invalid request body. The message tells the sender what to correct.
     public static final class BadJson extends Exception {
-        public BadJson(String sentence) {
-            super(sentence);
+        public BadJson(String message) {
+            super(message);
         }
     }
 }

@@ -6,7 +6,8 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 import java.util.Map;
 import java.util.Optional;
 
-/// Called by Logback before its first line; found through `META-INF/services`, which spares it the search for XML.
+/// Configures Logback before the first log event. It is registered in `META-INF/services`, which avoids Logback's
+/// search for an XML file.
 public final class LogbackSetup extends ContextAwareBase implements Configurator {
     @Override
     public ExecutionStatus configure(LoggerContext context) {

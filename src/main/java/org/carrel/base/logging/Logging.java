@@ -20,27 +20,27 @@ import java.util.Map;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
-/// Log lines to standard error, set up in code: there is no file to search for, read or get wrong.
-/// One event is one line: a sentence and then fields, `session started session=… took_ms=…`.
+/// Configures logging to standard error in code, without a configuration file. Each event is one line with a message
+/// followed by fields, such as `session started session=… took_ms=…`.
 public final class Logging {
-    /// `CARREL_LOG=json` or `plain`
+    /// The environment variable for the log format, which is `json` or `plain`.
     public static final String FORMAT_VARIABLE = "CARREL_LOG";
 
-    /// `CARREL_LOG_LEVEL=debug` and so on
+    /// The environment variable for the log level, such as `debug`.
     public static final String LEVEL_VARIABLE = "CARREL_LOG_LEVEL";
 
     private static final String CONSOLE = "console";
-    private static final long FILE_MOST = 10 << 20;
+    private static final long MAX_FILE_BYTES = 10 << 20;
 
     private Logging() {}
 
     public enum Format {
-        /// `10:00:00.123 INFO  session started session=abc took_ms=12`
+        /// Text for people, such as `10:00:00.123 INFO  session started session=abc took_ms=12`.
         PLAIN,
-        /// one JSON object for each line, with the fields as members
+        /// One JSON object per line, with the message's fields as properties.
         JSON;
 
-        /// anything that isn't known is plain: a misspelt word must not silence the log
+        /// Parses a format name. Unknown names mean plain text, so that a typo does not disable logging.
         static Format of(Optional<String> word) {
             return word.filter("json"::equalsIgnoreCase).isPresent() ? JSON : PLAIN;
         }
@@ -52,19 +52,19 @@ public final class Logging {
             configure(context, format, level(System.getenv()));
     }
 
-    /// From now on lines go to a file, so that a person at a terminal sees what is for them; errors are shown there
-    /// too. `System.err` goes to the file as well, because it carries the privileged starter's log.
-    /// @param file goes on with what it has, or anew when that is more than 10 MiB
-    public static void aside(Path file) throws IOException {
+    /// Redirects the log to a file, so that the terminal shows only user-facing output and errors. `System.err` is
+    /// also redirected, because it carries the privileged starter's log.
+    /// @param file the log file, which is appended to, or replaced if it exceeds 10 MiB
+    public static void redirectToFile(Path file) throws IOException {
         if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) return;
-        if (Files.exists(file) && Files.size(file) > FILE_MOST) Files.delete(file);
+        if (Files.exists(file) && Files.size(file) > MAX_FILE_BYTES) Files.delete(file);
         Files.createDirectories(file.toAbsolutePath().getParent());
         PrintStream toFile = new PrintStream(new FileOutputStream(file.toFile(), true), true, StandardCharsets.UTF_8);
-        configureAside(context, file, level(System.getenv()));
+        configureFile(context, file, level(System.getenv()));
         System.setErr(toFile);
     }
 
-    static void configureAside(LoggerContext context, Path file, Level level) {
+    static void configureFile(LoggerContext context, Path file, Level level) {
         configure(context, Format.PLAIN, level);
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         ThresholdFilter errorsOnly = new ThresholdFilter();
@@ -72,10 +72,10 @@ public final class Logging {
         errorsOnly.start();
         OutputStreamAppender<ILoggingEvent> console = (OutputStreamAppender<ILoggingEvent>) root.getAppender(CONSOLE);
         console.addFilter(errorsOnly);
-        console.setOutputStream(System.err); // the present stream, also after `System.setErr`
-        FileAppender<ILoggingEvent> kept = new FileAppender<>();
-        kept.setFile(file.toString());
-        add(root, kept, "file", new PlainLines());
+        console.setOutputStream(System.err); // Keep this stream even after `System.setErr`.
+        FileAppender<ILoggingEvent> fileAppender = new FileAppender<>();
+        fileAppender.setFile(file.toString());
+        add(root, fileAppender, "file", new PlainLogEncoder());
     }
 
     static void configure(LoggerContext context, Format format, Level level) {
@@ -88,16 +88,16 @@ public final class Logging {
                 console,
                 CONSOLE,
                 switch (format) {
-                    case PLAIN -> new PlainLines();
-                    case JSON -> new JsonLines();
+                    case PLAIN -> new PlainLogEncoder();
+                    case JSON -> new JsonLogEncoder();
                 });
         root.setLevel(level);
         context.resetTurboFilterList();
-        context.addTurboFilter(new StartupDelays(System::nanoTime));
-        // It warns, with a stack trace, of each broken packet: anybody on the network would write our log.
-        // What we make of announcements is in our own lines and metrics.
+        context.addTurboFilter(new StartupHeartbeatLogFilter(System::nanoTime));
+        // JmDNS logs a stack trace for every malformed packet, so anyone on the network could flood the log. Carrel has
+        // its own log lines and metrics for announcements.
         context.getLogger("javax.jmdns").setLevel(level.isGreaterOrEqual(Level.INFO) ? Level.OFF : level);
-        // It tells of each stream that a browser left before its end.
+        // Netty logs every HTTP/2 stream that a browser abandons.
         context.getLogger("io.netty.handler.codec.http2").setLevel(level == Level.INFO ? Level.WARN : level);
     }
 

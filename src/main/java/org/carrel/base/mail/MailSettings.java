@@ -10,14 +10,14 @@ import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.domain.user.MailAddress;
 
-/// The server that Carrel's mails go through.
-/// @param server       `smtps://host:port` speaks TLS from the beginning, `smtp://host:port` begins without
-/// @param requireTls   by StartTLS, before anything is said; what `smtps` does anyway
-/// @param from         who its mails are from
-/// @param user         whom Carrel signs in as; empty: nobody
-/// @param passwordFile of `user`, a line
-/// @param caFile       PEM; who vouches for the server's certificate; empty: the machine's trust store
-/// @param oauth        if present, `passwordFile` holds this client's secret
+/// The settings of the SMTP server through which Carrel sends email.
+/// @param server `smtps://host:port` for implicit TLS, or `smtp://host:port` for a connection that starts unencrypted
+/// @param requireTls whether StartTLS is required before anything is sent; `smtps` is always encrypted
+/// @param from the sender address
+/// @param user the account that Carrel authenticates as, or empty for no authentication
+/// @param passwordFile a file with the password of `user` on one line
+/// @param caFile a PEM file with the CA of the server's certificate, or empty to use the system trust store
+/// @param oauth the OAuth client, if any; `passwordFile` then holds the client secret
 public record MailSettings(
         URI server,
         boolean requireTls,
@@ -29,10 +29,10 @@ public record MailSettings(
     private static final Pattern SERVER =
             Pattern.compile("smtps?://([A-Za-z0-9.-]+|\\[[0-9a-fA-F:.]+\\])(:\\d{1,5})?/?");
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d+){3}|\\[::1\\]");
-    /// RFC 6409
-    private static final int SUBMISSION = 587;
-    /// RFC 8314
-    private static final int SUBMISSIONS = 465;
+    /// The port for message submission (RFC 6409).
+    private static final int SUBMISSION_PORT = 587;
+    /// The port for message submission over implicit TLS (RFC 8314).
+    private static final int TLS_SUBMISSION_PORT = 465;
 
     /// An OAuth client that may send mail as `user`.
     public record OAuth(URI tokenUrl, String clientId, String scope) {
@@ -40,7 +40,7 @@ public record MailSettings(
             Optional<URI> url = section.value("token-url", OAuth::url);
             Optional<String> client = section.string("client-id");
             String scope = section.string("scope").orElse("https://outlook.office365.com/.default");
-            section.done();
+            section.rejectUnknownKeys();
             for (String needed : List.of("token-url", "client-id"))
                 if (!section.has(needed)) section.error(needed, "is missing");
             return url.flatMap(it -> client.map(id -> new OAuth(it, id, scope)));
@@ -57,7 +57,7 @@ public record MailSettings(
         }
     }
 
-    /// @return empty when something is missing, which is reported then
+    /// Returns the settings, or reports an error and returns empty if a required setting is missing.
     public static Optional<MailSettings> read(SectionReader section, Path base) {
         Optional<URI> server = section.value("server", MailSettings::server);
         Optional<MailAddress> from = section.value("from", MailSettings::address);
@@ -67,10 +67,10 @@ public record MailSettings(
         Optional<OAuth> oauth = section.section("oauth").flatMap(OAuth::read);
         if (oauth.isPresent() && user.isEmpty())
             section.error("oauth", "requires `user` (the mailbox) and `password-file` (the client secret)");
-        boolean isHere =
+        boolean isLoopback =
                 server.filter(it -> LOOPBACK.matcher(it.getHost()).matches()).isPresent();
-        boolean requireTls = section.has("require-tls") ? section.flag("require-tls") : !isHere;
-        section.done();
+        boolean requireTls = section.has("require-tls") ? section.flag("require-tls") : !isLoopback;
+        section.rejectUnknownKeys();
         if (!section.has("server")) section.error("server", "is missing");
         if (!section.has("from")) section.error("from", "is missing");
         if (user.isPresent() != password.isPresent() && section.has("user") != section.has("password-file"))
@@ -78,7 +78,7 @@ public record MailSettings(
         if (server.isEmpty() || from.isEmpty()) return Optional.empty();
         if (user.isPresent()
                 && !requireTls
-                && !isHere
+                && !isLoopback
                 && server.get().getScheme().equals("smtp"))
             section.error("require-tls", "must be true when a password is sent to the mail server");
         return Optional.of(new MailSettings(server.get(), requireTls, from.get(), user, password, authorities, oauth));
@@ -104,6 +104,6 @@ public record MailSettings(
         if (given.getPort() > 65535) throw new InvalidValueException("must have a port number of at most 65535", text);
         if (given.getPort() > 0) return given;
         return URI.create(given.getScheme() + "://" + given.getHost() + ":"
-                + (given.getScheme().equals("smtps") ? SUBMISSIONS : SUBMISSION));
+                + (given.getScheme().equals("smtps") ? TLS_SUBMISSION_PORT : SUBMISSION_PORT));
     }
 }

@@ -5,12 +5,12 @@ import org.carrel.base.file.OptionalLibrary;
 
 /// Sends mail.
 public interface Mailer {
-    /// Returns when the server has taken it, or after some tens of seconds at most.
-    /// @throws IOException which says what the server said
+    /// Sends the email and waits until the server has accepted it. The call times out after some tens of seconds.
+    /// @throws IOException if sending fails; the message includes the server's response
     void send(Mail mail) throws IOException;
 
-    /// @throws IOException when this program was installed without the library
-    static Mailer through(MailSettings server) throws IOException {
+    /// @throws IOException if Carrel was installed without the mail library
+    static Mailer create(MailSettings server) throws IOException {
         try {
             return (Mailer) openLibrary()
                     .loadClass("org.carrel.base.mail.smtp.SmtpMailer")
@@ -21,7 +21,7 @@ public interface Mailer {
         }
     }
 
-    /// To be called before root is given up, as `OptionalLibrary.open`.
+    /// Opens the mail library. Like `OptionalLibrary.open`, this must be called before root privileges are dropped.
     static ClassLoader openLibrary() throws IOException {
         return OptionalLibrary.open("mail", "org.carrel.mail.smtp.");
     }

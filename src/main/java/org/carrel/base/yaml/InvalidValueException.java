@@ -2,16 +2,16 @@ package org.carrel.base.yaml;
 
 import java.util.Collection;
 
-/// A value that a setting can't have. Its message is the end of a sentence that begins with the setting's name.
+/// Thrown when a setting has an invalid value. The message completes a sentence that starts with the setting's name.
 public final class InvalidValueException extends IllegalArgumentException {
-    /// @param wanted as `must be a port`
-    /// @param given  shown cut, and without control characters
-    public InvalidValueException(String wanted, String given) {
-        super(wanted + ", not \"" + SettingsTree.shown(given) + "\"");
+    /// @param requirement the requirement, such as "must be a port"
+    /// @param given the invalid value, which is shown truncated and without control characters
+    public InvalidValueException(String requirement, String given) {
+        super(requirement + ", not \"" + SettingsTree.forDisplay(given) + "\"");
     }
 
-    /// @param words it could be, of which the nearest is proposed
-    public InvalidValueException(String wanted, String given, Collection<String> words) {
-        super(wanted + ", not \"" + SettingsTree.shown(given) + "\"" + Suggestion.hint(given, words));
+    /// @param validValues the valid values, of which the closest is suggested
+    public InvalidValueException(String requirement, String given, Collection<String> validValues) {
+        super(requirement + ", not \"" + SettingsTree.forDisplay(given) + "\"" + Suggestion.hint(given, validValues));
     }
 }

@@ -7,7 +7,8 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Sizes, durations and amounts as people write them. All throw `InvalidValueException`.
+/// Parses and formats human-readable sizes, durations and core counts. The parsing methods throw
+/// `InvalidValueException` for invalid text.
 public final class Quantities {
     private static final Pattern SIZE =
             Pattern.compile("(\\d{1,12}(?:\\.\\d{1,3})?)\\s*([KMGT]?)(?:i?B|(?<=[KMGT])i)?", Pattern.CASE_INSENSITIVE);
@@ -18,7 +19,7 @@ public final class Quantities {
 
     private Quantities() {}
 
-    /// `512M`, `2G`, `1.5GiB`, `4Gi`, `1048576`; a letter is a power of 1024.
+    /// Parses a size such as `512M`, `2G`, `1.5GiB`, `4Gi` or `1048576`. Units are powers of 1024.
     public static long bytes(String text) {
         Matcher matcher = SIZE.matcher(text.strip());
         if (!matcher.matches()) throw new InvalidValueException("must be a size such as 512M or 2G", text);
@@ -30,7 +31,7 @@ public final class Quantities {
         return bytes.setScale(0, RoundingMode.DOWN).longValueExact();
     }
 
-    /// A size, or a share of `whole` such as `90%`; 1 to 100 %.
+    /// Parses a size, or a percentage of `whole` from `1%` to `100%`.
     static long bytesOf(String text, long whole) {
         Matcher matcher = PERCENT.matcher(text.strip());
         if (!matcher.matches()) return bytes(text);
@@ -42,7 +43,8 @@ public final class Quantities {
                 .longValueExact();
     }
 
-    /// `90s`, `30m`, `1h`, `1h30m`, `2d`, `500ms`; a bare number other than 0 has no meaning.
+    /// Parses a duration such as `90s`, `30m`, `1h`, `1h30m`, `2d` or `500ms`. Every number except 0 requires a
+    /// unit.
     public static Duration duration(String text) {
         String word = text.strip();
         if (word.equals("0")) return Duration.ZERO;
@@ -61,8 +63,8 @@ public final class Quantities {
                 .plusMillis(number(matcher.group(5)));
     }
 
-    /// Cores: `2`, `0.25`; in thousandths.
-    public static int millis(String text) {
+    /// Parses a number of cores, such as `2` or `0.25`, into thousandths of a core.
+    public static int cpuMillis(String text) {
         if (!AMOUNT.matcher(text.strip()).matches())
             throw new InvalidValueException("must be a number of cores such as 2 or 0.25", text);
         return new BigDecimal(text.strip()).movePointRight(3).intValueExact();
@@ -72,8 +74,8 @@ public final class Quantities {
         return digits == null ? 0 : Long.parseLong(digits);
     }
 
-    /// As it would be written in the file; for messages.
-    public static String words(Duration duration) {
+    /// Formats a duration in the syntax of the settings file, for use in messages.
+    public static String format(Duration duration) {
         if (duration.isZero()) return "0s";
         return (part(duration.toDaysPart(), "d")
                         + part(duration.toHoursPart(), "h")
@@ -83,8 +85,8 @@ public final class Quantities {
                 .strip();
     }
 
-    /// As it would be written in the file; for messages.
-    public static String words(long bytes) {
+    /// Formats a size in the syntax of the settings file, for use in messages.
+    public static String format(long bytes) {
         String units = "KMGT";
         for (int power = 4; power > 0; power--) {
             long unit = 1L << 10 * power;

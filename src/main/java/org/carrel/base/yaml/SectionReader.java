@@ -15,29 +15,29 @@ import org.carrel.base.yaml.SettingsTree.Fields;
 import org.carrel.base.yaml.SettingsTree.Items;
 import org.carrel.base.yaml.SettingsTree.Text;
 
-/// One section being read. A value that is wrong is reported and then treated as if it weren't there, so that one
-/// reading finds everything. Call `done` at the end: keys nobody asked for are errors.
+/// Reads typed values from one section of the settings. An invalid value is reported and then treated as absent, so
+/// that a single pass finds all errors. Call `rejectUnknownKeys` last, to report the keys that were never read.
 public final class SectionReader {
-    private static final int ITEMS_MOST = 1_000;
+    private static final int MAX_ITEMS = 1_000;
 
     private final Fields fields;
     private final String path;
     private final SettingsReport.Collector findings;
     private final Set<String> known = new LinkedHashSet<>();
 
-    /// @param path of the section, dotted; empty at the top
+    /// @param path the dotted path of the section, or an empty string for the top level
     public SectionReader(Fields fields, String path, SettingsReport.Collector findings) {
         this.fields = fields;
         this.path = path;
         this.findings = findings;
     }
 
-    SourcePosition where() {
+    SourcePosition position() {
         return fields.where();
     }
 
-    /// Where a setting stands; the section when it isn't there.
-    SourcePosition where(String key) {
+    /// Returns the position of the setting's value, or of the section if the setting is absent.
+    SourcePosition position(String key) {
         return fields.get(key).map(SettingsTree::where).orElse(fields.where());
     }
 
@@ -45,12 +45,12 @@ public final class SectionReader {
         return fields.values().containsKey(key);
     }
 
-    /// Whether it stands there and holds nothing, as when the last item of a list was taken out.
-    public boolean isEmptied(String key) {
+    /// Returns whether the setting is present but empty, such as a list whose last item was removed.
+    public boolean isPresentButEmpty(String key) {
         return fields.get(key)
                 .filter(tree -> tree instanceof Items items && items.items().isEmpty()
                         || tree instanceof Fields inner && inner.values().isEmpty()
-                        || tree instanceof Text text && text.isNothing())
+                        || tree instanceof Text text && text.isNull())
                 .isPresent();
     }
 
@@ -58,43 +58,44 @@ public final class SectionReader {
         return path.isEmpty() ? key : path + "." + key;
     }
 
-    /// A key that something is wrong with isn't an unknown one besides.
-    public void error(String key, String what) {
+    /// Reports an error about a setting. The key is marked as known, so that it is not also reported as unknown.
+    public void error(String key, String message) {
         known.add(key);
-        findings.error(where(key), nameOf(key) + " " + what);
+        findings.error(position(key), nameOf(key) + " " + message);
     }
 
-    public void warning(String key, String what) {
-        findings.warning(where(key), nameOf(key) + " " + what);
+    public void warning(String key, String message) {
+        findings.warning(position(key), nameOf(key) + " " + message);
     }
 
-    /// The setting made into a value; an `IllegalArgumentException` of `make` is its message to the user.
-    public <T> Optional<T> value(String key, Function<String, T> make) {
-        return text(key).flatMap(text -> made(key, text.where(), text.value(), make));
+    /// Parses a setting. If `parser` throws an `IllegalArgumentException`, its message is reported to the user.
+    public <T> Optional<T> value(String key, Function<String, T> parser) {
+        return text(key).flatMap(text -> parse(key, text.where(), text.value(), parser));
     }
 
     public Optional<String> string(String key) {
         return value(key, Function.identity());
     }
 
-    /// A setting that names a file or directory that Carrel reads. Backups include it.
-    /// @param base the directory at which a relative path starts
+    /// Reads the path of a file or directory that Carrel reads, and records the path for backups.
+    /// @param base the directory against which a relative path is resolved
     public Optional<Path> file(String key, Path base) {
         return value(key, text -> fileAt(base, text));
     }
 
-    public Path file(String key, Path base, Path otherwise) {
-        return file(key, base).orElseGet(() -> fileAt(base, otherwise.toString()));
+    public Path file(String key, Path base, Path defaultValue) {
+        return file(key, base).orElseGet(() -> fileAt(base, defaultValue.toString()));
     }
 
-    /// The same for a setting that needs more parsing than `file` does.
+    /// Resolves a path and records it for backups. Use this method for settings that need more parsing than `file`
+    /// does.
     public Path fileAt(Path base, String text) {
         Path file = absolute(base, text);
         findings.addFile(file);
         return file;
     }
 
-    /// A setting that names a path whose content backups leave out or collect separately, such as a socket.
+    /// Reads a path that backups omit or collect separately, such as a socket.
     public Optional<Path> location(String key, Path base) {
         return value(key, text -> absolute(base, text));
     }
@@ -103,7 +104,8 @@ public final class SectionReader {
         try {
             return base.resolve(text).toAbsolutePath().normalize();
         } catch (InvalidPathException invalid) {
-            throw new IllegalArgumentException("must be a path, not \"" + SettingsTree.shown(text) + "\"", invalid);
+            throw new IllegalArgumentException(
+                    "must be a path, not \"" + SettingsTree.forDisplay(text) + "\"", invalid);
         }
     }
 
@@ -116,34 +118,34 @@ public final class SectionReader {
                 .orElse(false);
     }
 
-    public int number(String key, int least, int most, int otherwise) {
+    public int number(String key, int min, int max, int defaultValue) {
         return value(key, word -> {
-                    if (!word.matches("\\d{1,9}") || Integer.parseInt(word) < least || Integer.parseInt(word) > most)
-                        throw new InvalidValueException("must be a whole number from " + least + " to " + most, word);
+                    if (!word.matches("\\d{1,9}") || Integer.parseInt(word) < min || Integer.parseInt(word) > max)
+                        throw new InvalidValueException("must be a whole number from " + min + " to " + max, word);
                     return Integer.parseInt(word);
                 })
-                .orElse(otherwise);
+                .orElse(defaultValue);
     }
 
-    public Duration duration(String key, Duration least, Duration most, Duration otherwise) {
+    public Duration duration(String key, Duration min, Duration max, Duration defaultValue) {
         return value(key, word -> {
                     Duration duration = Quantities.duration(word);
-                    if (duration.compareTo(least) < 0 || duration.compareTo(most) > 0)
+                    if (duration.compareTo(min) < 0 || duration.compareTo(max) > 0)
                         throw new InvalidValueException(
-                                "must be from " + Quantities.words(least) + " to " + Quantities.words(most), word);
+                                "must be from " + Quantities.format(min) + " to " + Quantities.format(max), word);
                     return duration;
                 })
-                .orElse(otherwise);
+                .orElse(defaultValue);
     }
 
-    /// A duration, or `never` for an empty one.
-    public Optional<Duration> durationOrNever(String key, Optional<Duration> otherwise) {
+    /// Reads a duration, and returns empty for the value `never`.
+    public Optional<Duration> durationOrNever(String key, Optional<Duration> defaultValue) {
         return value(
                         key,
                         word -> word.equals("never")
                                 ? Optional.<Duration>empty()
                                 : Optional.of(positive(Quantities.duration(word), word)))
-                .orElse(otherwise);
+                .orElse(defaultValue);
     }
 
     private static Duration positive(Duration duration, String word) {
@@ -151,46 +153,47 @@ public final class SectionReader {
         return duration;
     }
 
-    public long bytes(String key, long least, long most, long otherwise) {
-        return value(key, word -> bounded(Quantities.bytes(word), least, most, word))
-                .orElse(otherwise);
+    public long bytes(String key, long min, long max, long defaultValue) {
+        return value(key, word -> bounded(Quantities.bytes(word), min, max, word))
+                .orElse(defaultValue);
     }
 
-    /// A size, or a share of `whole`.
-    public long bytesOf(String key, long whole, long least, long otherwise) {
-        return value(key, word -> bounded(Quantities.bytesOf(word, whole), least, Long.MAX_VALUE, word))
-                .orElse(otherwise);
+    /// Reads a size, or a percentage of `whole`.
+    public long bytesOf(String key, long whole, long min, long defaultValue) {
+        return value(key, word -> bounded(Quantities.bytesOf(word, whole), min, Long.MAX_VALUE, word))
+                .orElse(defaultValue);
     }
 
-    private static long bounded(long bytes, long least, long most, String word) {
-        if (bytes < least) throw new InvalidValueException("must be at least " + Quantities.words(least), word);
-        if (bytes > most) throw new InvalidValueException("must be at most " + Quantities.words(most), word);
+    private static long bounded(long bytes, long min, long max, String word) {
+        if (bytes < min) throw new InvalidValueException("must be at least " + Quantities.format(min), word);
+        if (bytes > max) throw new InvalidValueException("must be at most " + Quantities.format(max), word);
         return bytes;
     }
 
-    /// A list; a single text stands for a list of one, and from a variable or flag for items separated by commas.
-    public <T> Optional<List<T>> list(String key, Function<String, T> make) {
+    /// Reads a list. A single value in the file is a list with one item. A value from an environment variable or a
+    /// flag is split at commas.
+    public <T> Optional<List<T>> list(String key, Function<String, T> parser) {
         return tree(key).map(tree -> switch (tree) {
-            case Text nothing when nothing.isNothing() -> List.<T>of();
+            case Text nothing when nothing.isNull() -> List.<T>of();
             case Text text
             when !text.where().hasLine() -> {
-                List<T> made = new ArrayList<>();
+                List<T> parsed = new ArrayList<>();
                 for (String item : text.value().split(",", -1))
-                    made(key, text.where(), item.strip(), make).ifPresent(made::add);
-                yield made;
+                    parse(key, text.where(), item.strip(), parser).ifPresent(parsed::add);
+                yield parsed;
             }
             case Text text ->
-                made(key, text.where(), text.value(), make).stream().toList();
-            case Items items -> items(key, items, make);
+                parse(key, text.where(), text.value(), parser).stream().toList();
+            case Items items -> items(key, items, parser);
             case Fields other -> {
-                error(key, "must be a list, not " + other.shape());
+                error(key, "must be a list, not " + other.describe());
                 yield List.<T>of();
             }
         });
     }
 
-    /// A list that must be written as one.
-    public List<String> words(String key) {
+    /// Reads a command's arguments, which must be written as a list.
+    public List<String> arguments(String key) {
         return tree(key)
                 .map(tree -> switch (tree) {
                     case Items items -> items(key, items, Function.identity());
@@ -203,15 +206,15 @@ public final class SectionReader {
                         yield List.<String>of();
                     }
                     case Fields other -> {
-                        error(key, "must be a list, not " + other.shape());
+                        error(key, "must be a list, not " + other.describe());
                         yield List.<String>of();
                     }
                 })
                 .orElse(List.of());
     }
 
-    /// A section of free names, each with a text.
-    public Map<String, String> texts(String key) {
+    /// Reads a section that maps arbitrary names to strings.
+    public Map<String, String> stringMap(String key) {
         Map<String, String> texts = new LinkedHashMap<>();
         section(key).ifPresent(inner -> {
             for (String name : inner.fields.values().keySet())
@@ -224,18 +227,20 @@ public final class SectionReader {
         return fields.get(key).filter(Fields.class::isInstance).isPresent();
     }
 
-    /// @return the form of a section; empty when it isn't there or isn't one (which is then reported)
+    /// Returns a reader for a subsection, or empty if the key is absent. A value that is not a section is reported
+    /// and treated as absent.
     public Optional<SectionReader> section(String key) {
         return tree(key).flatMap(tree -> {
             if (tree instanceof Fields inner) return Optional.of(new SectionReader(inner, nameOf(key), findings));
-            if (tree instanceof Text text && text.isNothing())
+            if (tree instanceof Text text && text.isNull())
                 return Optional.of(new SectionReader(Fields.empty(text.where()), nameOf(key), findings));
-            error(key, "must be a section, not " + tree.shape());
+            error(key, "must be a section, not " + tree.describe());
             return Optional.empty();
         });
     }
 
-    /// Like `section`, never absent: an empty form reads as all defaults.
+    /// Returns a reader for a subsection. An absent subsection is treated as empty, so that all its settings have
+    /// their defaults.
     public SectionReader sectionOrEmpty(String key) {
         return section(key).orElseGet(() -> new SectionReader(Fields.empty(fields.where()), nameOf(key), findings));
     }
@@ -244,20 +249,20 @@ public final class SectionReader {
         return fields.values().keySet();
     }
 
-    /// Where the key itself stands.
-    public SourcePosition keyWhere(String key) {
-        SourcePosition where = fields.keyWhere().get(key);
-        return where == null ? fields.where() : where;
+    /// Returns the position of the key, as opposed to its value.
+    public SourcePosition keyPosition(String key) {
+        SourcePosition position = fields.keyPositions().get(key);
+        return position == null ? fields.where() : position;
     }
 
-    /// Reports the keys nobody asked for.
-    public void done() {
+    /// Reports every key that was never read as an error.
+    public void rejectUnknownKeys() {
         for (String key : fields.values().keySet()) {
             if (known.contains(key)) continue;
             String in = path.isEmpty() ? "" : " in " + path;
             findings.error(
-                    keyWhere(key),
-                    "unknown key \"" + SettingsTree.shown(key) + "\"" + in + Suggestion.hint(key, known));
+                    keyPosition(key),
+                    "unknown key \"" + SettingsTree.forDisplay(key) + "\"" + in + Suggestion.hint(key, known));
         }
     }
 
@@ -269,31 +274,31 @@ public final class SectionReader {
     private Optional<Text> text(String key) {
         Optional<SettingsTree> tree = tree(key);
         if (tree.isEmpty()) return Optional.empty();
-        if (tree.get() instanceof Text text && !text.isNothing()) return Optional.of(text);
+        if (tree.get() instanceof Text text && !text.isNull()) return Optional.of(text);
         if (tree.get() instanceof Text) error(key, "has no value; remove the line to use the default");
-        else error(key, "must be a single value, not " + tree.get().shape());
+        else error(key, "must be a single value, not " + tree.get().describe());
         return Optional.empty();
     }
 
-    private <T> List<T> items(String key, Items items, Function<String, T> make) {
-        List<T> made = new ArrayList<>();
-        if (items.items().size() > ITEMS_MOST) {
-            error(key, "can have at most " + ITEMS_MOST + " items");
-            return made;
+    private <T> List<T> items(String key, Items items, Function<String, T> parser) {
+        List<T> parsed = new ArrayList<>();
+        if (items.items().size() > MAX_ITEMS) {
+            error(key, "can have at most " + MAX_ITEMS + " items");
+            return parsed;
         }
         for (SettingsTree item : items.items()) {
-            if (item instanceof Text text && !text.isNothing())
-                made(key, text.where(), text.value(), make).ifPresent(made::add);
-            else findings.error(item.where(), nameOf(key) + " must contain strings, not " + item.shape());
+            if (item instanceof Text text && !text.isNull())
+                parse(key, text.where(), text.value(), parser).ifPresent(parsed::add);
+            else findings.error(item.where(), nameOf(key) + " must contain strings, not " + item.describe());
         }
-        return made;
+        return parsed;
     }
 
-    private <T> Optional<T> made(String key, SourcePosition where, String value, Function<String, T> make) {
+    private <T> Optional<T> parse(String key, SourcePosition position, String value, Function<String, T> parser) {
         try {
-            return Optional.of(make.apply(value));
+            return Optional.of(parser.apply(value));
         } catch (IllegalArgumentException wrong) {
-            findings.error(where, nameOf(key) + " " + wrong.getMessage());
+            findings.error(position, nameOf(key) + " " + wrong.getMessage());
             return Optional.empty();
         }
     }

@@ -8,34 +8,35 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Everything that is wrong or doubtful with a configuration, in the order of the file.
-/// @param excerpts line text by source and line, for the pretty form; may lack any of them
+/// The errors and warnings about a configuration, in file order.
+/// @param excerpts the lines of each source, which `pretty` quotes; a source may be missing
 public record SettingsReport(List<Finding> findings, Map<String, List<String>> excerpts) {
     public static final SettingsReport CLEAN = new SettingsReport(List.of(), Map.of());
-    private static final int EXCERPT_MOST = 120;
+    private static final int MAX_EXCERPT_LENGTH = 120;
 
     public SettingsReport {
         findings = findings.stream()
                 .sorted(Comparator.comparingInt(
-                                (Finding finding) -> finding.where().line())
-                        .thenComparingInt(finding -> finding.where().column()))
+                                (Finding finding) -> finding.position().line())
+                        .thenComparingInt(finding -> finding.position().column()))
                 .toList();
         excerpts = Map.copyOf(excerpts);
     }
 
     public enum Severity {
-        /// the configuration can't be used
+        /// The configuration cannot be used.
         ERROR,
-        /// it can, but probably not as it was meant
+        /// The configuration can be used, but probably does not do what was intended.
         WARNING
     }
 
-    /// @param what a sentence without a full stop, with the value and what was wanted
-    public record Finding(Severity severity, SourcePosition where, String what) {
-        /// `carrel.yaml:7:5: error: …`, as compilers write it, so that editors can jump there
+    /// @param message a sentence, without a final period, that gives the actual and the expected value
+    public record Finding(Severity severity, SourcePosition position, String message) {
+        /// Formats the finding like a compiler message, `carrel.yaml:7:5: error: …`, so that editors can jump
+        /// to the position.
         @Override
         public String toString() {
-            return where + ": " + (severity == Severity.ERROR ? "error" : "warning") + ": " + what;
+            return position + ": " + (severity == Severity.ERROR ? "error" : "warning") + ": " + message;
         }
     }
 
@@ -57,12 +58,12 @@ public record SettingsReport(List<Finding> findings, Map<String, List<String>> e
         return new SettingsReport(all, lines);
     }
 
-    /// One line for each finding.
+    /// Returns one line for each finding.
     public List<String> lines() {
         return findings.stream().map(Finding::toString).toList();
     }
 
-    /// Each finding with the line it is about and a mark below the place:
+    /// Formats each finding with its source line and a caret under the position:
     /// ```
     /// carrel.yaml:7:5: error: unknown key "idel" in apps.faithful; did you mean "idle"?
     ///     7 |     idel: 1h
@@ -72,34 +73,34 @@ public record SettingsReport(List<Finding> findings, Map<String, List<String>> e
         StringBuilder text = new StringBuilder();
         for (Finding finding : findings) {
             text.append(finding).append('\n');
-            SourcePosition where = finding.where();
-            List<String> lines = excerpts.getOrDefault(where.source(), List.of());
-            if (!where.hasLine() || where.line() > lines.size()) continue;
-            String line = lines.get(where.line() - 1).replaceAll("\\p{Cntrl}", " ");
-            if (where.column() > EXCERPT_MOST) continue;
-            String number = String.format("%5d", where.line());
+            SourcePosition position = finding.position();
+            List<String> lines = excerpts.getOrDefault(position.source(), List.of());
+            if (!position.hasLine() || position.line() > lines.size()) continue;
+            String line = lines.get(position.line() - 1).replaceAll("\\p{Cntrl}", " ");
+            if (position.column() > MAX_EXCERPT_LENGTH) continue;
+            String number = String.format("%5d", position.line());
             text.append(number).append(" | ");
-            text.append(line.length() > EXCERPT_MOST ? line.substring(0, EXCERPT_MOST) + "…" : line);
-            text.append("\n      | ").append(" ".repeat(where.column() - 1)).append("^\n");
+            text.append(line.length() > MAX_EXCERPT_LENGTH ? line.substring(0, MAX_EXCERPT_LENGTH) + "…" : line);
+            text.append("\n      | ").append(" ".repeat(position.column() - 1)).append("^\n");
         }
         return text.toString();
     }
 
-    /// Collects findings while a configuration is read. One thread.
+    /// Collects findings while a configuration is read. This class is not thread-safe.
     public static final class Collector {
-        /// more would be noise
-        private static final int MOST = 100;
+        /// Further findings are dropped to keep the report readable.
+        private static final int MAX_FINDINGS = 100;
 
         private final List<Finding> findings = new ArrayList<>();
         private final Map<String, List<String>> excerpts = new java.util.HashMap<>();
         private final Set<Path> files = new HashSet<>();
 
-        public void error(SourcePosition where, String what) {
-            add(new Finding(Severity.ERROR, where, what));
+        public void error(SourcePosition position, String message) {
+            add(new Finding(Severity.ERROR, position, message));
         }
 
-        public void warning(SourcePosition where, String what) {
-            add(new Finding(Severity.WARNING, where, what));
+        public void warning(SourcePosition position, String message) {
+            add(new Finding(Severity.WARNING, position, message));
         }
 
         /// Records a file or directory that the settings depend on, so that backups include it.
@@ -129,8 +130,10 @@ public record SettingsReport(List<Finding> findings, Map<String, List<String>> e
         }
 
         private void add(Finding finding) {
-            // an error is never dropped in favour of a warning: a report without errors means "usable"
-            if (findings.size() < MOST || finding.severity() == Severity.ERROR && !hasErrors()) findings.add(finding);
+            // Keep the first error even if the report is full, because a report without errors means that the
+            // configuration is usable.
+            if (findings.size() < MAX_FINDINGS || finding.severity() == Severity.ERROR && !hasErrors())
+                findings.add(finding);
         }
     }
 }

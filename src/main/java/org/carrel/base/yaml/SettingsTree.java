@@ -5,27 +5,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// A configuration as it was written, before anybody gave it meaning. Every part knows where it stands.
+/// The syntax tree of a configuration, before validation. Every element records its source position.
 public sealed interface SettingsTree {
     SourcePosition where();
 
-    /// one word for messages
-    String shape();
+    /// Returns a short description of this element for error messages.
+    String describe();
 
-    /// Text as written: `2`, `"2"` and `no` are all just text; the reader of a setting gives them meaning.
-    /// @param quoted it stood in quotes, or in a block; an unquoted empty text is "no value"
+    /// A scalar value as written. Values such as `2`, `"2"` and `no` are all text until the reader of a setting
+    /// interprets them.
+    /// @param quoted whether the value was quoted or a block scalar; an empty unquoted value means "no value"
     record Text(SourcePosition where, String value, boolean quoted) implements SettingsTree {
         @Override
-        public String shape() {
-            return isNothing() ? "nothing" : "\"" + shown(value) + "\"";
+        public String describe() {
+            return isNull() ? "nothing" : "\"" + forDisplay(value) + "\"";
         }
 
-        /// A part of it, or it said otherwise.
+        /// Returns a copy with a different value at the same source position.
         public Text with(String other) {
             return new Text(where, other, quoted);
         }
 
-        public boolean isNothing() {
+        public boolean isNull() {
             return !quoted && (value.isEmpty() || value.equals("~") || value.equals("null"));
         }
     }
@@ -36,17 +37,17 @@ public sealed interface SettingsTree {
         }
 
         @Override
-        public String shape() {
+        public String describe() {
             return "a list";
         }
     }
 
-    /// @param keyWhere by key: where the key itself stands
-    record Fields(SourcePosition where, Map<String, SettingsTree> values, Map<String, SourcePosition> keyWhere)
+    /// @param keyPositions the source position of each key
+    record Fields(SourcePosition where, Map<String, SettingsTree> values, Map<String, SourcePosition> keyPositions)
             implements SettingsTree {
         public Fields {
             values = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(values));
-            keyWhere = Map.copyOf(keyWhere);
+            keyPositions = Map.copyOf(keyPositions);
         }
 
         public static Fields empty(SourcePosition where) {
@@ -59,13 +60,14 @@ public sealed interface SettingsTree {
 
         public Fields with(String key, SettingsTree value) {
             Map<String, SettingsTree> more = new LinkedHashMap<>(values);
-            Map<String, SourcePosition> places = new LinkedHashMap<>(keyWhere);
+            Map<String, SourcePosition> places = new LinkedHashMap<>(keyPositions);
             more.put(key, value);
             places.putIfAbsent(key, value.where());
             return new Fields(where, more, places);
         }
 
-        /// @param path at least one key; sections that aren't there are made
+        /// Returns a copy with the value set at the given path. Missing sections are created.
+        /// @param path at least one key
         public Fields with(List<String> path, SettingsTree value) {
             String key = path.getFirst();
             if (path.size() == 1) return with(key, value);
@@ -76,13 +78,14 @@ public sealed interface SettingsTree {
         }
 
         @Override
-        public String shape() {
+        public String describe() {
             return "a section";
         }
     }
 
-    /// A value for a message: cut, and without control characters that could play with a terminal.
-    static String shown(String value) {
+    /// Prepares a value for use in a message, by truncating it and replacing control characters that could affect a
+    /// terminal.
+    static String forDisplay(String value) {
         String cut = value.length() > 60 ? value.substring(0, 60) + "…" : value;
         return cut.replaceAll("\\p{Cntrl}", "?");
     }

@@ -1,15 +1,15 @@
 package org.carrel.base.yaml;
 
-/// Where a setting was given, for messages.
-/// @param source file as the user named it, or the name of an environment variable or flag
-/// @param line   from 1; 0 when the source has no lines
-/// @param column from 1; 0 when the source has no lines
+/// The position at which a setting was specified, for use in messages.
+/// @param source the file as the user named it, or the name of an environment variable or flag
+/// @param line the line, counted from 1, or 0 if the source has no lines
+/// @param column the column, counted from 1, or 0 if the source has no lines
 public record SourcePosition(String source, int line, int column) {
     public static SourcePosition of(String source) {
         return new SourcePosition(source, 0, 0);
     }
 
-    /// Not every problem has a line: a file that isn't there, a variable.
+    /// Returns whether the position has a line number. A missing file or an environment variable has none.
     public boolean hasLine() {
         return line > 0;
     }

@@ -3,34 +3,36 @@ package org.carrel.base.yaml;
 import java.util.Collection;
 import java.util.Optional;
 
-/// "Did you mean …?"
+/// Finds the closest match for a misspelled name, for "did you mean" hints.
 public final class Suggestion {
     private Suggestion() {}
 
-    /// @return ` ; did you mean "…"?` ready to be appended, or nothing when no candidate is near
+    /// Returns the message suffix `; did you mean "…"?`, or an empty string if no candidate is close.
     public static String hint(String written, Collection<String> candidates) {
-        return to(written, candidates)
-                .map(near -> "; did you mean \"" + near + "\"?")
+        return closest(written, candidates)
+                .map(match -> "; did you mean \"" + match + "\"?")
                 .orElse("");
     }
 
-    /// @return the candidate with the smallest distance, when that is at most a third of its length and at least one
-    public static Optional<String> to(String written, Collection<String> candidates) {
+    /// Returns the closest candidate, if its edit distance is at most 1 or at most a third of the candidate's
+    /// length.
+    public static Optional<String> closest(String written, Collection<String> candidates) {
         if (written.length() > 64) return Optional.empty();
         String best = "";
-        int least = Integer.MAX_VALUE;
+        int minDistance = Integer.MAX_VALUE;
         for (String candidate : candidates) {
             int distance = distance(written.toLowerCase(java.util.Locale.ROOT), candidate);
-            if (distance < least) {
-                least = distance;
+            if (distance < minDistance) {
+                minDistance = distance;
                 best = candidate;
             }
         }
-        return least <= Math.max(1, best.length() / 3) ? Optional.of(best) : Optional.empty();
+        return minDistance <= Math.max(1, best.length() / 3) ? Optional.of(best) : Optional.empty();
     }
 
-    /// Edits from one to the other: insertions, deletions, replacements, and exchanges of neighbours.
-    /// Source: optimal string alignment, Boytsov 2011, "Indexing methods for approximate dictionary searching".
+    /// Returns the edit distance, counting insertions, deletions, substitutions and transpositions of adjacent
+    /// characters. Source: optimal string alignment in Boytsov 2011, "Indexing methods for approximate dictionary
+    /// searching".
     static int distance(String a, String b) {
         int[][] d = new int[a.length() + 1][b.length() + 1];
         for (int i = 0; i <= a.length(); i++) d[i][0] = i;

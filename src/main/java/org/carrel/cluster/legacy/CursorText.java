@@ -4,7 +4,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.carrel.cluster.store.Cursor;
 
-/// A cursor as text, for calls in which an earlier version sends back an opaque value from the previous response.
+/// Encodes a cursor as text, for calls in which an earlier version sends back an opaque value from the previous
+/// response.
 public final class CursorText {
     private static final Pattern SHAPE = Pattern.compile("(.*):([0-9]{1,18})");
 
@@ -14,7 +15,7 @@ public final class CursorText {
         return cursor.run() + ":" + cursor.position();
     }
 
-    /// Any other text means the start.
+    /// Parses a cursor. Unrecognized text is treated as the start position.
     public static Cursor parse(String text) {
         Matcher parts = SHAPE.matcher(text);
         return parts.matches() ? new Cursor(parts.group(1), Long.parseLong(parts.group(2))) : Cursor.START;

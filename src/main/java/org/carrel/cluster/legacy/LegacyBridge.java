@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// All kinds of shared state that this node imports from the earlier versions and exchanges with them.
+/// Coordinates the shared state that this node imports from earlier versions of Carrel and exchanges with them.
 public final class LegacyBridge implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LegacyBridge.class);
     private static final Duration RETRY = Duration.ofSeconds(2);

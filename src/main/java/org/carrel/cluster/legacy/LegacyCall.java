@@ -5,33 +5,35 @@ import java.time.Duration;
 import java.util.Optional;
 import org.carrel.domain.machine.NodeId;
 
-/// One call between nodes of the earlier versions. Its row in `remote.NodeCalls` says which roles may use it.
+/// A call in the peer protocol of earlier versions. Its entry in `remote.NodeCalls` defines which roles may use it.
 public interface LegacyCall<Q, A> {
     String path();
 
-    /// @param me the node that answers
+    /// @param me the ID of this node, which handles the call
     record Caller(NodeId node, boolean isGateway, NodeId me) {}
 
-    /// Answers a node of an earlier version. May block, but for no longer than that node expects.
-    A answer(Caller caller, Q question) throws IOException, InterruptedException;
+    /// Handles a request from a node that runs an earlier version. It may block, but no longer than that node's
+    /// timeout.
+    A handle(Caller caller, Q request) throws IOException, InterruptedException;
 
-    /// Starts following one node of an earlier version.
+    /// Creates the state for polling one node that runs an earlier version.
     /// @return empty if this node never makes the call
     Optional<Poll<Q, A>> poll();
 
-    /// Whether this node waits for a first answer before it serves users. The first question must then not wait.
+    /// Returns whether this node needs a first response before it serves users. If so, the first request must not
+    /// be a long poll.
     default boolean isNeededToServe() {
         return false;
     }
 
     interface Poll<Q, A> {
-        Q nextQuestion();
+        Q nextRequest();
 
-        /// Merges the answer into the store.
-        /// @return whether to ask again at once
-        boolean receive(A answer) throws IOException;
+        /// Merges the response into the store.
+        /// @return whether to send the next request immediately
+        boolean receive(A response) throws IOException;
 
-        /// How long to wait after an answer, for a call that does not wait for changes itself.
+        /// Returns the delay after each response, for calls that are not long polls.
         default Duration pause() {
             return Duration.ZERO;
         }

@@ -16,28 +16,29 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.carrel.base.json.Json;
 import org.carrel.auth.Auth;
 import org.carrel.auth.GroupInvitations.Serials;
 import org.carrel.auth.Revocations;
 import org.carrel.auth.TokenRecord;
 import org.carrel.auth.Tokens;
 import org.carrel.auth.UserSignOuts;
-import org.carrel.feature.users.UserInvitations;
-import org.carrel.domain.user.UserId;
-import org.carrel.base.file.StateFile;
 import org.carrel.auth.identity.Accounts;
+import org.carrel.base.file.OwnerOnlyFile;
+import org.carrel.base.json.Json;
 import org.carrel.cluster.store.Batch;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.domain.user.UserId;
+import org.carrel.feature.users.UserInvitations;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tokens and sign-outs of formats 1 and 2: the files `auth/tokens` and `auth/revoked`, and the call `/v1/proofs`.
+/// Imports and exchanges tokens and sign-outs in formats 1 and 2, which use the files `auth/tokens` and `auth/revoked`
+/// and the call `/v1/proofs`.
 ///
-/// Those formats disguise two other things. A sign-out from all browsers is a sign-in with a special ID, and revoked
-/// invitation links are a revoked token of the user `nobody`.
+/// Those formats encode two other kinds of record. A sign-out from all browsers is stored as an ended sign-in with a
+/// special ID. Revoked invitation links are stored as a revoked token of the user `nobody`.
 public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCursor, LegacyCredentials.Response> {
     public static final String PATH = "/v1/proofs";
 
@@ -45,14 +46,15 @@ public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCu
     static final Path SIGN_OUTS_FILE = Path.of("auth", "revoked");
 
     private static final Logger log = LoggerFactory.getLogger(LegacyCredentials.class);
-    /// A response with this many facts tells the caller to ask again. One record becomes at most two facts.
+    /// A response with this many entries tells the caller to request more. One record is exported as at most two
+    /// entries.
     private static final int FULL_RESPONSE = 1_000;
     private static final int MAX_RECORDS_PER_RESPONSE = FULL_RESPONSE / 2;
     private static final String CUTOFF = "*";
-    /// user, second, spared sign-in
+    /// The capture groups are the user, the epoch second and the sign-in that stays valid.
     private static final Pattern USER_SIGN_OUT =
             Pattern.compile("all-([A-Za-z0-9_-]{21})-([0-9]{1,11})-((?:[A-Za-z0-9_-]{21})?)");
-    /// group, serial number
+    /// The capture groups are the user group and the serial number.
     private static final Pattern INVITATIONS = Pattern.compile("invitations-([A-Za-z0-9_-]{17})-([0-9]{1,18})");
 
     private final ReplicatedStore store;
@@ -131,7 +133,7 @@ public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCu
 
     private void importTokens(Path file) throws IOException {
         try {
-            TokensFile content = Json.readAnswer(StateFile.read(file), TokensFile.class);
+            TokensFile content = Json.readResponse(OwnerOnlyFile.read(file), TokensFile.class);
             mergeTokens(Objects.requireNonNullElse(content.revoked(), List.of()), true);
             accounts.noteUsed(content.tokens().stream()
                     .map(Token::user)
@@ -147,9 +149,9 @@ public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCu
         }
     }
 
-    /// Each line is `SECOND ID`.
+    /// Imports a file in which each line is `EPOCH_SECOND ID`.
     private void importSignOuts(Path file) throws IOException {
-        String text = new String(StateFile.read(file), US_ASCII);
+        String text = new String(OwnerOnlyFile.read(file), US_ASCII);
         Map<String, Instant> ended = new HashMap<>();
         for (String line : text.substring(0, text.lastIndexOf('\n') + 1).lines().toList()) {
             if (!line.matches("[0-9]{1,12} \\S+"))
@@ -226,13 +228,13 @@ public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCu
     }
 
     @Override
-    public Response answer(Caller caller, LegacyCursor question) throws InterruptedException {
+    public Response handle(Caller caller, LegacyCursor request) throws InterruptedException {
         watchAccounts();
         Batch<ReplicatedStore.Key> batch = store.changedKeys(
                 List.of(tokens.records(), signOuts.signOuts(), signOuts.userSignOuts(), signOuts.cutoff(), invitations),
-                question.cursor(),
+                request.cursor(),
                 MAX_RECORDS_PER_RESPONSE,
-                question.timeout());
+                request.timeout());
         List<SignOut> ended = new ArrayList<>();
         List<Token> changedTokens = new ArrayList<>();
         Instant cutoff = null;
@@ -255,8 +257,8 @@ public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCu
                 caller.me().value(), batch.next().run(), batch.next().position(), facts, ended, cutoff, changedTokens);
     }
 
-    /// A token of a removed account needs an explicit revocation in two cases. Earlier nodes look every token's
-    /// owner up by name, and the tokens that they created have only a name.
+    /// Ensures that the tokens of removed accounts are revoked explicitly. This is needed because older nodes look
+    /// up a token's owner by name, and because the tokens that they created have no account ID.
     private synchronized void watchAccounts() {
         if (checkedAccountsVersion < 0)
             accounts.onChange(() -> Thread.ofVirtual().start(this::revokeOrphanedTokens));
@@ -300,7 +302,7 @@ public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCu
                 "nobody",
                 List.of(),
                 at,
-                at.plus(UserInvitations.LONGEST_LIFE),
+                at.plus(UserInvitations.MAX_LIFETIME),
                 true,
                 null));
     }
@@ -322,7 +324,7 @@ public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCu
             private LegacyCursor next = LegacyCursor.START;
 
             @Override
-            public LegacyCursor nextQuestion() {
+            public LegacyCursor nextRequest() {
                 return next;
             }
 

@@ -3,7 +3,7 @@ package org.carrel.cluster.legacy;
 import java.time.Duration;
 import org.carrel.cluster.store.Cursor;
 
-/// The request by which format 2 asks for the changes after a position.
+/// A format 2 request for the changes after a position.
 public record LegacyCursor(String run, long position, long waitMillis) {
     static final LegacyCursor START = new LegacyCursor("", 0, 0);
 

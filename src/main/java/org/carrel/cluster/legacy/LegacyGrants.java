@@ -11,19 +11,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.cluster.MetadataStore;
+import org.carrel.cluster.Nodes;
+import org.carrel.cluster.store.ReplicatedMap;
+import org.carrel.cluster.view.OtherNode;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.node.Metadata;
 import org.carrel.domain.quota.Grant;
 import org.carrel.domain.quota.GrantRecord;
 import org.carrel.domain.user.UserId;
-import org.carrel.auth.identity.Accounts;
-import org.carrel.cluster.MetadataStore;
-import org.carrel.cluster.Nodes;
-import org.carrel.cluster.view.OtherNode;
-import org.carrel.cluster.store.ReplicatedMap;
 
-/// Quota grants in the earlier versions: the metadata entry `grant.ID` with the value `USER TIME SESSIONS UNTIL BY`.
-/// They revoke a grant by removing its entry from every node that has it.
+/// Synchronizes quota grants with earlier versions, which store each grant as the metadata entry `grant.ID` with the
+/// value `USER TIME SESSIONS UNTIL BY`. Those versions revoke a grant by removing its entry from every node that has
+/// it.
 public final class LegacyGrants implements LegacyMetadata.Part {
     private static final String PREFIX = "grant.";
 
@@ -32,7 +33,7 @@ public final class LegacyGrants implements LegacyMetadata.Part {
     private final MetadataStore own;
     private final Nodes nodes;
     private final InstantSource time;
-    /// the IDs of the grants that were last seen in each node's metadata
+    /// The IDs of the grants that were last seen in each node's metadata.
     private final Map<NodeId, Set<String>> seenOnOthers = new HashMap<>();
     private Set<String> seenHere = Set.of();
 
@@ -85,7 +86,7 @@ public final class LegacyGrants implements LegacyMetadata.Part {
     }
 
     private boolean isInForce(GrantRecord record) {
-        return !record.revoked() && record.grant().holds(time.instant());
+        return !record.revoked() && record.grant().isValidAt(time.instant());
     }
 
     private void addMissingEntries(Set<OtherNode> others) throws IOException {

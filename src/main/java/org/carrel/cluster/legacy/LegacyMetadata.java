@@ -6,18 +6,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
-import org.carrel.domain.node.Metadata;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
+import org.carrel.domain.node.Metadata;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The earlier versions keep quota grants and pool overrides in the metadata of the node that was asked, and spread it
-/// by gossip. This class reconciles that metadata with the store at regular intervals.
+/// Periodically reconciles the store with the node metadata in which earlier versions keep quota grants and pool
+/// overrides. Those versions write an entry on the node that received the request, and spread it by gossip.
 ///
-/// At the start, it imports this node's own metadata. It reads other nodes' metadata, and adds to its own, only while
-/// there are nodes of an earlier version. It runs only on gateways.
+/// This node's own metadata is imported at startup. Other nodes' metadata is read, and local entries are added, only
+/// while the cluster has nodes of an earlier version. This class runs only on gateways.
 public final class LegacyMetadata implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(LegacyMetadata.class);
@@ -55,7 +55,8 @@ public final class LegacyMetadata implements AutoCloseable {
         return found;
     }
 
-    /// A failure, such as full metadata or an unreachable node, is retried at the next interval.
+    /// Reconciles each part. A failure, such as full metadata or an unreachable node, is retried at the next
+    /// interval.
     private static void reconcile(List<Part> parts, Map<OtherNode, Metadata> others, boolean mixed) {
         for (Part part : parts)
             try {

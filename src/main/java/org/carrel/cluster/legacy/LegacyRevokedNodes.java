@@ -8,47 +8,48 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.carrel.domain.machine.NodeId;
 import org.carrel.cluster.store.Batch;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.trust.NodeRevocations;
-import org.carrel.cluster.trust.ShutOutList;
-import org.carrel.cluster.trust.ShutOutList.Word;
+import org.carrel.cluster.trust.RevokedNodeList;
+import org.carrel.cluster.trust.RevokedNodeList.RevocationDecision;
+import org.carrel.domain.machine.NodeId;
 
-/// Revoked nodes in the earlier versions: one file and one long poll, with one signed word for each node. The word
-/// with the latest time wins there.
+/// Imports and exchanges node revocations in the format of earlier versions, which use one file and one long poll.
+/// Those versions keep only the latest signed decision for each node.
 public final class LegacyRevokedNodes
         implements LegacyState, LegacyCall<LegacyRevokedNodes.Request, LegacyRevokedNodes.Response> {
     public static final String PATH = "/v1/shut-out";
 
     /// Each line is `NODE-ID TIME out|in SIGNATURE NAME`.
     private static final Path FILE = Path.of("node", "shut-out");
-    /// The earlier versions reject a longer response.
-    private static final int MAX_WORDS = 256;
+    /// Earlier versions reject a response with more entries.
+    private static final int MAX_DECISIONS = 256;
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     private final ReplicatedStore store;
     private final ReplicatedMap<NodeRevocations> records;
-    private final ShutOutList list;
+    private final RevokedNodeList list;
 
-    /// @param digest from the previous response
+    /// @param digest the digest from the previous response
     public record Request(String digest, long waitMillis) {}
 
-    /// @param words the receiver merges them, so they need not be complete
-    public record Response(String nodeId, String digest, List<SentWord> words) {}
+    /// @param words the changed decisions; the list may be partial, because the receiver merges it
+    public record Response(String nodeId, String digest, List<DecisionJson> words) {}
 
-    public record SentWord(String node, String name, long at, boolean out, String signature) {
-        static SentWord of(Word word) {
-            return new SentWord(word.node().value(), word.name(), word.at(), word.out(), word.signature());
+    public record DecisionJson(String node, String name, long at, boolean out, String signature) {
+        static DecisionJson of(RevocationDecision decision) {
+            return new DecisionJson(
+                    decision.node().value(), decision.name(), decision.at(), decision.out(), decision.signature());
         }
 
-        Word word() {
-            return new Word(new NodeId(node), name, at, out, signature);
+        RevocationDecision toDecision() {
+            return new RevocationDecision(new NodeId(node), name, at, out, signature);
         }
     }
 
-    public LegacyRevokedNodes(ReplicatedStore store, ReplicatedMap<NodeRevocations> records, ShutOutList list) {
+    public LegacyRevokedNodes(ReplicatedStore store, ReplicatedMap<NodeRevocations> records, RevokedNodeList list) {
         this.store = store;
         this.records = records;
         this.list = list;
@@ -72,29 +73,30 @@ public final class LegacyRevokedNodes
         }
     }
 
-    private static Word parse(String line) {
+    private static RevocationDecision parse(String line) {
         String[] fields = line.split(" ", -1);
         if (fields.length != 5 || !fields[2].matches("out|in"))
             throw new IllegalArgumentException("expected five fields");
-        return new Word(
+        return new RevocationDecision(
                 new NodeId(fields[0]), fields[4], Long.parseLong(fields[1]), fields[2].equals("out"), fields[3]);
     }
 
-    /// The store ignores a word that is not signed with the cluster key.
-    private void receive(Word word) throws IOException {
-        records.merge(Map.of(word.node().value(), NodeRevocations.unordered(word)));
-        // The sender has admitted a node that stays revoked here, and only a later word changes that.
-        Optional<Word> overruled =
-                list.wordFor(word.node()).filter(own -> own.out() && !word.out() && own.at() <= word.at());
-        if (overruled.isPresent() && isStored(word) && list.canSay())
-            list.say(word.node(), overruled.get().name(), true);
+    /// Merges a decision. The store ignores it unless it is signed with the cluster key.
+    private void receive(RevocationDecision decision) throws IOException {
+        records.merge(Map.of(decision.node().value(), NodeRevocations.unordered(decision)));
+        // If the sender has admitted a node that is still revoked here, issue a newer revocation for the sender to
+        // adopt.
+        Optional<RevocationDecision> overruled = list.decisionFor(decision.node())
+                .filter(own -> own.out() && !decision.out() && own.at() <= decision.at());
+        if (overruled.isPresent() && isStored(decision) && list.canRevoke())
+            list.setRevoked(decision.node(), overruled.get().name(), true);
     }
 
-    private boolean isStored(Word word) {
-        return records.get(word.node().value()).stream()
+    private boolean isStored(RevocationDecision decision) {
+        return records.get(decision.node().value()).stream()
                 .flatMap(record -> record.entries().values().stream())
-                .anyMatch(
-                        entry -> entry.word().at() == word.at() && entry.word().out() == word.out());
+                .anyMatch(entry ->
+                        entry.word().at() == decision.at() && entry.word().out() == decision.out());
     }
 
     @Override
@@ -108,15 +110,15 @@ public final class LegacyRevokedNodes
     }
 
     @Override
-    public Response answer(Caller caller, Request question) throws InterruptedException {
-        Duration wait = Duration.ofMillis(Math.clamp(question.waitMillis(), 0, MAX_WAIT.toMillis()));
+    public Response handle(Caller caller, Request request) throws InterruptedException {
+        Duration wait = Duration.ofMillis(Math.clamp(request.waitMillis(), 0, MAX_WAIT.toMillis()));
         Batch<ReplicatedStore.Key> batch =
-                store.changedKeys(List.of(records), CursorText.parse(question.digest()), MAX_WORDS, wait);
-        List<SentWord> words = batch.changes().stream()
-                .flatMap(each -> list.wordFor(new NodeId(each.key())).stream())
-                .map(SentWord::of)
+                store.changedKeys(List.of(records), CursorText.parse(request.digest()), MAX_DECISIONS, wait);
+        List<DecisionJson> decisions = batch.changes().stream()
+                .flatMap(each -> list.decisionFor(new NodeId(each.key())).stream())
+                .map(DecisionJson::of)
                 .toList();
-        return new Response(caller.me().value(), CursorText.of(batch.next()), words);
+        return new Response(caller.me().value(), CursorText.of(batch.next()), decisions);
     }
 
     @Override
@@ -125,15 +127,15 @@ public final class LegacyRevokedNodes
             private String digest = "";
 
             @Override
-            public Request nextQuestion() {
+            public Request nextRequest() {
                 return new Request(digest, MAX_WAIT.toMillis());
             }
 
             @Override
             public boolean receive(Response answer) throws IOException {
-                if (answer.words().size() > MAX_WORDS)
+                if (answer.words().size() > MAX_DECISIONS)
                     throw new IOException("the node sent too many revocations in one response");
-                for (SentWord sent : answer.words()) LegacyRevokedNodes.this.receive(sent.word());
+                for (DecisionJson sent : answer.words()) LegacyRevokedNodes.this.receive(sent.toDecision());
                 digest = answer.digest();
                 return false;
             }

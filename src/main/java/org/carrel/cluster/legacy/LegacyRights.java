@@ -12,14 +12,14 @@ import org.carrel.domain.replication.LegacyRevision;
 import org.carrel.domain.replication.Right;
 import org.carrel.domain.replication.Rights;
 
-/// Translates between the store's mergeable fields and the earlier versions' records, in which a whole group of
-/// fields has one revision and the highest revision wins.
+/// Translates between the store's mergeable fields and the records of earlier versions, in which a group of fields has
+/// one revision and the highest revision wins.
 ///
-/// All earlier nodes count as one writer whose counters follow from the revision. Nodes that import different
-/// revisions of a record, at different times, therefore end up with the latest one when they merge.
+/// On import, all older nodes count as one writer whose counters are derived from the revision. Nodes that import
+/// different revisions of a record therefore converge on the latest one.
 ///
-/// In the other direction, a record is exported with a stored offset plus the number of changes that this version
-/// has made to it. That revision rises with every change and every merge, so the earlier nodes accept the record.
+/// On export, the revision is a stored offset plus the number of changes that upgraded nodes have made. It increases
+/// with every change and merge, so older nodes accept the record.
 public final class LegacyRights {
     private LegacyRights() {}
 
@@ -42,7 +42,8 @@ public final class LegacyRights {
         return known.merged(new Rights(members, others));
     }
 
-    /// The value replaces this node's value, and on other nodes every value with a lower revision.
+    /// Imports a value. It replaces the local value, and on other nodes it replaces every value with a lower
+    /// revision.
     /// @param value must have the same `hashCode` on every node, as strings and records of strings do
     static <T> Latest<T> imported(Latest<T> known, long revision, T value) {
         return known.setAbove(revision - 1, value, writerOf(value));
@@ -54,12 +55,13 @@ public final class LegacyRights {
         return imported(known, revision, value).merged(new Latest<>(revision, writerOf(value), value));
     }
 
-    /// Two earlier nodes can give different values the same revision.
+    /// Derives a writer ID from the value to break ties, because two older nodes can give different values the same
+    /// revision.
     private static String writerOf(Object value) {
         return WRITER + value.hashCode();
     }
 
-    /// The number of changes that this version has made.
+    /// Returns the number of changes that upgraded nodes have made to the right.
     static long changes(Right right) {
         long changes = right.given() ? 1 : 0;
         for (Map.Entry<String, Long> each : right.revocations().entrySet())

@@ -4,23 +4,25 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.carrel.domain.user.UserId;
 import org.carrel.auth.identity.Accounts;
+import org.carrel.domain.user.UserId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reserves the names to which an earlier version assigned a uid, so that a newcomer does not inherit the home of a
-/// user who has left the users file. `LegacyHomes` does not know shared homes, or directories without a location.
+/// Reserves the user names to which an earlier version assigned a uid, so that a new user does not inherit the home of
+/// a user who was removed from the users file. `LegacyHomes` alone is not enough, because it does not cover shared
+/// homes or directories without a recorded location.
 ///
 /// System accounts have no assigned uid, so their homes are not affected.
 public record LegacyUids(Accounts accounts) implements LegacyState {
     private static final Logger log = LoggerFactory.getLogger(LegacyUids.class);
-    /// With shared homes, the node's own copy is read, because the file server may hang.
+    /// The local uid files. With shared homes, the node's own copy is read, because the file server may hang.
     private static final List<String> FILES = List.of("uids", "uids-copy");
-    /// Shows that Carrel has run with this state directory. Import this state before the ledger is opened.
+    /// If this file exists, Carrel has run with this state directory before. The import must therefore run before
+    /// the ledger is opened.
     private static final Path LEDGER = Path.of("ledger", "ledger.db");
 
-    /// The files stay in use.
+    /// Returns no files to archive, because the uid files are still in use.
     @Override
     public List<Path> files() {
         return List.of();

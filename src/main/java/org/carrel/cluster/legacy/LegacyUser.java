@@ -31,7 +31,8 @@ public record LegacyUser(
         @Nullable ProvidedPart provided,
         AdministeredPart administered,
         Instant seen) {
-    /// A removal discards the fields whose changes are counted, and must still have the highest revision.
+    /// The change count of a removed user. A removal discards the fields whose changes are counted, but must still
+    /// have the highest revision.
     private static final long CHANGES_OF_REMOVAL = 1L << 40;
 
     public record ProvidedPart(
@@ -83,8 +84,9 @@ public record LegacyUser(
         }
     }
 
-    /// @param known    this node's record with the same [#id]
-    /// @param previous what the same sender last said about this user; this record if it has said nothing
+    /// Merges this legacy record into the current record.
+    /// @param known this node's record with the same [#id]
+    /// @param previous the last record of this user from the same sender, or this record if there was none
     /// @throws IllegalArgumentException if the record is invalid
     RegisteredUser applyTo(Optional<RegisteredUser> known, LegacyUser previous) {
         RegisteredUser blank = RegisteredUser.of(id(), generation, since, parsedSubject());
@@ -161,7 +163,8 @@ public record LegacyUser(
                 offset(at, result.revision, result.at(at).equals(part)));
     }
 
-    /// If this node's result differs from what was received, it is exported with a higher revision and replaces it.
+    /// Computes the revision offset. If the merged result differs from the received record, it gets a higher
+    /// revision, so that the sender adopts it.
     private static long offset(long received, long changes, boolean isSame) {
         return received - changes + (isSame ? 0 : 1);
     }
@@ -171,7 +174,7 @@ public record LegacyUser(
         return new ProvidedPart(
                 part.legacyRevision() + changes,
                 sorted(part.groups()),
-                part.out().orElse(null),
+                part.suspensionReason().orElse(null),
                 part.refreshToken().orElse(null));
     }
 

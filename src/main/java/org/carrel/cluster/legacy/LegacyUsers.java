@@ -10,18 +10,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.auth.registry.UserRegistry;
+import org.carrel.base.file.OwnerOnlyFile;
 import org.carrel.base.json.Json;
-import org.carrel.auth.registry.UserRegister;
-import org.carrel.domain.user.AccountId;
-import org.carrel.domain.user.RegisteredUser;
-import org.carrel.base.file.StateFile;
 import org.carrel.cluster.store.Batch;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.RegisteredUser;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The user registry of format 2: one line of JSON for each change, and the call `/v1/users`.
+/// Imports and exchanges the user registry in format 2, which uses a file with one JSON line per change and the call
+/// `/v1/users`.
 public final class LegacyUsers implements LegacyState, LegacyCall<LegacyCursor, LegacyUsers.Response> {
     public static final String PATH = "/v1/users";
 
@@ -30,7 +31,7 @@ public final class LegacyUsers implements LegacyState, LegacyCall<LegacyCursor, 
     private static final int MAX_PER_RESPONSE = 500;
 
     private final ReplicatedStore store;
-    private final UserRegister register;
+    private final UserRegistry registry;
     private final ReplicatedMap<RegisteredUser> users;
 
     public record Response(String nodeId, String run, long position, List<LegacyUser> users) {
@@ -41,10 +42,10 @@ public final class LegacyUsers implements LegacyState, LegacyCall<LegacyCursor, 
         }
     }
 
-    public LegacyUsers(ReplicatedStore store, UserRegister register) {
+    public LegacyUsers(ReplicatedStore store, UserRegistry registry) {
         this.store = store;
-        this.register = register;
-        this.users = register.records();
+        this.registry = registry;
+        this.users = registry.records();
     }
 
     @Override
@@ -56,13 +57,13 @@ public final class LegacyUsers implements LegacyState, LegacyCall<LegacyCursor, 
     public void importFiles(Path stateDirectory) throws IOException {
         Path file = stateDirectory.resolve(FILE);
         if (!Files.isRegularFile(file)) return;
-        String text = new String(StateFile.read(file), UTF_8);
+        String text = new String(OwnerOnlyFile.read(file), UTF_8);
         Map<AccountId, LegacyUser> lastLines = new LinkedHashMap<>();
         List<String> lines =
                 text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
         for (int i = 0; i < lines.size(); i++)
             try {
-                LegacyUser user = Json.readAnswer(lines.get(i).getBytes(UTF_8), LegacyUser.class);
+                LegacyUser user = Json.readResponse(lines.get(i).getBytes(UTF_8), LegacyUser.class);
                 lastLines.put(user.id(), user);
             } catch (IOException | IllegalArgumentException _) {
                 log.error("skipped a damaged user record file={} line={}", file, i + 1);
@@ -87,12 +88,12 @@ public final class LegacyUsers implements LegacyState, LegacyCall<LegacyCursor, 
 
     /// Format 2 has one record for each name, so only the account that has the name is sent.
     @Override
-    public Response answer(Caller caller, LegacyCursor question) throws InterruptedException {
-        store.acknowledge(caller.node(), List.of(users), question.cursor());
+    public Response handle(Caller caller, LegacyCursor request) throws InterruptedException {
+        store.acknowledge(caller.node(), List.of(users), request.cursor());
         Batch<ReplicatedStore.Key> batch =
-                store.changedKeys(List.of(users), question.cursor(), MAX_PER_RESPONSE, question.timeout());
+                store.changedKeys(List.of(users), request.cursor(), MAX_PER_RESPONSE, request.timeout());
         List<LegacyUser> changed = batch.changes().stream()
-                .flatMap(key -> register.historyOf(new AccountId(key.key()).firstName()).holder().stream())
+                .flatMap(key -> registry.historyOf(new AccountId(key.key()).originalName()).holder().stream())
                 .map(user -> LegacyUser.of(caller.isGateway() ? user : user.withoutSecrets()))
                 .toList();
         return new Response(
@@ -106,7 +107,7 @@ public final class LegacyUsers implements LegacyState, LegacyCall<LegacyCursor, 
             private LegacyCursor next = LegacyCursor.START;
 
             @Override
-            public LegacyCursor nextQuestion() {
+            public LegacyCursor nextRequest() {
                 return next;
             }
 
@@ -120,7 +121,7 @@ public final class LegacyUsers implements LegacyState, LegacyCall<LegacyCursor, 
         });
     }
 
-    /// @param previous what the sender said before; it is updated
+    /// @param previous the records last received from this sender, which this method updates
     private void merge(List<LegacyUser> received, Map<AccountId, LegacyUser> previous) {
         Map<String, RegisteredUser> changed = new LinkedHashMap<>();
         synchronized (users) {
@@ -139,11 +140,12 @@ public final class LegacyUsers implements LegacyState, LegacyCall<LegacyCursor, 
         }
     }
 
-    /// Format 2 does not keep the record of a removed user once the name has been given to somebody new.
+    /// Returns the earlier accounts with the same names, marked as removed. Format 2 drops a removed user's record
+    /// when the name is reused.
     private Map<String, RegisteredUser> replacedAccounts(Map<String, RegisteredUser> received) {
         Map<String, RegisteredUser> removed = new HashMap<>();
         for (RegisteredUser user : received.values())
-            for (RegisteredUser earlier : register.historyOf(user.user()).accounts())
+            for (RegisteredUser earlier : registry.historyOf(user.user()).accounts())
                 if (earlier.generation() < user.generation()
                         && (user.id().derivedGeneration().isPresent()
                                 || earlier.id().derivedGeneration().isPresent()))

@@ -12,11 +12,11 @@ import java.util.Arrays;
 import java.util.List;
 import org.carrel.base.file.AtomicFile;
 
-/// Closes a state directory to the earlier versions, once their files have been imported.
+/// Archives the imported files of earlier versions, and prevents those versions from using the state directory again.
 ///
-/// From then on only the store is written. An earlier version would start with the old files and give back every
-/// right that was removed since. Those versions check no format number, but they refuse to start if they cannot parse
-/// their files of tokens and sign-outs. Both files are therefore replaced with a notice.
+/// After the import, only the store is updated. An earlier version would start from the old files and restore every
+/// right that has been revoked since. Those versions check no format number, but they refuse to start if they cannot
+/// parse their token and sign-out files. Both files are therefore replaced with a notice.
 public final class RetiredFiles {
     private static final Path ARCHIVE = Path.of("store", "format-2");
     private static final List<Path> MARKED = List.of(LegacyCredentials.TOKENS_FILE, LegacyCredentials.SIGN_OUTS_FILE);
@@ -39,17 +39,19 @@ public final class RetiredFiles {
         return Files.isRegularFile(file) && !hasData(file);
     }
 
-    /// Can be repeated after a crash. The notices come first, so an earlier version never sees only some of its files.
-    /// @param files relative to the state directory
+    /// Archives the files. This is safe to repeat after a crash. The notices are written first, so an earlier
+    /// version never starts with only some of its files.
+    /// @param files paths relative to the state directory
     public static void retire(Path stateDirectory, List<Path> files) throws IOException {
         for (Path marked : MARKED) {
             Path file = stateDirectory.resolve(marked);
-            if (hasData(file)) Files.copy(file, archived(stateDirectory, marked), StandardCopyOption.COPY_ATTRIBUTES);
+            if (hasData(file))
+                Files.copy(file, freeArchivePath(stateDirectory, marked), StandardCopyOption.COPY_ATTRIBUTES);
             if (hasData(file) || Files.notExists(file)) AtomicFile.replace(file, NOTICE);
         }
         for (Path other : files)
             if (!MARKED.contains(other) && Files.exists(stateDirectory.resolve(other), LinkOption.NOFOLLOW_LINKS))
-                Files.move(stateDirectory.resolve(other), archived(stateDirectory, other));
+                Files.move(stateDirectory.resolve(other), freeArchivePath(stateDirectory, other));
     }
 
     /// Deletes one file from every retired copy of a directory.
@@ -63,8 +65,9 @@ public final class RetiredFiles {
         }
     }
 
-    /// A restored backup can bring the old files a second time.
-    private static Path archived(Path stateDirectory, Path file) throws IOException {
+    /// Returns an unused archive path. A file may be archived more than once, because restoring a backup can bring
+    /// it back.
+    private static Path freeArchivePath(Path stateDirectory, Path file) throws IOException {
         Path first = stateDirectory.resolve(ARCHIVE).resolve(file);
         Files.createDirectories(first.resolveSibling(""));
         Path free = first;

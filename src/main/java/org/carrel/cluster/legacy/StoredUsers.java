@@ -5,12 +5,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import org.carrel.auth.registry.UserRegister;
-import org.carrel.domain.user.RegisteredUser;
 import org.carrel.auth.identity.Accounts;
+import org.carrel.auth.registry.UserRegistry;
 import org.carrel.cluster.store.DirectoryDisk;
 import org.carrel.cluster.store.ReadOnlyDisk;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.domain.user.RegisteredUser;
 
 /// Reads the user registry of a state directory in any format. Nothing is written, so Carrel may be running.
 public final class StoredUsers {
@@ -19,9 +19,9 @@ public final class StoredUsers {
     public static List<RegisteredUser> read(Path stateDirectory, Path storeDirectory) throws IOException {
         InstantSource clock = InstantSource.system();
         try (ReplicatedStore store = open(storeDirectory, clock)) {
-            UserRegister register = new UserRegister(store, clock);
-            new LegacyUsers(store, register).importFiles(stateDirectory);
-            return register.list();
+            UserRegistry registry = new UserRegistry(store, clock);
+            new LegacyUsers(store, registry).importFiles(stateDirectory);
+            return registry.list();
         }
     }
 
@@ -29,7 +29,7 @@ public final class StoredUsers {
     public static Accounts accounts(Path storeDirectory) throws IOException {
         InstantSource clock = InstantSource.system();
         try (ReplicatedStore store = open(storeDirectory, clock)) {
-            return new UserRegister(store, clock);
+            return new UserRegistry(store, clock);
         }
     }
 

@@ -4,43 +4,44 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import org.carrel.domain.machine.NodeName;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.ViewBoard;
 import org.carrel.cluster.view.ViewFollower;
+import org.carrel.cluster.view.ViewPublisher;
 import org.carrel.cluster.view.Views;
+import org.carrel.domain.machine.NodeName;
 
-/// The view of a node in a cluster: its own agent's, with the others in it. Outlives membership: what was
-/// last known of the others stays, until membership is back and knows better.
+/// Publishes this node's view of the cluster, which combines the local agent's view with the state of the other nodes.
+/// While the membership service restarts, the view keeps the last known state of the other nodes.
 public final class ClusterViews implements Views, AutoCloseable {
-    private final ViewBoard board = new ViewBoard();
-    private final ViewFollower own;
-    private View last;
+    private final ViewPublisher board = new ViewPublisher();
+    private final ViewFollower local;
+    private View agentView;
     private Map<NodeName, OtherNode> others = Map.of();
     private Set<NodeName> absent = Set.of();
-    /// of the views that are given out; the agent's own rises by itself, changes of the others add to it
+    /// The number of changes to the other nodes. The version of a published view is this count plus the version of
+    /// the agent's view.
     private long changes;
 
-    /// @param own the agent's
-    public ClusterViews(Views own) {
-        this.last = own.current();
-        board.publish(last);
-        this.own = new ViewFollower("view-folder", own, this::ofAgent);
+    /// @param local the local agent's views
+    public ClusterViews(Views local) {
+        this.agentView = local.current();
+        board.publish(agentView);
+        this.local = new ViewFollower("view-folder", local, this::onAgentView);
     }
 
-    private synchronized void ofAgent(View view) {
-        last = view;
+    private synchronized void onAgentView(View view) {
+        agentView = view;
         publish();
     }
 
-    /// Called by membership, each time anything about the others has changed.
-    synchronized void others(Map<NodeName, OtherNode> seen) {
-        if (seen.equals(others)) return;
-        if (isNews(seen)) changes++;
-        others = Map.copyOf(seen);
-        absent = without(absent, seen.keySet());
+    /// Replaces the state of the other nodes. The membership service calls this method whenever that state changes.
+    synchronized void updateOthers(Map<NodeName, OtherNode> latest) {
+        if (latest.equals(others)) return;
+        if (hasSignificantChange(latest)) changes++;
+        others = Map.copyOf(latest);
+        absent = without(absent, latest.keySet());
         publish();
     }
 
@@ -55,10 +56,11 @@ public final class ClusterViews implements Views, AutoCloseable {
         return true;
     }
 
-    /// Loads and phi change every second and are no news.
-    private boolean isNews(Map<NodeName, OtherNode> seen) {
-        if (!seen.keySet().equals(others.keySet())) return true;
-        for (Map.Entry<NodeName, OtherNode> entry : seen.entrySet()) {
+    /// Returns whether the set of nodes, their states or their sessions have changed. Load and phi values are
+    /// ignored, because they change every second.
+    private boolean hasSignificantChange(Map<NodeName, OtherNode> latest) {
+        if (!latest.keySet().equals(others.keySet())) return true;
+        for (Map.Entry<NodeName, OtherNode> entry : latest.entrySet()) {
             OtherNode before = others.get(entry.getKey());
             OtherNode after = entry.getValue();
             if (before == null || before.state() != after.state()) return true;
@@ -68,7 +70,8 @@ public final class ClusterViews implements Views, AutoCloseable {
         return false;
     }
 
-    /// @return whether the node was absent
+    /// Removes a node from the set of absent members.
+    /// @return whether the node was in the set
     boolean forgetAbsent(NodeName name) {
         return updateAbsent(before -> without(before, Set.of(name)));
     }
@@ -78,8 +81,13 @@ public final class ClusterViews implements Views, AutoCloseable {
     }
 
     private void publish() {
-        board.publish(
-                new View(last.version() + changes, last.sessions(), last.samples(), last.nodes(), others, absent));
+        board.publish(new View(
+                agentView.version() + changes,
+                agentView.sessions(),
+                agentView.samples(),
+                agentView.nodes(),
+                others,
+                absent));
     }
 
     @Override
@@ -94,7 +102,7 @@ public final class ClusterViews implements Views, AutoCloseable {
 
     @Override
     public void close() {
-        own.close();
+        local.close();
         board.close();
     }
 }

@@ -23,108 +23,119 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Subscribe;
 import org.carrel.domain.machine.NodeId;
 
-/// The actor that says what its own node says of itself, and writes down what the others say. Each node
-/// has one map under its own key, which it alone writes; only entries that changed travel.
+/// The actor that publishes this node's gossip entries and records the entries of the other nodes. Each node is the
+/// only writer of one replicated map, which is stored under the node's key. Only changed entries are transmitted.
 final class GossipActor {
-    sealed interface Order {
-        record Say(Map<String, String> entries, long floor) implements Order {}
+    sealed interface Command {
+        record Publish(Map<String, String> entries, long floor) implements Command {}
 
-        record ListenTo(Set<NodeId> nodes) implements Order {}
+        record SubscribeTo(Set<NodeId> nodes) implements Command {}
 
-        record Heard(NodeId node, Map<String, String> entries) implements Order {}
+        record Received(NodeId node, Map<String, String> entries) implements Command {}
 
-        /// somebody came, went, fell silent or is back
-        record Changed() implements Order {}
+        /// Signals that a member has joined, left, become unreachable or become reachable again.
+        record MembersChanged() implements Command {}
 
-        /// an answer that needs nothing
-        record Done() implements Order {}
+        /// A replicator response that requires no action.
+        record NoOp() implements Command {}
     }
 
-    /// @param entries the newest of each
-    /// @param atNanos when one last changed, by `System.nanoTime`
-    record Said(Map<String, String> entries, long atNanos) {}
+    /// The gossip received from one node.
+    /// @param entries the latest value of each entry
+    /// @param atNanos the `System.nanoTime` at which an entry last changed
+    record NodeEntries(Map<String, String> entries, long atNanos) {}
 
-    private static final String KEY = "node-";
+    private static final String KEY_PREFIX = "node-";
 
     private GossipActor() {}
 
-    /// @param said    where it is written down
-    /// @param changed told when the list of members has
-    static Behavior<Order> behaviour(NodeId self, Map<NodeId, Said> said, Runnable changed) {
+    /// Creates the actor's behavior.
+    /// @param entriesByNode the map in which the actor stores the entries received from each node
+    /// @param onMembersChanged called when the member list changes
+    static Behavior<Command> behaviour(NodeId self, Map<NodeId, NodeEntries> entriesByNode, Runnable onMembersChanged) {
         return Behaviors.setup(context -> {
-            listen(context, MemberEvent.class);
-            listen(context, ReachabilityEvent.class);
+            subscribeToClusterEvents(context, MemberEvent.class);
+            subscribeToClusterEvents(context, ReachabilityEvent.class);
             SelfUniqueAddress own = DistributedData.get(context.getSystem()).selfUniqueAddress();
             return DistributedData.withReplicatorMessageAdapter(
-                    (ReplicatorMessageAdapter<Order, LWWMap<String, String>> replicator) -> Behaviors.receive(
-                                    Order.class)
-                            .onMessage(Order.Say.class, say -> {
-                                say(replicator, self, own, say);
+                    (ReplicatorMessageAdapter<Command, LWWMap<String, String>> replicator) -> Behaviors.receive(
+                                    Command.class)
+                            .onMessage(Command.Publish.class, publish -> {
+                                publish(replicator, self, own, publish);
                                 return Behaviors.same();
                             })
-                            .onMessage(Order.ListenTo.class, listenTo(replicator, new HashSet<>())::to)
-                            .onMessage(Order.Heard.class, heard -> {
-                                said.put(heard.node(), new Said(heard.entries(), System.nanoTime()));
+                            .onMessage(
+                                    Command.SubscribeTo.class, subscriptionHandler(replicator, new HashSet<>())::handle)
+                            .onMessage(Command.Received.class, received -> {
+                                entriesByNode.put(
+                                        received.node(), new NodeEntries(received.entries(), System.nanoTime()));
                                 return Behaviors.same();
                             })
-                            .onMessage(Order.Changed.class, _ -> {
-                                changed.run();
+                            .onMessage(Command.MembersChanged.class, _ -> {
+                                onMembersChanged.run();
                                 return Behaviors.same();
                             })
-                            .onMessage(Order.Done.class, _ -> Behaviors.same())
+                            .onMessage(Command.NoOp.class, _ -> Behaviors.same())
                             .build());
         });
     }
 
-    private static <E extends ClusterDomainEvent> void listen(ActorContext<Order> context, Class<E> kind) {
-        ActorRef<E> told = context.messageAdapter(kind, _ -> new Order.Changed());
-        Cluster.get(context.getSystem()).subscriptions().tell(Subscribe.create(told, kind));
+    private static <E extends ClusterDomainEvent> void subscribeToClusterEvents(
+            ActorContext<Command> context, Class<E> kind) {
+        ActorRef<E> adapter = context.messageAdapter(kind, _ -> new Command.MembersChanged());
+        Cluster.get(context.getSystem()).subscriptions().tell(Subscribe.create(adapter, kind));
     }
 
-    private interface Listening {
-        Behavior<Order> to(Order.ListenTo order);
+    private interface SubscriptionHandler {
+        Behavior<Command> handle(Command.SubscribeTo command);
     }
 
-    private static Listening listenTo(
-            ReplicatorMessageAdapter<Order, LWWMap<String, String>> replicator, Set<NodeId> listening) {
-        return order -> {
-            for (NodeId node : order.nodes())
-                if (listening.add(node)) replicator.subscribe(key(node), GossipActor::heard);
+    private static SubscriptionHandler subscriptionHandler(
+            ReplicatorMessageAdapter<Command, LWWMap<String, String>> replicator, Set<NodeId> subscribed) {
+        return command -> {
+            for (NodeId node : command.nodes())
+                if (subscribed.add(node)) replicator.subscribe(key(node), GossipActor::toCommand);
             return Behaviors.same();
         };
     }
 
-    /// The engine keeps one translator for all subscriptions, so whose it is must be read from the key.
-    private static Order heard(SubscribeResponse<LWWMap<String, String>> response) {
+    /// Converts a subscription update to an actor message. Pekko uses a single message adapter for all
+    /// subscriptions, so the node ID must be read from the key.
+    private static Command toCommand(SubscribeResponse<LWWMap<String, String>> response) {
         return response instanceof Replicator.Changed<LWWMap<String, String>> changed
-                ? new Order.Heard(
-                        new NodeId(changed.key().id().substring(KEY.length())),
+                ? new Command.Received(
+                        new NodeId(changed.key().id().substring(KEY_PREFIX.length())),
                         Map.copyOf(changed.dataValue().getEntries()))
-                : new Order.Done();
+                : new Command.NoOp();
     }
 
-    private static void say(
-            ReplicatorMessageAdapter<Order, LWWMap<String, String>> replicator,
+    private static void publish(
+            ReplicatorMessageAdapter<Command, LWWMap<String, String>> replicator,
             NodeId self,
             SelfUniqueAddress own,
-            Order.Say say) {
+            Command.Publish publish) {
         replicator.askUpdate(
-                answer -> new Update<>(
-                        key(self), LWWMap.create(), Replicator.writeLocal(), answer, map -> with(map, own, say)),
-                _ -> new Order.Done());
+                replyTo -> new Update<>(
+                        key(self),
+                        LWWMap.create(),
+                        Replicator.writeLocal(),
+                        replyTo,
+                        map -> withEntries(map, own, publish)),
+                _ -> new Command.NoOp());
     }
 
-    private static LWWMap<String, String> with(LWWMap<String, String> before, SelfUniqueAddress own, Order.Say say) {
-        Map<String, String> there = before.getEntries();
+    private static LWWMap<String, String> withEntries(
+            LWWMap<String, String> before, SelfUniqueAddress own, Command.Publish publish) {
+        Map<String, String> existing = before.getEntries();
         LWWMap<String, String> after = before;
-        for (Map.Entry<String, String> entry : say.entries().entrySet())
-            if (!entry.getValue().equals(there.get(entry.getKey())))
+        for (Map.Entry<String, String> entry : publish.entries().entrySet())
+            if (!entry.getValue().equals(existing.get(entry.getKey())))
                 after = after.put(
-                        own, entry.getKey(), entry.getValue(), (current, _) -> Math.max(current + 1, say.floor()));
+                        own, entry.getKey(), entry.getValue(), (current, _) -> Math.max(current + 1, publish.floor()));
         return after;
     }
 
     private static Key<LWWMap<String, String>> key(NodeId node) {
-        return LWWMapKey.create(KEY + node);
+        return LWWMapKey.create(KEY_PREFIX + node);
     }
 }

@@ -16,63 +16,71 @@ import org.carrel.domain.membership.Candidate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Announces this node's door by multicast DNS, and hears of others'. What is heard is worth a question
-/// and no more: nobody proves anything here, and adverts outlive who made them. Source: RFC 6762, RFC
-/// 6763.
+/// Announces this node's peer port over multicast DNS and listens for the announcements of other nodes. A discovered
+/// address is only a candidate to probe, because announcements prove no identity and can outlive their sender. Source:
+/// RFC 6762, RFC 6763.
 final class MdnsDiscovery implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(MdnsDiscovery.class);
-    private static final String TYPE = "_carrel._tcp.local.";
+    private static final String SERVICE_TYPE = "_carrel._tcp.local.";
     private static final String CLUSTER = "cluster";
-    /// names that are being looked up; more are left until they come up again
-    private static final int LOOKUPS_MOST = 64;
+    /// The maximum number of concurrent lookups. Additional names are skipped until they are announced again.
+    private static final int MAX_LOOKUPS = 64;
 
-    /// of names that were heard of in one minute
-    private static final int HEARD_MOST = 600;
+    /// The maximum number of announcements that are processed per minute.
+    private static final int MAX_ANNOUNCEMENTS_PER_MINUTE = 600;
 
     private final JmDNS dns;
     private final Listener listener = new Listener();
     private final String cluster;
-    private final String own;
+    private final String ownName;
     private final MdnsNames mdnsNames;
-    private final PeerCandidates book;
+    private final PeerCandidates candidates;
     private final AtomicBoolean echo = new AtomicBoolean();
-    private final Semaphore lookups = new Semaphore(LOOKUPS_MOST);
-    private final AtomicLong heard = new AtomicLong();
-    private final AtomicLong passedOver = new AtomicLong();
-    private volatile long minute = System.nanoTime();
+    private final Semaphore lookups = new Semaphore(MAX_LOOKUPS);
+    private final AtomicLong receivedInWindow = new AtomicLong();
+    private final AtomicLong ignoredCount = new AtomicLong();
+    private volatile long windowStartNanos = System.nanoTime();
 
-    /// Blocks for seconds. @param on an address of the interface to use
-    MdnsDiscovery(InetAddress on, String cluster, NodeId self, int doorPort, MdnsNames mdnsNames, PeerCandidates book)
+    /// Starts announcing and listening. This constructor blocks for several seconds.
+    /// @param interfaceAddress an address of the network interface to use
+    MdnsDiscovery(
+            InetAddress interfaceAddress,
+            String cluster,
+            NodeId self,
+            int peerPort,
+            MdnsNames mdnsNames,
+            PeerCandidates candidates)
             throws IOException {
         this.cluster = cluster;
         this.mdnsNames = mdnsNames;
-        this.own = mdnsNames.of(self);
-        this.book = book;
-        dns = JmDNS.create(on, "carrel-" + self.value());
-        dns.addServiceListener(TYPE, listener);
-        dns.registerService(ServiceInfo.create(TYPE, own, doorPort, 0, 0, Map.of(CLUSTER, cluster)));
+        this.ownName = mdnsNames.of(self);
+        this.candidates = candidates;
+        dns = JmDNS.create(interfaceAddress, "carrel-" + self.value());
+        dns.addServiceListener(SERVICE_TYPE, listener);
+        dns.registerService(ServiceInfo.create(SERVICE_TYPE, ownName, peerPort, 0, 0, Map.of(CLUSTER, cluster)));
     }
 
-    /// Asks the network anew: adverts are sent once, and a network that was cut then has missed them.
+    /// Queries the network again. Announcements are sent only once, so they are missed during a network outage.
     void refresh() {
-        dns.removeServiceListener(TYPE, listener);
-        dns.addServiceListener(TYPE, listener);
+        dns.removeServiceListener(SERVICE_TYPE, listener);
+        dns.addServiceListener(SERVICE_TYPE, listener);
     }
 
-    /// Its own announcement has come back: multicast works here, and others have heard it too.
+    /// Returns whether this node has received its own announcement. If so, multicast works and other nodes have
+    /// received the announcement too.
     boolean hasEcho() {
         return echo.get();
     }
 
-    long passedOver() {
-        return passedOver.get();
+    long ignoredCount() {
+        return ignoredCount.get();
     }
 
     private final class Listener implements ServiceListener {
         @Override
         public void serviceAdded(ServiceEvent event) {
-            if (event.getName().equals(own)) echo.set(true);
-            else if (isOurs(event) && isInBounds() && lookups.tryAcquire()) {
+            if (event.getName().equals(ownName)) echo.set(true);
+            else if (isOurs(event) && isWithinRateLimit() && lookups.tryAcquire()) {
                 try {
                     dns.requestServiceInfo(event.getType(), event.getName(), 1);
                 } finally {
@@ -83,60 +91,62 @@ final class MdnsDiscovery implements AutoCloseable {
 
         @Override
         public void serviceRemoved(ServiceEvent event) {
-            // the node may live all the same; asking it tells
+            // The node may still be running. Only a probe can determine that.
         }
 
         @Override
         public void serviceResolved(ServiceEvent event) {
-            if (event.getName().equals(own)) {
+            if (event.getName().equals(ownName)) {
                 echo.set(true);
                 return;
             }
             if (!isOurs(event)) return;
             ServiceInfo info = event.getInfo();
-            String theirs = info.getPropertyString(CLUSTER);
-            if (!cluster.equals(theirs) || !isInBounds()) return;
+            String announcedCluster = info.getPropertyString(CLUSTER);
+            if (!cluster.equals(announcedCluster) || !isWithinRateLimit()) return;
             for (Inet4Address address : info.getInet4Addresses()) {
-                hear(address, info.getPort());
-                return; // one is enough
+                addCandidate(address, info.getPort());
+                return; // One address per node is enough.
             }
         }
     }
 
-    /// Before anything is counted against the bounds: a flood must not crowd out those who have the key.
+    /// Returns whether the announced name was created with the cluster key. This check precedes the rate limit, so
+    /// that a flood of foreign announcements cannot crowd out this cluster's nodes.
     private boolean isOurs(ServiceEvent event) {
         boolean ours = mdnsNames.isOurs(event.getName());
-        if (!ours) passedOver.incrementAndGet();
+        if (!ours) ignoredCount.incrementAndGet();
         return ours;
     }
 
-    private void hear(InetAddress address, int port) {
+    private void addCandidate(InetAddress address, int port) {
         if (port < 1 || port > 65535 || address.isMulticastAddress() || address.isAnyLocalAddress()) return;
-        book.hearOf(new Candidate(address.getHostAddress(), port));
+        candidates.addDiscovered(new Candidate(address.getHostAddress(), port));
     }
 
-    /// Floods are told once a minute, as a number.
-    private boolean isInBounds() {
+    /// Counts an announcement and returns whether it is within the rate limit. The number of excess announcements
+    /// is logged once a minute.
+    private boolean isWithinRateLimit() {
         long now = System.nanoTime();
-        if (now - minute > 60_000_000_000L) {
-            minute = now;
-            long over = heard.getAndSet(0) - HEARD_MOST;
-            if (over > 0)
-                log.warn("ignored some mDNS announcements because too many arrived within one minute count={}", over);
+        if (now - windowStartNanos > 60_000_000_000L) {
+            windowStartNanos = now;
+            long excess = receivedInWindow.getAndSet(0) - MAX_ANNOUNCEMENTS_PER_MINUTE;
+            if (excess > 0)
+                log.warn("ignored some mDNS announcements because too many arrived within one minute count={}", excess);
         }
-        if (heard.incrementAndGet() <= HEARD_MOST) return true;
-        passedOver.incrementAndGet();
+        if (receivedInWindow.incrementAndGet() <= MAX_ANNOUNCEMENTS_PER_MINUTE) return true;
+        ignoredCount.incrementAndGet();
         return false;
     }
 
-    /// Takes seconds in the library, so it goes on by itself.
+    /// Closes JmDNS on a background thread, because closing takes several seconds.
     @Override
     public void close() {
         Thread.ofPlatform().daemon().name("multicast-close").start(() -> {
             try {
                 dns.close();
             } catch (IOException | RuntimeException failed) {
-                log.debug("multicast not closed cause={}", failed.toString());
+                log.debug("could not close mDNS discovery cause={}", failed.toString());
             }
         });
     }

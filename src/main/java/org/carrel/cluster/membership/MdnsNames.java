@@ -8,36 +8,38 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.carrel.domain.machine.NodeId;
 
-/// The names under which nodes announce themselves: a node's id, and a word over it that only holders of the
-/// cluster's key can make. Strangers' announcements, however many, are told from ours by it before they take
-/// anybody's place. It proves no identity: one that was overheard can be repeated, and earns a question.
+/// Creates and verifies the names under which nodes announce themselves over mDNS. A name consists of the node ID and
+/// an HMAC of that ID, which only holders of the cluster key can compute. This lets a node discard any number of
+/// foreign announcements before they displace real candidates.
+///
+/// A valid name does not prove identity, because it can be replayed. It only causes the announced address to be probed.
 public final class MdnsNames {
-    private static final int WORD_BYTES = 8;
+    private static final int HMAC_BYTES = 8;
 
     private final SecretKeySpec secret;
 
-    /// @param secret of the cluster, for this purpose alone
+    /// @param secret a cluster secret that is used for no other purpose
     public MdnsNames(byte[] secret) {
         this.secret = new SecretKeySpec(secret, "HmacSHA256");
     }
 
-    /// at most 63 bytes, as a label of DNS must be
+    /// Returns the node's mDNS name, which fits in the 63 bytes of a DNS label.
     String of(NodeId id) {
-        return id.value() + "-" + word(id.value());
+        return id.value() + "-" + hmac(id.value());
     }
 
     boolean isOurs(String name) {
         int dash = name.indexOf('-');
-        return dash > 0 && MessageDigest.isEqual(bytes(name.substring(dash + 1)), bytes(word(name.substring(0, dash))));
+        return dash > 0 && MessageDigest.isEqual(bytes(name.substring(dash + 1)), bytes(hmac(name.substring(0, dash))));
     }
 
-    private String word(String id) {
+    private String hmac(String id) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
             mac.init(secret);
-            return HexFormat.of().formatHex(mac.doFinal(bytes(id)), 0, WORD_BYTES);
+            return HexFormat.of().formatHex(mac.doFinal(bytes(id)), 0, HMAC_BYTES);
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException(impossible); // every Java has HmacSHA256
+            throw new IllegalStateException(impossible); // Every Java platform provides HmacSHA256.
         }
     }
 

@@ -8,57 +8,58 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.carrel.cluster.membership.PekkoCluster.Seen;
-import org.carrel.domain.machine.NodeId;
-import org.carrel.domain.machine.NodeName;
+import org.carrel.cluster.membership.PekkoCluster.MemberInfo;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.OtherNode.Hint;
 import org.carrel.cluster.view.OtherNode.Phi;
 import org.carrel.cluster.view.OtherNode.State;
+import org.carrel.domain.machine.NodeId;
+import org.carrel.domain.machine.NodeName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Folds what the engine lists, what the detectors hear and what the others say into one picture of the
-/// other nodes. One thread. State changes are logged here, once each.
+/// Derives the state of the other nodes from Pekko's member list, the failure detectors and the received gossip. Each
+/// state change is logged once. This class is not thread-safe.
 final class MemberStates {
     private static final Logger log = LoggerFactory.getLogger(MemberStates.class);
 
-    private record Read(NodeGossip words, GossipActor.Said said, Optional<Hint> hint) {}
+    private record ParsedGossip(NodeGossip parser, GossipActor.NodeEntries gossip, Optional<Hint> hint) {}
 
     private final NodeId self;
     private final NodeName ownName;
-    private final PhiFailureDetectors registry;
+    private final PhiFailureDetectors detectors;
     private final InstantSource time;
-    private final Map<NodeId, Read> read = new HashMap<>();
+    private final Map<NodeId, ParsedGossip> parsed = new HashMap<>();
     private Map<NodeName, OtherNode> last = Map.of();
 
-    MemberStates(NodeId self, NodeName ownName, PhiFailureDetectors registry, InstantSource time) {
+    MemberStates(NodeId self, NodeName ownName, PhiFailureDetectors detectors, InstantSource time) {
         this.self = self;
         this.ownName = ownName;
-        this.registry = registry;
+        this.detectors = detectors;
         this.time = time;
     }
 
-    /// @param members as the engine lists them, this node among them
-    Map<NodeName, OtherNode> fold(List<Seen> members, Map<NodeId, GossipActor.Said> said) {
+    /// Computes and returns the current state of every other node.
+    /// @param members Pekko's member list, including this node
+    Map<NodeName, OtherNode> update(List<MemberInfo> members, Map<NodeId, GossipActor.NodeEntries> gossip) {
         Map<NodeName, OtherNode> all = new HashMap<>();
         Set<String> addresses = new HashSet<>();
-        for (Seen member : members) {
+        for (MemberInfo member : members) {
             addresses.add(member.address());
             if (member.id().equals(self)) continue;
-            OtherNode node = node(member, name(member, all), said);
-            OtherNode twin = all.get(node.name());
-            // of two runs of one node that which lives counts
-            if (twin == null || !twin.state().takesSessions()) all.put(node.name(), node);
+            OtherNode node = node(member, uniqueName(member, all), gossip);
+            OtherNode duplicate = all.get(node.name());
+            // If a restarted node is listed twice, prefer the live instance.
+            if (duplicate == null || !duplicate.state().acceptsSessions()) all.put(node.name(), node);
         }
-        registry.keep(addresses);
-        tell(all);
+        detectors.retainOnly(addresses);
+        logChanges(all);
         last = Map.copyOf(all);
         return last;
     }
 
-    /// Two machines of one name are told apart by what is added to it.
-    private NodeName name(Seen member, Map<NodeName, OtherNode> all) {
+    /// Returns the member's name. If another node already has that name, the start of the member's ID is appended.
+    private NodeName uniqueName(MemberInfo member, Map<NodeName, OtherNode> all) {
         OtherNode other = all.get(member.name());
         boolean taken =
                 member.name().equals(ownName) || other != null && !other.id().equals(member.id());
@@ -68,58 +69,59 @@ final class MemberStates {
                 + member.id().value().substring(0, 4));
     }
 
-    private OtherNode node(Seen member, NodeName name, Map<NodeId, GossipActor.Said> said) {
-        Optional<PhiFailureDetectors.Row> row = registry.row(member.address());
-        Optional<Hint> hint = hint(member.id(), name, said);
+    private OtherNode node(MemberInfo member, NodeName name, Map<NodeId, GossipActor.NodeEntries> gossip) {
+        Optional<PhiFailureDetectors.Snapshot> row = detectors.snapshot(member.address());
+        Optional<Hint> hint = hint(member.id(), name, gossip);
         State state = state(member, row, hint);
         return new OtherNode(
                 member.id(),
                 name,
                 member.address(),
                 state,
-                row.map(it -> new Phi(it.phi(), it.threshold(), it.silence())),
-                state == State.UNREACHABLE ? hint.map(it -> asLongSilent(it, member.id(), name)) : hint);
+                row.map(it -> new Phi(it.phi(), it.threshold(), it.sinceHeartbeat())),
+                state == State.UNREACHABLE ? hint.map(it -> keepLastContactTime(it, member.id(), name)) : hint);
     }
 
-    /// Where only the way between two nodes is cut, others go on passing on what a silent one says. It doesn't answer
-    /// any sooner here for that.
-    private Hint asLongSilent(Hint passedOn, NodeId id, NodeName name) {
+    /// Keeps an unreachable node's last-contact time from advancing. If only the link between two nodes is down,
+    /// other members still relay the node's gossip, but that does not make the node reachable from here.
+    private Hint keepLastContactTime(Hint relayed, NodeId id, NodeName name) {
         return Optional.ofNullable(last.get(name))
                 .filter(before -> before.id().equals(id))
-                .flatMap(OtherNode::silentSince)
-                .map(passedOn::heardAt)
-                .orElse(passedOn);
+                .flatMap(OtherNode::unreachableSince)
+                .map(relayed::withReceivedAt)
+                .orElse(relayed);
     }
 
-    /// Silent for this node and for the others: out of reach. Silent for one of them only: suspect.
-    private static State state(Seen member, Optional<PhiFailureDetectors.Row> row, Optional<Hint> hint) {
-        boolean silentHere = row.isPresent() && !row.get().available();
-        boolean silentThere = !member.reachable();
-        if (silentThere && (silentHere || row.isEmpty())) return State.UNREACHABLE;
-        if (silentThere || silentHere) return State.SUSPECT;
+    /// Returns a member's state. The member is unreachable if both the local failure detector and the cluster
+    /// report that it is not responding. It is suspect if only one of them does.
+    private static State state(MemberInfo member, Optional<PhiFailureDetectors.Snapshot> row, Optional<Hint> hint) {
+        boolean unreachableLocally = row.isPresent() && !row.get().available();
+        boolean unreachableInCluster = !member.reachable();
+        if (unreachableInCluster && (unreachableLocally || row.isEmpty())) return State.UNREACHABLE;
+        if (unreachableInCluster || unreachableLocally) return State.SUSPECT;
         if (member.leaving()) return State.LEAVING;
         if (member.joining()) return State.JOINING;
         return hint.filter(it -> it.facts().draining()).isPresent() ? State.DRAINING : State.UP;
     }
 
-    private Optional<Hint> hint(NodeId id, NodeName name, Map<NodeId, GossipActor.Said> said) {
-        GossipActor.Said newest = said.get(id);
+    private Optional<Hint> hint(NodeId id, NodeName name, Map<NodeId, GossipActor.NodeEntries> gossip) {
+        GossipActor.NodeEntries newest = gossip.get(id);
         if (newest == null) return Optional.empty();
-        Read before = read.get(id);
-        if (before != null && before.said() == newest) return before.hint();
-        NodeGossip words = before == null ? new NodeGossip() : before.words();
-        Optional<Hint> hint = words.read(
+        ParsedGossip before = parsed.get(id);
+        if (before != null && before.gossip() == newest) return before.hint();
+        NodeGossip parser = before == null ? new NodeGossip() : before.parser();
+        Optional<Hint> hint = parser.read(
                 newest.entries(),
                 name,
                 time.instant().minus(Duration.ofNanos(Math.max(0, System.nanoTime() - newest.atNanos()))));
         if (hint.isEmpty() && (before == null || before.hint().isPresent()))
             log.warn("a node sent invalid status information node={} id={}", name, id);
-        read.put(id, new Read(words, newest, hint));
+        parsed.put(id, new ParsedGossip(parser, newest, hint));
         return hint;
     }
 
-    private void tell(Map<NodeName, OtherNode> now) {
-        for (Map.Entry<NodeName, OtherNode> entry : now.entrySet()) {
+    private void logChanges(Map<NodeName, OtherNode> current) {
+        for (Map.Entry<NodeName, OtherNode> entry : current.entrySet()) {
             OtherNode node = entry.getValue();
             OtherNode before = last.get(entry.getKey());
             if (before == null)
@@ -140,6 +142,7 @@ final class MemberStates {
                                 .orElse("-"),
                         node.phi().map(it -> it.silence().toMillis()).orElse(-1L));
         }
-        for (NodeName name : last.keySet()) if (!now.containsKey(name)) log.info("node left the cluster node={}", name);
+        for (NodeName name : last.keySet())
+            if (!current.containsKey(name)) log.info("node left the cluster node={}", name);
     }
 }

@@ -15,110 +15,115 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.carrel.cluster.Members;
+import org.carrel.cluster.Probes;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.Views;
 import org.carrel.config.ClusterSettings;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.membership.MembershipClaim;
-import org.carrel.cluster.Members;
-import org.carrel.cluster.view.OtherNode;
-import org.carrel.cluster.Probes;
-import org.carrel.cluster.view.Views;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This node's place among the others: finds them, joins, tells them of itself, and puts them into the
-/// view. Everything goes on in threads of its own, and may end and begin anew (`MembershipRun`) while
-/// sessions, agent and gateway notice nothing but an older view.
-public final class Membership implements Probes.Answerer, Members, AutoCloseable {
+/// Maintains this node's membership in the cluster. The service discovers and joins the other nodes, publishes this
+/// node's status, and adds the other nodes to the view.
+///
+/// The service runs on its own threads and may stop and restart (see `MembershipRun`). The only effect of a restart on
+/// sessions, the agent and the gateway is a temporarily stale view.
+public final class Membership implements Probes.Responder, Members, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Membership.class);
-    private static final Duration AGAIN_FIRST = Duration.ofMillis(500);
-    private static final Duration AGAIN_MOST = Duration.ofSeconds(10);
-    private static final Duration CLOSE_MOST = Duration.ofSeconds(15);
+    private static final Duration INITIAL_RETRY_DELAY = Duration.ofMillis(500);
+    private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(15);
 
-    /// @param doorPort of this node's door
-    public record Self(NodeId id, NodeName name, int doorPort) {}
+    /// The identity and peer port of this node.
+    public record Self(NodeId id, NodeName name, int peerPort) {}
 
-    /// What a node says of itself besides what its agent knows.
-    /// @param homes digest of the users' homes it knows of
-    public record Offer(Map<String, String> labels, Set<AppId> apps, Set<String> roles, String homes) {}
+    /// The information that a node advertises in addition to its agent's view.
+    /// @param homes a digest of the home directories that the node knows about
+    public record Advertisement(Map<String, String> labels, Set<AppId> apps, Set<String> roles, String homes) {}
 
-    /// @param directory for what must be known again after a restart; made when missing
-    /// @param own       the agent's view
-    /// @param views     where the others are put
-    /// @param offer     asked every second; never blocks
-    /// @param tls       empty: plain, for tests on loopback
+    /// The dependencies of the membership service.
+    /// @param directory the directory for state that must survive a restart; created if missing
+    /// @param localViews the local agent's views
+    /// @param views the cluster views to which the other nodes are added
+    /// @param advertisement supplies the advertised information; called every second and must not block
+    /// @param tls the TLS configuration, or empty for unencrypted connections in loopback tests
     public record Parts(
             Self self,
             ClusterSettings settings,
-            MdnsNames callsigns,
+            MdnsNames mdnsNames,
             Path directory,
-            Views own,
+            Views localViews,
             ClusterViews views,
-            Supplier<Offer> offer,
+            Supplier<Advertisement> advertisement,
             Probes probes,
             Optional<TlsEngines.Source> tls,
             InstantSource time) {}
 
     private final Parts parts;
-    private final PeerCandidates book = new PeerCandidates();
-    private final MembershipFile memory;
+    private final PeerCandidates candidates = new PeerCandidates();
+    private final MembershipFile membershipFile;
     private final PauseDetector pauseDetector = new PauseDetector();
     private final PeerDiscovery peerDiscovery;
     private final Thread thread;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition woken = lock.newCondition();
-    private volatile Optional<MembershipRun> present = Optional.empty();
-    private boolean stirred;
+    private volatile Optional<MembershipRun> currentRun = Optional.empty();
+    private boolean wakeRequested;
     private volatile boolean closed;
-    private volatile boolean leaves;
+    private volatile boolean leaveOnClose;
 
-    /// Returns at once; the rest goes on by itself.
-    /// @throws IOException when the directory can't be had
+    /// Starts the service in the background and returns immediately.
+    /// @throws IOException if the directory cannot be created
     public static Membership open(Parts parts) throws IOException {
         Files.createDirectories(parts.directory());
         return new Membership(parts);
     }
 
-    /// The members' doors as they were when this node last ran.
-    public static List<Candidate> remembered(Path directory) {
-        return MembershipFile.open(directory).doors();
+    /// Returns the peer addresses of the members that this node knew when it last ran.
+    public static List<Candidate> savedPeers(Path directory) {
+        return MembershipFile.open(directory).peers();
     }
 
     private Membership(Parts parts) {
         this.parts = parts;
-        memory = MembershipFile.open(parts.directory());
-        book.remember(memory.doors());
-        parts.views().updateAbsent(_ -> memory.members());
+        membershipFile = MembershipFile.open(parts.directory());
+        candidates.addSaved(membershipFile.peers());
+        parts.views().updateAbsent(_ -> membershipFile.members());
         // This node may have been renamed to the name of a former member.
         parts.views().forgetAbsent(parts.self().name());
-        peerDiscovery = new PeerDiscovery(parts.settings(), parts.self(), parts.callsigns(), book);
-        thread = Thread.ofPlatform().daemon().name("membership").start(this::live);
+        peerDiscovery = new PeerDiscovery(parts.settings(), parts.self(), parts.mdnsNames(), candidates);
+        thread = Thread.ofPlatform().daemon().name("membership").start(this::runLoop);
     }
 
-    private void live() {
-        Duration again = AGAIN_FIRST;
-        String said = "";
+    private void runLoop() {
+        Duration retryDelay = INITIAL_RETRY_DELAY;
+        String lastFailure = "";
         while (!closed) {
             try {
                 InetAddress address = address();
-                peerDiscovery.use(address);
-                attend(address);
-                again = AGAIN_FIRST;
-                said = "";
+                peerDiscovery.setAddress(address);
+                runOnce(address);
+                retryDelay = INITIAL_RETRY_DELAY;
+                lastFailure = "";
             } catch (IOException | RuntimeException failed) {
-                // the same cause is said once, however long it lasts
-                if (!said.equals(failed.toString()))
+                // Log a recurring failure only once.
+                if (!lastFailure.equals(failed.toString()))
                     log.warn(
                             "could not start the cluster membership service; will retry cause=\"{}\"",
                             failed.getMessage());
-                said = failed.toString();
-                again = again.multipliedBy(2).compareTo(AGAIN_MOST) > 0 ? AGAIN_MOST : again.multipliedBy(2);
+                lastFailure = failed.toString();
+                retryDelay = retryDelay.multipliedBy(2).compareTo(MAX_RETRY_DELAY) > 0
+                        ? MAX_RETRY_DELAY
+                        : retryDelay.multipliedBy(2);
             } catch (InterruptedException e) {
-                break; // nobody but us interrupts it
+                break; // Only Carrel itself interrupts this thread.
             }
-            pause(again);
+            pause(retryDelay);
         }
         peerDiscovery.close();
         pauseDetector.close();
@@ -128,49 +133,51 @@ public final class Membership implements Probes.Answerer, Members, AutoCloseable
         return address(parts.settings());
     }
 
-    /// Under which other nodes reach this one: as the settings say, else chosen among the machine's own.
+    /// Returns the address at which other nodes reach this node. If the settings specify none, one of the machine's
+    /// addresses is selected.
     public static InetAddress address(ClusterSettings settings) throws IOException {
-        return settings.address().isPresent() ? settings.address().get() : OwnAddress.choose();
+        return settings.address().isPresent() ? settings.address().get() : AdvertisedAddress.choose();
     }
 
-    /// One run of membership, until it is over or this is closed.
-    private void attend(InetAddress address) throws IOException, InterruptedException {
+    /// Executes one `MembershipRun` until the run ends or this service is closed.
+    private void runOnce(InetAddress address) throws IOException, InterruptedException {
         long run = nextRun();
-        try (PhiFailureDetectors registry = new PhiFailureDetectors(pauseDetector::lostNanos);
+        try (PhiFailureDetectors detectors = new PhiFailureDetectors(pauseDetector::pausedNanos);
                 PekkoCluster pekkoCluster = new PekkoCluster(new PekkoCluster.Setup(
                         parts.settings().name(),
                         parts.self().id(),
                         parts.self().name(),
                         address.getHostAddress(),
                         parts.settings().port(),
-                        parts.tls().map(source -> new TlsEngines(source, registry)),
-                        registry,
-                        this::stir))) {
-            MembershipRun membershipRun =
-                    new MembershipRun(parts, pekkoCluster, registry, book, memory, peerDiscovery, address, run);
-            present = Optional.of(membershipRun);
+                        parts.tls().map(source -> new TlsEngines(source, detectors)),
+                        detectors,
+                        this::wakeUp))) {
+            MembershipRun membershipRun = new MembershipRun(
+                    parts, pekkoCluster, detectors, candidates, membershipFile, peerDiscovery, address, run);
+            currentRun = Optional.of(membershipRun);
             log.info("cluster membership started address={} run={}", pekkoCluster.address(), run);
-            while (!closed && membershipRun.goesOn()) pause(membershipRun.untilNext());
-            if (closed && leaves && membershipRun.isMember()) pekkoCluster.leave(Duration.ofSeconds(3));
+            while (!closed && membershipRun.tick()) pause(membershipRun.tickInterval());
+            if (closed && leaveOnClose && membershipRun.isMember()) pekkoCluster.leave(Duration.ofSeconds(3));
         } finally {
-            present = Optional.empty();
+            currentRun = Optional.empty();
         }
     }
 
     private long nextRun() {
         try {
-            return memory.nextRun();
-        } catch (IOException full) {
-            log.warn("could not save the member list directory={} cause={}", parts.directory(), full.toString());
-            return TimeUnit.MILLISECONDS.toSeconds(parts.time().millis()) & 0x3fff_ffff; // later than any count of runs
+            return membershipFile.nextRun();
+        } catch (IOException failure) {
+            log.warn("could not save the member list directory={} cause={}", parts.directory(), failure.toString());
+            // A timestamp in seconds is greater than any real run count.
+            return TimeUnit.MILLISECONDS.toSeconds(parts.time().millis()) & 0x3fff_ffff;
         }
     }
 
-    private void pause(Duration patience) {
+    private void pause(Duration timeout) {
         lock.lock();
         try {
-            if (!closed && !stirred) woken.awaitNanos(patience.toNanos());
-            stirred = false;
+            if (!closed && !wakeRequested) woken.awaitNanos(timeout.toNanos());
+            wakeRequested = false;
         } catch (InterruptedException e) {
             closed = true;
         } finally {
@@ -178,11 +185,11 @@ public final class Membership implements Probes.Answerer, Members, AutoCloseable
         }
     }
 
-    /// Ends the present pause, or the next when there is none.
-    private void stir() {
+    /// Wakes the membership thread. If the thread is not waiting, its next wait is skipped.
+    private void wakeUp() {
         lock.lock();
         try {
-            stirred = true;
+            wakeRequested = true;
             woken.signalAll();
         } finally {
             lock.unlock();
@@ -190,83 +197,85 @@ public final class Membership implements Probes.Answerer, Members, AutoCloseable
     }
 
     @Override
-    public MembershipClaim answer(MembershipClaim asker) {
-        if (!asker.node().equals(parts.self().id())) book.asked(asker);
-        return present.map(MembershipRun::claim).orElseGet(this::absent);
+    public MembershipClaim answer(MembershipClaim requester) {
+        if (!requester.node().equals(parts.self().id())) candidates.onProbeReceived(requester);
+        return currentRun.map(MembershipRun::claim).orElseGet(this::nonMemberClaim);
     }
 
-    private MembershipClaim absent() {
+    private MembershipClaim nonMemberClaim() {
         String host = peerDiscovery.host();
-        Candidate door = new Candidate(host, parts.self().doorPort());
+        Candidate peer = new Candidate(host, parts.self().peerPort());
         return new MembershipClaim(
                 parts.self().id(),
                 parts.self().name(),
                 parts.settings().name(),
                 host + ":" + parts.settings().port(),
                 "none",
-                door,
+                peer,
                 Optional.empty());
     }
 
-    /// A member of a cluster, perhaps of itself alone.
+    /// Returns whether this node is a member of a cluster, even if it is the only member.
     public boolean isMember() {
-        return present.filter(MembershipRun::isMember).isPresent();
+        return currentRun.filter(MembershipRun::isMember).isPresent();
     }
 
-    /// Id of the cluster it is in, or is about to join; empty before that.
+    /// Returns the ID of the island that this node belongs to or is joining, or an empty string if there is none
+    /// yet.
     public String island() {
-        return present.map(MembershipRun::island).orElse("");
+        return currentRun.map(MembershipRun::island).orElse("");
     }
 
     @Override
-    public Forgot forget(NodeName name) {
-        if (parts.views().forgetAbsent(name)) return new Forgot.Done();
+    public ForgetResult forget(NodeName name) {
+        if (parts.views().forgetAbsent(name)) return new ForgetResult.Done();
         OtherNode node = parts.views().current().others().get(name);
-        Optional<MembershipRun> membershipRun = present;
-        if (node == null || membershipRun.isEmpty()) return new Forgot.Unknown();
-        if (node.state() != OtherNode.State.UNREACHABLE) return new Forgot.Reachable();
+        Optional<MembershipRun> membershipRun = currentRun;
+        if (node == null || membershipRun.isEmpty()) return new ForgetResult.Unknown();
+        if (node.state() != OtherNode.State.UNREACHABLE) return new ForgetResult.Reachable();
         membershipRun.get().forget(node.address());
         log.info("node removed from the cluster node={} id={} address={}", name, node.id(), node.address());
-        return new Forgot.Done();
+        return new ForgetResult.Done();
     }
 
-    /// Takes nodes off everybody's list, whether or not they can be reached, and looks for the others again.
-    /// @param which are shut out; those that no longer are come back by themselves
-    public void expel(Predicate<NodeId> which) {
-        book.forgetSilences();
+    /// Removes nodes from the cluster's member list, even if they are reachable, and probes for peers again.
+    /// @param isRevoked selects the revoked nodes. Nodes that are no longer revoked rejoin automatically
+    public void expel(Predicate<NodeId> isRevoked) {
+        candidates.resetFailures();
         for (OtherNode node : parts.views().current().others().values())
-            if (which.test(node.id())) present.ifPresent(membershipRun -> membershipRun.forget(node.address()));
+            if (isRevoked.test(node.id())) currentRun.ifPresent(membershipRun -> membershipRun.forget(node.address()));
     }
 
-    /// Candidates that lost their place, and multicast names that were passed over: somebody floods the
-    /// network.
-    public long passedOver() {
-        return book.turnedAway() + peerDiscovery.passedOver();
+    /// Returns the number of dropped peer candidates and ignored mDNS announcements. These indicate that the
+    /// network is being flooded.
+    public long ignoredCount() {
+        return candidates.evictedCount() + peerDiscovery.ignoredCount();
     }
 
-    /// Ends without waiting: another program of this node takes the place. The others see it silent
-    /// meanwhile.
+    /// Stops the service without waiting, because another process is taking over this node. Until then, the other
+    /// nodes see this node as unreachable.
     public void abandon() {
-        wake(false);
+        requestStop(false);
     }
 
-    /// A node that still has sessions goes without a word, so that it stays in everybody's list as out of
-    /// reach: its sessions live, and nobody must start them elsewhere unasked. One without says goodbye.
+    /// Stops the service. A node without live sessions leaves the cluster gracefully. A node with live sessions
+    /// does not announce its departure, so the other nodes list it as unreachable. Its sessions are still running
+    /// and must not be restarted elsewhere automatically.
     @Override
     public void close() {
-        wake(parts.own().current().sessions().values().stream()
+        requestStop(parts.localViews().current().sessions().values().stream()
                 .noneMatch(session -> session.state().isLive()));
         try {
-            thread.join(CLOSE_MOST.toMillis());
+            thread.join(CLOSE_TIMEOUT.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void wake(boolean goodbye) {
+    private void requestStop(boolean leaveCluster) {
         lock.lock();
         try {
-            leaves = goodbye;
+            leaveOnClose = leaveCluster;
             closed = true;
             woken.signalAll();
         } finally {

@@ -12,35 +12,36 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.carrel.base.file.AtomicFile;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.membership.AbsentMembers;
 import org.carrel.domain.membership.Candidate;
-import org.carrel.base.file.AtomicFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What membership must know again after a restart: the island it was in, whose doors it may ask, and how
-/// often it was started. The file `members`, one fact a line, on disk before it counts:
+/// Stores the membership state that must survive a restart: the node's island, its known peers and the run counter.
+/// Changes are written to disk before they take effect. The file is named "members" and has one entry per line:
 ///
 ///     run <number>
 ///     island <id>
-///     door <host:port>      at most 200
+///     door <host:port>      at most 200 peer addresses
 ///     member <name>         at most 200
 ///
-/// Lines that make no sense are passed over: at worst this node has to look for the others anew.
+/// Invalid lines are ignored. At worst, this node has to discover its peers again.
 final class MembershipFile {
     private static final Logger log = LoggerFactory.getLogger(MembershipFile.class);
-    static final int DOORS_MOST = 200;
-    private static final int BYTES_MOST = 100_000;
+    static final int MAX_PEERS = 200;
+    private static final int MAX_FILE_BYTES = 100_000;
 
     private final Path file;
     private long run;
     private Optional<String> island = Optional.empty();
-    private List<Candidate> doors = List.of();
+    private List<Candidate> peers = List.of();
     private Set<NodeName> members = new HashSet<>();
     private final Optional<String> islandAtStart;
 
-    /// @param directory of membership's own, there already
+    /// Loads the file if it exists.
+    /// @param directory the membership service's directory, which must already exist
     static MembershipFile open(Path directory) {
         return new MembershipFile(directory.resolve("members"));
     }
@@ -50,25 +51,25 @@ final class MembershipFile {
         List<Candidate> found = new ArrayList<>();
         for (String line : lines()) {
             int space = line.indexOf(' ');
-            if (space > 0 && !read(line.substring(0, space), line.substring(space + 1), found))
+            if (space > 0 && !parseEntry(line.substring(0, space), line.substring(space + 1), found))
                 log.warn("ignored an invalid line in {} length={}", file, line.length());
         }
-        doors = List.copyOf(found);
+        peers = List.copyOf(found);
         islandAtStart = island;
-        // Older versions stored no names.
-        if (members.isEmpty()) doors.stream().map(AbsentMembers::nameAt).forEach(members::add);
+        // Older versions of Carrel did not store member names.
+        if (members.isEmpty()) peers.stream().map(AbsentMembers::nameAt).forEach(members::add);
     }
 
     private List<String> lines() {
         try {
-            if (Files.size(file) > BYTES_MOST) {
+            if (Files.size(file) > MAX_FILE_BYTES) {
                 log.warn("{} exceeds the size limit and is ignored", file);
                 return List.of();
             }
             return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
                     .lines()
                     .toList();
-        } catch (NoSuchFileException first) {
+        } catch (NoSuchFileException missing) {
             return List.of();
         } catch (IOException unreadable) {
             log.warn(
@@ -79,8 +80,8 @@ final class MembershipFile {
         }
     }
 
-    private boolean read(String word, String value, List<Candidate> found) {
-        switch (word) {
+    private boolean parseEntry(String key, String value, List<Candidate> found) {
+        switch (key) {
             case "run" -> {
                 if (!value.matches("\\d{1,9}")) return false;
                 run = Long.parseLong(value);
@@ -90,15 +91,15 @@ final class MembershipFile {
                 island = Optional.of(value);
             }
             case "door" -> {
-                if (found.size() >= DOORS_MOST) return false;
+                if (found.size() >= MAX_PEERS) return false;
                 try {
                     found.add(Candidate.of(value));
-                } catch (IllegalArgumentException unfit) {
+                } catch (IllegalArgumentException invalid) {
                     return false;
                 }
             }
             case "member" -> {
-                if (members.size() >= DOORS_MOST) return false;
+                if (members.size() >= MAX_PEERS) return false;
                 try {
                     members.add(new NodeName(value));
                 } catch (IllegalArgumentException invalid) {
@@ -116,45 +117,46 @@ final class MembershipFile {
         return island;
     }
 
-    synchronized List<Candidate> doors() {
-        return doors;
+    synchronized List<Candidate> peers() {
+        return peers;
     }
 
     synchronized Set<NodeName> members() {
         return Set.copyOf(members);
     }
 
-    /// Whether this node was in that island when it last ran.
+    /// Returns whether this node belonged to the given island when it last ran.
     boolean wasIn(String id) {
         return islandAtStart.equals(Optional.of(id));
     }
 
-    /// @return greater than for any run before
+    /// Increments and saves the run counter.
+    /// @return a number greater than that of any earlier run
     synchronized long nextRun() throws IOException {
         run = Math.min(run + 1, 999_999_999);
         write();
         return run;
     }
 
-    /// Writes only what changed.
-    synchronized void put(Optional<String> newIsland, List<Candidate> newDoors, Set<NodeName> newMembers)
+    /// Updates the state, and writes the file only if something has changed.
+    synchronized void put(Optional<String> newIsland, List<Candidate> newPeers, Set<NodeName> newMembers)
             throws IOException {
-        List<Candidate> some = newDoors.stream().sorted().limit(DOORS_MOST).toList();
+        List<Candidate> limited = newPeers.stream().sorted().limit(MAX_PEERS).toList();
         Set<NodeName> names = newMembers.stream()
                 .sorted(Comparator.comparing(NodeName::value))
-                .limit(DOORS_MOST)
+                .limit(MAX_PEERS)
                 .collect(Collectors.toSet());
-        if (island.equals(newIsland) && doors.equals(some) && members.equals(names)) return;
+        if (island.equals(newIsland) && peers.equals(limited) && members.equals(names)) return;
         members = names;
         island = newIsland;
-        doors = some;
+        peers = limited;
         write();
     }
 
     private void write() throws IOException {
         StringBuilder text = new StringBuilder("run " + run + "\n");
         island.ifPresent(id -> text.append("island ").append(id).append('\n'));
-        for (Candidate door : doors) text.append("door ").append(door).append('\n');
+        for (Candidate peer : peers) text.append("door ").append(peer).append('\n');
         for (NodeName member : members) text.append("member ").append(member).append('\n');
         AtomicFile.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
     }

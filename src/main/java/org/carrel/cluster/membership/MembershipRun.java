@@ -14,7 +14,8 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.carrel.cluster.membership.PekkoCluster.Seen;
+import org.carrel.cluster.membership.PekkoCluster.MemberInfo;
+import org.carrel.cluster.view.OtherNode;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.membership.AbsentMembers;
@@ -22,74 +23,75 @@ import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.membership.ClusterFormation;
 import org.carrel.domain.membership.Island;
 import org.carrel.domain.membership.JoinKnowledge;
-import org.carrel.domain.membership.JoinKnowledge.Heard;
+import org.carrel.domain.membership.JoinKnowledge.ReceivedClaim;
 import org.carrel.domain.membership.JoinPlan;
 import org.carrel.domain.membership.JoinPlan.Move;
 import org.carrel.domain.membership.MembershipClaim;
-import org.carrel.cluster.view.OtherNode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One run of membership: from the engine's start to its end. Ticks four times a second, once as a member, and when
-/// the list of members has changed, on the thread of `Membership`: gathers what is known, asks `ClusterFormation`,
-/// and does as it says.
+/// One run of the membership service, which lasts from the start of the Pekko cluster system to its shutdown.
+///
+/// Each tick collects the current state and carries out the decision of `ClusterFormation`. Ticks run on the
+/// `Membership` thread: four times a second while joining, once a second as a member, and whenever the member list
+/// changes.
 final class MembershipRun {
     private static final Logger log = LoggerFactory.getLogger(MembershipRun.class);
     private static final Duration TICK = Duration.ofMillis(250);
-    private static final Duration TICK_OF_MEMBER = Duration.ofSeconds(1);
-    /// what only changes by degrees, such as the load
-    private static final long SAY_EVERY = TimeUnit.SECONDS.toNanos(2);
-    /// what came or went
-    private static final long SAY_NEWS_EVERY = TimeUnit.SECONDS.toNanos(1);
-    private static final long WRITE_EVERY = TimeUnit.SECONDS.toNanos(5);
-    /// a join that hasn't led to a welcome by then is tried again
-    private static final long JOIN_AGAIN = TimeUnit.SECONDS.toNanos(6);
+    private static final Duration MEMBER_TICK = Duration.ofSeconds(1);
+    /// The interval for publishing values that change gradually, such as the load.
+    private static final long PUBLISH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /// The shorter publishing interval that applies when the agent's view has changed.
+    private static final long PUBLISH_CHANGES_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SAVE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /// A join attempt is repeated if it has not succeeded within this time.
+    private static final long JOIN_RETRY_NANOS = TimeUnit.SECONDS.toNanos(6);
 
     private final Membership.Parts parts;
     private final PekkoCluster pekkoCluster;
-    private final PhiFailureDetectors registry;
-    private final PeerCandidates book;
-    private final MembershipFile memory;
+    private final PhiFailureDetectors detectors;
+    private final PeerCandidates candidates;
+    private final MembershipFile membershipFile;
     private final PeerDiscovery peerDiscovery;
     private final InetAddress address;
-    private final long floor;
-    private final Candidate door;
+    private final long minTimestamp;
+    private final Candidate peerAddress;
     private final MemberStates memberStates;
     private final NodeGossip nodeGossip = new NodeGossip();
-    private final Set<NodeId> listenedTo = new HashSet<>();
-    private final Set<Candidate> ownDoors = ConcurrentHashMap.newKeySet();
+    private final Set<NodeId> subscribed = new HashSet<>();
+    private final Set<Candidate> ownPeerAddresses = ConcurrentHashMap.newKeySet();
     private volatile String island = "";
     private volatile boolean member;
     private long since = System.nanoTime();
-    private long joinedAt = System.nanoTime() - JOIN_AGAIN;
-    private long saidAt = System.nanoTime() - SAY_EVERY;
-    private long saidVersion;
+    private long joinedAt = System.nanoTime() - JOIN_RETRY_NANOS;
+    private long publishedAt = System.nanoTime() - PUBLISH_INTERVAL_NANOS;
+    private long publishedVersion;
     private long writtenAt = System.nanoTime();
-    private long beat;
-    private Map<String, String> said = Map.of();
+    private long heartbeat;
+    private Map<String, String> publishedEntries = Map.of();
     private String waitedFor = "";
-    private boolean over;
+    private boolean finished;
 
     MembershipRun(
             Membership.Parts parts,
             PekkoCluster pekkoCluster,
-            PhiFailureDetectors registry,
-            PeerCandidates book,
-            MembershipFile memory,
+            PhiFailureDetectors detectors,
+            PeerCandidates candidates,
+            MembershipFile membershipFile,
             PeerDiscovery peerDiscovery,
             InetAddress address,
             long run) {
         this.parts = parts;
         this.pekkoCluster = pekkoCluster;
-        this.registry = registry;
-        this.book = book;
-        this.memory = memory;
+        this.detectors = detectors;
+        this.candidates = candidates;
+        this.membershipFile = membershipFile;
         this.peerDiscovery = peerDiscovery;
         this.address = address;
-        this.floor = run << 32;
-        memberStates = new MemberStates(parts.self().id(), parts.self().name(), registry, parts.time());
-        door = new Candidate(address.getHostAddress(), parts.self().doorPort());
-        ownDoors.add(door);
+        this.minTimestamp = run << 32;
+        memberStates = new MemberStates(parts.self().id(), parts.self().name(), detectors, parts.time());
+        peerAddress = new Candidate(address.getHostAddress(), parts.self().peerPort());
+        ownPeerAddresses.add(peerAddress);
     }
 
     boolean isMember() {
@@ -100,26 +102,27 @@ final class MembershipRun {
         return island;
     }
 
-    Duration untilNext() {
-        return member ? TICK_OF_MEMBER : TICK;
+    Duration tickInterval() {
+        return member ? MEMBER_TICK : TICK;
     }
 
-    /// One tick. @return whether there is to be another
-    boolean goesOn() throws IOException {
+    /// Performs one tick.
+    /// @return whether this run should continue
+    boolean tick() throws IOException {
         if (pekkoCluster.isOver()) {
             log.info("the other nodes removed this node from the cluster island={}", island);
             return false;
         }
-        peerDiscovery.look();
-        List<Seen> members = pekkoCluster.members();
-        if (pekkoCluster.isMember() != member) turn();
-        JoinKnowledge known = known(members);
-        act(ClusterFormation.decide(known), known.self());
-        if (member) attend(members);
-        return !over;
+        peerDiscovery.poll();
+        List<MemberInfo> members = pekkoCluster.members();
+        if (pekkoCluster.isMember() != member) onMembershipChanged();
+        JoinKnowledge knowledge = collectKnowledge(members);
+        execute(ClusterFormation.decide(knowledge), knowledge.self());
+        if (member) tickAsMember(members);
+        return !finished;
     }
 
-    private void turn() {
+    private void onMembershipChanged() {
         member = !member;
         since = System.nanoTime();
         waitedFor = "";
@@ -130,135 +133,141 @@ final class MembershipRun {
                     pekkoCluster.members().size());
     }
 
-    private JoinKnowledge known(List<Seen> members) {
-        Map<String, Heard> heard = book.heard();
-        Set<Candidate> inside = new HashSet<>(ownDoors);
-        // one that is silent here may have been let go by the others, or have let us go: asked, it tells
-        Set<String> selves =
-                members.stream().filter(Seen::reachable).map(Seen::self).collect(Collectors.toSet());
-        for (Heard one : heard.values())
-            if (selves.contains(one.claim().self())) inside.add(one.claim().door());
+    private JoinKnowledge collectKnowledge(List<MemberInfo> members) {
+        Map<String, ReceivedClaim> claims = candidates.receivedClaims();
+        Set<Candidate> inside = new HashSet<>(ownPeerAddresses);
+        // Unreachable members remain candidates for probing. The cluster may have removed such a member, or the member
+        // may have removed this node.
+        Set<String> selves = members.stream()
+                .filter(MemberInfo::reachable)
+                .map(MemberInfo::self)
+                .collect(Collectors.toSet());
+        for (ReceivedClaim one : claims.values())
+            if (selves.contains(one.claim().self())) inside.add(one.claim().peer());
         return new JoinKnowledge(
                 claim(members),
                 Duration.ofNanos(System.nanoTime() - since),
                 peerDiscovery.isEchoAwaited(),
-                book.quiet(),
-                memory.island(),
-                book.candidates(inside),
-                heard);
+                candidates.timeSinceNewCandidate(),
+                membershipFile.island(),
+                candidates.candidates(inside),
+                claims);
     }
 
     MembershipClaim claim() {
         return claim(pekkoCluster.members());
     }
 
-    private MembershipClaim claim(List<Seen> members) {
-        List<Seen> some = members.stream().limit(Island.MEMBERS_MOST).toList();
+    private MembershipClaim claim(List<MemberInfo> members) {
+        List<MemberInfo> some = members.stream().limit(Island.MAX_MEMBERS).toList();
         Optional<Island> own = member && !some.isEmpty() && !island.isEmpty()
                 ? Optional.of(new Island(
                         island,
-                        Math.max(1, (int) some.stream().filter(Seen::reachable).count()),
+                        Math.max(1, (int)
+                                some.stream().filter(MemberInfo::reachable).count()),
                         some.getFirst().self(),
-                        some.stream().map(Seen::self).collect(Collectors.toSet())))
+                        some.stream().map(MemberInfo::self).collect(Collectors.toSet())))
                 : Optional.empty();
         return new MembershipClaim(
                 parts.self().id(),
                 parts.self().name(),
                 parts.settings().name(),
                 pekkoCluster.address(),
-                pekkoCluster.run(),
-                door,
+                pekkoCluster.runId(),
+                peerAddress,
                 own);
     }
 
-    private void act(JoinPlan joinPlan, MembershipClaim own) {
-        for (Candidate candidate : joinPlan.ask()) ask(candidate, own);
-        boolean mayJoin = !member && System.nanoTime() - joinedAt >= JOIN_AGAIN;
+    private void execute(JoinPlan joinPlan, MembershipClaim own) {
+        for (Candidate candidate : joinPlan.toProbe()) probe(candidate, own);
+        boolean mayJoin = !member && System.nanoTime() - joinedAt >= JOIN_RETRY_NANOS;
         switch (joinPlan.move()) {
             case Move.Stay() -> {}
-            case Move.Wait(var why) -> {
-                if (!why.equals(waitedFor)) log.info("looking for other nodes; waiting for {}", why);
-                waitedFor = why;
+            case Move.Wait(var reason) -> {
+                if (!reason.equals(waitedFor)) log.info("looking for other nodes; waiting for {}", reason);
+                waitedFor = reason;
             }
-            case Move.Join(var where, var theirs) -> {
-                if (mayJoin) join(where, theirs.id());
+            case Move.Join(var nodeAddress, var otherIsland) -> {
+                if (mayJoin) join(nodeAddress, otherIsland.id());
             }
-            case Move.Found() -> {
+            case Move.CreateCluster() -> {
                 if (mayJoin) join(pekkoCluster.address(), UUID.randomUUID().toString());
             }
-            case Move.Merge(var where, var theirs) -> merge(where, theirs);
+            case Move.Merge(var nodeAddress, var otherIsland) -> merge(nodeAddress, otherIsland);
         }
     }
 
-    private void join(String where, String id) {
+    private void join(String nodeAddress, String id) {
         joinedAt = System.nanoTime();
         island = id;
-        log.info("joining the cluster address={} island={}", where, id);
-        pekkoCluster.join(where);
+        log.info("joining the cluster address={} island={}", nodeAddress, id);
+        pekkoCluster.join(nodeAddress);
     }
 
-    /// Ends this run; the next finds the other island remembered.
-    private void merge(String where, Island theirs) {
+    /// Saves the other island's ID and ends this run, so that the next run joins that island.
+    private void merge(String nodeAddress, Island otherIsland) {
         log.info(
                 "the cluster is split; this node will leave its partition and join the"
                         + " other partition island={} other_island={} address={} reachable={}",
                 island,
-                theirs.id(),
-                where,
-                theirs.reachable());
-        remember(Optional.of(theirs.id()), memory.doors(), memory.members());
-        over = true;
+                otherIsland.id(),
+                nodeAddress,
+                otherIsland.reachable());
+        save(Optional.of(otherIsland.id()), membershipFile.peers(), membershipFile.members());
+        finished = true;
     }
 
-    private void ask(Candidate candidate, MembershipClaim own) {
-        book.asking(candidate);
+    private void probe(Candidate candidate, MembershipClaim own) {
+        candidates.onProbeStarted(candidate);
         Thread.ofVirtual().name("probe " + candidate).start(() -> {
             Optional<MembershipClaim> answer = Optional.empty();
             try {
                 MembershipClaim claim = parts.probes().ask(candidate, own);
-                if (claim.node().equals(own.node())) ownDoors.add(candidate);
+                if (claim.node().equals(own.node())) ownPeerAddresses.add(candidate);
                 else answer = Optional.of(claim);
-            } catch (IOException | RuntimeException silent) {
-                log.debug("no answer door={} cause={}", candidate, silent.toString());
+            } catch (IOException | RuntimeException failure) {
+                log.debug("could not probe peer peer={} cause={}", candidate, failure.toString());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } finally {
-                book.answered(candidate, answer);
+                candidates.onProbeFinished(candidate, answer);
             }
         });
     }
 
-    private void attend(List<Seen> members) throws IOException {
-        Set<NodeId> ids = members.stream().map(Seen::id).collect(Collectors.toSet());
-        if (listenedTo.addAll(ids)) pekkoCluster.listenTo(ids);
-        Map<NodeName, OtherNode> others = memberStates.fold(members, pekkoCluster.said());
+    private void tickAsMember(List<MemberInfo> members) throws IOException {
+        Set<NodeId> ids = members.stream().map(MemberInfo::id).collect(Collectors.toSet());
+        if (subscribed.addAll(ids)) pekkoCluster.subscribeTo(ids);
+        Map<NodeName, OtherNode> others = memberStates.update(members, pekkoCluster.receivedGossip());
         long now = System.nanoTime();
-        long version = parts.own().current().version();
-        boolean isTime = now - saidAt >= (version == saidVersion ? SAY_EVERY : SAY_NEWS_EVERY);
-        if (isTime || isNews(others)) parts.views().others(others);
-        boolean hasRejoined = memory.wasIn(island) && !others.isEmpty();
+        long version = parts.localViews().current().version();
+        boolean publishDue = now - publishedAt
+                >= (version == publishedVersion ? PUBLISH_INTERVAL_NANOS : PUBLISH_CHANGES_INTERVAL_NANOS);
+        if (publishDue || hasStateChanged(others)) parts.views().updateOthers(others);
+        boolean hasRejoined = membershipFile.wasIn(island) && !others.isEmpty();
         parts.views()
-                .updateAbsent(absent -> AbsentMembers.remaining(absent, others.keySet(), doors(others), hasRejoined));
-        if (isTime) {
-            saidAt = now;
-            saidVersion = version;
-            say(others);
-            takeOffTheList(members);
-            if (parts.settings().address().isEmpty() && !OwnAddress.isOurs(address)) {
+                .updateAbsent(
+                        absent -> AbsentMembers.remaining(absent, others.keySet(), peerAddresses(others), hasRejoined));
+        if (publishDue) {
+            publishedAt = now;
+            publishedVersion = version;
+            publishStatus(others);
+            removeDepartedMembers(members);
+            if (parts.settings().address().isEmpty() && !AdvertisedAddress.isLocal(address)) {
                 log.info("this node's address has changed old_address={}", address.getHostAddress());
-                over = true;
+                finished = true;
             }
         }
-        agree();
-        if (now - writtenAt >= WRITE_EVERY) {
+        reconcileIslandId();
+        if (now - writtenAt >= SAVE_INTERVAL_NANOS) {
             writtenAt = now;
             Set<NodeName> names = new HashSet<>(others.keySet());
             names.addAll(parts.views().current().absent());
-            remember(Optional.of(island), doors(others), names);
+            save(Optional.of(island), peerAddresses(others), names);
         }
     }
 
-    private boolean isNews(Map<NodeName, OtherNode> others) {
+    private boolean hasStateChanged(Map<NodeName, OtherNode> others) {
         Map<NodeName, OtherNode> shown = parts.views().current().others();
         if (!shown.keySet().equals(others.keySet())) return true;
         return others.entrySet().stream().anyMatch(entry -> {
@@ -267,62 +276,69 @@ final class MembershipRun {
         });
     }
 
-    private void say(Map<NodeName, OtherNode> others) {
-        Map<NodeId, Double> watches = new HashMap<>();
+    private void publishStatus(Map<NodeName, OtherNode> others) {
+        Map<NodeId, Double> phiByNode = new HashMap<>();
         for (OtherNode other : others.values())
-            other.phi().ifPresent(phi -> watches.put(other.id(), Math.round(phi.value() * 100) / 100.0));
-        Membership.Offer offer = parts.offer().get();
+            other.phi().ifPresent(phi -> phiByNode.put(other.id(), Math.round(phi.value() * 100) / 100.0));
+        Membership.Advertisement advertisement = parts.advertisement().get();
         Map<String, String> entries = nodeGossip.entries(
-                parts.own().current(),
-                new NodeGossip.More(door, offer.labels(), offer.apps(), offer.roles(), offer.homes()),
-                watches,
-                ++beat);
-        if (!entries.equals(said)) pekkoCluster.say(entries, floor);
-        said = entries;
+                parts.localViews().current(),
+                new NodeGossip.NodeDetails(
+                        peerAddress,
+                        advertisement.labels(),
+                        advertisement.apps(),
+                        advertisement.roles(),
+                        advertisement.homes()),
+                phiByNode,
+                ++heartbeat);
+        if (!entries.equals(publishedEntries)) pekkoCluster.publish(entries, minTimestamp);
+        publishedEntries = entries;
     }
 
-    private void takeOffTheList(List<Seen> members) {
-        for (Seen silent : over(members)) pekkoCluster.forget(silent.address());
+    private void removeDepartedMembers(List<MemberInfo> members) {
+        for (MemberInfo other : departedMembers(members)) pekkoCluster.markDown(other.address());
     }
 
-    /// Silent members that won't come back as what they were: who came back under another address, and who has said
-    /// goodbye. The engine alone would let the latter go only once every other member is in reach.
-    static List<Seen> over(List<Seen> members) {
+    /// Returns the unreachable members that will not come back, because they have rejoined under another address or
+    /// are leaving. Pekko itself would remove a leaving member only when all other members are reachable.
+    static List<MemberInfo> departedMembers(List<MemberInfo> members) {
         return members.stream()
-                .filter(silent -> !silent.reachable()
-                        && (silent.leaving()
+                .filter(other -> !other.reachable()
+                        && (other.leaving()
                                 || members.stream()
-                                        .anyMatch(it -> it.id().equals(silent.id())
+                                        .anyMatch(it -> it.id().equals(other.id())
                                                 && it.reachable()
-                                                && !it.address().equals(silent.address()))))
+                                                && !it.address().equals(other.address()))))
                 .toList();
     }
 
-    /// Two members of one island that call it differently take the first name in the alphabet.
-    private void agree() {
-        String self = pekkoCluster.address() + "#" + pekkoCluster.run();
-        for (Heard heard : book.heard().values())
-            heard.claim().island().ifPresent(theirs -> {
-                boolean fresh = heard.age().compareTo(Duration.ofSeconds(5)) <= 0;
-                if (fresh && theirs.members().contains(self) && theirs.id().compareTo(island) < 0) island = theirs.id();
+    /// Resolves conflicting IDs for the same island by adopting the ID that sorts first.
+    private void reconcileIslandId() {
+        String self = pekkoCluster.address() + "#" + pekkoCluster.runId();
+        for (ReceivedClaim received : candidates.receivedClaims().values())
+            received.claim().island().ifPresent(otherIsland -> {
+                boolean fresh = received.age().compareTo(Duration.ofSeconds(5)) <= 0;
+                if (fresh
+                        && otherIsland.members().contains(self)
+                        && otherIsland.id().compareTo(island) < 0) island = otherIsland.id();
             });
     }
 
-    private List<Candidate> doors(Map<NodeName, OtherNode> others) {
-        List<Candidate> doors = new ArrayList<>();
-        for (OtherNode other : others.values()) other.hint().ifPresent(hint -> doors.add(hint.door()));
-        return doors;
+    private List<Candidate> peerAddresses(Map<NodeName, OtherNode> others) {
+        List<Candidate> peers = new ArrayList<>();
+        for (OtherNode other : others.values()) other.hint().ifPresent(hint -> peers.add(hint.peerAddress()));
+        return peers;
     }
 
-    private void remember(Optional<String> id, List<Candidate> doors, Set<NodeName> names) {
+    private void save(Optional<String> id, List<Candidate> peers, Set<NodeName> names) {
         try {
-            memory.put(id, doors, names);
-        } catch (IOException full) {
-            log.warn("could not save the member list cause={}", full.toString());
+            membershipFile.put(id, peers, names);
+        } catch (IOException failure) {
+            log.warn("could not save the member list cause={}", failure.toString());
         }
     }
 
-    void forget(String where) {
-        pekkoCluster.forget(where);
+    void forget(String nodeAddress) {
+        pekkoCluster.markDown(nodeAddress);
     }
 }

@@ -2,22 +2,23 @@ package org.carrel.cluster.membership;
 
 import org.jspecify.annotations.Nullable;
 
-/// What is made of a thing, once for as long as it stays the same. One thread.
-/// @param <K> with an `equals` that says so
+/// Caches the result of a computation for the most recent input. This class is not thread-safe.
+/// @param <K> the input type, whose `equals` method determines whether the cached result is reused
 final class Memoized<K, V> {
-    /// @param <E> what goes wrong when it can't be made; then nothing is kept
-    interface Making<K, V, E extends Exception> {
-        V of(K thing) throws E;
+    /// Computes a value from an input.
+    /// @param <E> the exception thrown on failure, in which case nothing is cached
+    interface Computation<K, V, E extends Exception> {
+        V compute(K input) throws E;
     }
 
-    private record Made<K, V>(K of, V value) {}
+    private record Entry<K, V>(K input, V value) {}
 
-    private @Nullable Made<K, V> last;
+    private @Nullable Entry<K, V> last;
 
-    <E extends Exception> V of(K thing, Making<K, V, E> making) throws E {
-        Made<K, V> made = last;
-        if (made == null || !made.of().equals(thing)) made = new Made<>(thing, making.of(thing));
-        last = made;
-        return made.value();
+    <E extends Exception> V of(K input, Computation<K, V, E> computation) throws E {
+        Entry<K, V> entry = last;
+        if (entry == null || !entry.input().equals(input)) entry = new Entry<>(input, computation.compute(input));
+        last = entry;
+        return entry.value();
     }
 }

@@ -11,8 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.carrel.base.json.Json;
 import org.carrel.base.ProgramVersion;
+import org.carrel.base.json.Json;
+import org.carrel.cluster.view.Guest;
+import org.carrel.cluster.view.NodeFacts;
+import org.carrel.cluster.view.OtherNode.Hint;
+import org.carrel.cluster.view.OtherNode.SessionHint;
+import org.carrel.cluster.view.View;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeId;
@@ -24,48 +29,48 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
-import org.carrel.cluster.view.Guest;
-import org.carrel.cluster.view.NodeFacts;
-import org.carrel.cluster.view.OtherNode.Hint;
-import org.carrel.cluster.view.OtherNode.SessionHint;
-import org.carrel.cluster.view.View;
 import org.jspecify.annotations.Nullable;
 
-/// What a node says of itself, as it travels: four entries of JSON, so that what changes every second is short. One of
-/// these for each node, on one thread: an entry that is the same as before is not written or read again.
+/// Encodes and decodes the status that a node gossips to the cluster. The status is split into four JSON entries, so
+/// that the entry that changes every second stays small:
 ///
-///     about      name, version, capacity, door, labels, metadata, apps      at most 96 kB
-///     load       what is committed and measured; phi of those it watches     at most 16 kB
-///     sessions   id, key and state of live ones, the oldest first            at most 96 kB; the rest is counted
-///     guests     who works there beside its sessions                         at most 16 kB; missing where there are
-/// none
+/// - "about": name, version, capacity, peer address, labels, metadata and apps. At most 96 kB.
+/// - "load": committed and measured resources, and the phi value of each monitored node. At most 16 kB.
+/// - "sessions": the ID, key and state of live sessions, oldest first. At most 96 kB; further sessions are only
+///   counted.
+/// - "guests": users who work on the node without a Carrel session. At most 16 kB; omitted if there are none.
 ///
-/// Together they stay below the engine's frame of 256 KiB. A field that is unknown is passed over; one
-/// that is missing, or nonsense, makes the whole count for nothing.
+/// Together, the entries fit in Pekko's frame size of 256 KiB. Unknown fields are ignored. A missing or invalid field
+/// invalidates the whole status.
+///
+/// Use one instance per node, from a single thread. The instance caches entries, so that an unchanged entry is not
+/// encoded or parsed again.
 final class NodeGossip {
     static final String ABOUT = "about";
     static final String LOAD = "load";
     static final String SESSIONS = "sessions";
     static final String GUESTS = "guests";
-    static final int LONG_MOST = 96 << 10;
-    static final int LOAD_MOST = 16 << 10;
-    /// of a guest's project and account in JSON, so many characters at most
-    private static final int GUEST_TEXT_MOST = 60;
-    private static final int GUEST_MOST = 300;
-    /// So many beats go by without a word about the load where nothing worth a word has changed.
-    static final int SILENT_BEATS = 4;
-    /// of one session in JSON: ids and names are short
-    private static final int SESSION_MOST = 400;
+    static final int MAX_LARGE_ENTRY_LENGTH = 96 << 10;
+    static final int MAX_SMALL_ENTRY_LENGTH = 16 << 10;
+    /// The maximum number of characters of a guest's project name or account name.
+    private static final int MAX_GUEST_FIELD_LENGTH = 60;
+    private static final int MAX_GUEST_JSON_LENGTH = 300;
+    /// The maximum number of consecutive heartbeats that skip the load update when the load has not changed
+    /// significantly.
+    static final int MAX_SKIPPED_HEARTBEATS = 4;
+    /// An upper bound for the JSON length of one session. The bound holds because IDs and names are short.
+    private static final int MAX_SESSION_JSON_LENGTH = 400;
 
-    private final Memoized<About, String> aboutSaid = new Memoized<>();
-    private final Memoized<Live, String> liveSaid = new Memoized<>();
-    private Optional<Load> loadSaid = Optional.empty();
-    private final Memoized<String, About> aboutRead = new Memoized<>();
-    private final Memoized<String, Live> liveRead = new Memoized<>();
-    private final Memoized<String, Beside> besideRead = new Memoized<>();
+    private final Memoized<About, String> encodedAbout = new Memoized<>();
+    private final Memoized<LiveSessions, String> encodedSessions = new Memoized<>();
+    private Optional<Load> publishedLoad = Optional.empty();
+    private final Memoized<String, About> decodedAbout = new Memoized<>();
+    private final Memoized<String, LiveSessions> decodedSessions = new Memoized<>();
+    private final Memoized<String, GuestList> decodedGuests = new Memoized<>();
 
-    /// What its agent doesn't know of a node.
-    record More(Candidate door, Map<String, String> labels, Set<AppId> apps, Set<String> roles, String homes) {}
+    /// The information about a node that is not in its agent's view.
+    record NodeDetails(
+            Candidate peerAddress, Map<String, String> labels, Set<AppId> apps, Set<String> roles, String homes) {}
 
     record About(
             String name,
@@ -84,7 +89,9 @@ final class NodeGossip {
             @Nullable Integer gpus,
             @Nullable String commit) {}
 
-    /// @param beat of when it was measured: rises, so that silence shows
+    /// A node's resource usage.
+    /// @param beat the heartbeat number at the time of measurement. It keeps increasing, so that other nodes notice
+    ///     when updates stop
     record Load(
             long beat,
             int cpuMillis,
@@ -101,9 +108,9 @@ final class NodeGossip {
             String homes,
             @Nullable Integer gpus) {
 
-        /// Whether somebody who knows the other needs no word of this one: what is counted is the same, and what is
-        /// measured nearly so. A machine at rest is measured a little differently each time.
-        boolean isLike(Load other) {
+        /// Returns whether the two loads are so similar that no update is needed. Counts must be equal.
+        /// Measurements may differ slightly, because they fluctuate even on an idle machine.
+        boolean isSimilarTo(Load other) {
             return cpuMillis == other.cpuMillis
                     && memoryBytes == other.memoryBytes
                     && sessions == other.sessions
@@ -114,12 +121,12 @@ final class NodeGossip {
                     && Math.abs(memoryUsedBytes - other.memoryUsedBytes) < memoryTotalBytes / 100
                     && memoryTotalBytes == other.memoryTotalBytes
                     && Math.abs(load1 - other.load1) < 0.25
-                    && isLike(watches, other.watches)
+                    && isSimilarTo(watches, other.watches)
                     && homes.equals(other.homes)
-                    && orNone(gpus) == orNone(other.gpus);
+                    && orZero(gpus) == orZero(other.gpus);
         }
 
-        private static boolean isLike(Map<String, Double> phis, Map<String, Double> others) {
+        private static boolean isSimilarTo(Map<String, Double> phis, Map<String, Double> others) {
             for (Map.Entry<String, Double> phi : phis.entrySet()) {
                 Double other = others.get(phi.getKey());
                 if (other == null || Math.abs(phi.getValue() - other) >= 0.5) return false;
@@ -128,40 +135,46 @@ final class NodeGossip {
         }
     }
 
-    record Live(List<One> live, int leftOut) {}
+    record LiveSessions(List<SessionEntry> live, int leftOut) {}
 
-    record Beside(List<Visitor> guests) {}
+    record GuestList(List<GuestEntry> guests) {}
 
-    /// @param cpuPercent in steps of 10, and memory of 16 MiB: what is nearly the same is no news
-    record Visitor(String account, int cpuPercent, long memoryBytes, Instant since, boolean working, String project) {}
+    /// A guest's resource usage. CPU usage is rounded to multiples of 10 percent and memory to multiples of 16 MiB,
+    /// so that small fluctuations cause no updates.
+    record GuestEntry(
+            String account, int cpuPercent, long memoryBytes, Instant since, boolean working, String project) {}
 
-    record One(String id, String owner, String app, String name, String state, Instant since) {}
+    record SessionEntry(String id, String owner, String app, String name, String state, Instant since) {}
 
-    /// @param beat greater by one each time
-    /// @return empty when there is nothing to say yet
-    Map<String, String> entries(View own, More more, Map<NodeId, Double> watches, long beat) {
+    /// Encodes this node's status as gossip entries.
+    /// @param beat the heartbeat number, which increases by one with each call
+    /// @return an empty map if the agent has not reported any status yet
+    Map<String, String> entries(View own, NodeDetails details, Map<NodeId, Double> watches, long beat) {
         Map<String, String> entries = new HashMap<>();
         if (own.nodes().isEmpty()) return entries;
         NodeFacts facts = own.nodes().getFirst();
-        put(entries, ABOUT, aboutSaid.of(about(facts, more), Json::text), LONG_MOST);
-        put(entries, LOAD, Json.text(worthSaying(load(facts, more, watches, beat))), LOAD_MOST);
-        put(entries, SESSIONS, liveSaid.of(live(own), Json::text), LONG_MOST);
-        if (!facts.guests().isEmpty()) put(entries, GUESTS, Json.text(beside(facts.guests())), LOAD_MOST);
+        put(entries, ABOUT, encodedAbout.of(about(facts, details), Json::text), MAX_LARGE_ENTRY_LENGTH);
+        put(entries, LOAD, Json.text(loadToPublish(load(facts, details, watches, beat))), MAX_SMALL_ENTRY_LENGTH);
+        put(entries, SESSIONS, encodedSessions.of(live(own), Json::text), MAX_LARGE_ENTRY_LENGTH);
+        if (!facts.guests().isEmpty())
+            put(entries, GUESTS, Json.text(guestList(facts.guests())), MAX_SMALL_ENTRY_LENGTH);
         return entries;
     }
 
-    private Load worthSaying(Load now) {
-        Load load = loadSaid.filter(said -> now.isLike(said) && now.beat() - said.beat() <= SILENT_BEATS)
+    private Load loadToPublish(Load now) {
+        Load load = publishedLoad
+                .filter(published ->
+                        now.isSimilarTo(published) && now.beat() - published.beat() <= MAX_SKIPPED_HEARTBEATS)
                 .orElse(now);
-        loadSaid = Optional.of(load);
+        publishedLoad = Optional.of(load);
         return load;
     }
 
-    private static void put(Map<String, String> entries, String name, String text, int most) {
-        if (text.length() <= most) entries.put(name, text);
+    private static void put(Map<String, String> entries, String name, String text, int maxLength) {
+        if (text.length() <= maxLength) entries.put(name, text);
     }
 
-    private static About about(NodeFacts facts, More more) {
+    private static About about(NodeFacts facts, NodeDetails details) {
         ProgramVersion version = ProgramVersion.parse(facts.version());
         return new About(
                 facts.name().value(),
@@ -172,21 +185,21 @@ final class NodeGossip {
                 facts.capacity().sessions(),
                 facts.capacity().starts(),
                 facts.isolation(),
-                more.door().toString(),
-                more.labels(),
+                details.peerAddress().toString(),
+                details.labels(),
                 facts.metadata().entries(),
-                more.apps().stream().map(AppId::value).sorted().toList(),
-                more.roles().stream().sorted().toList(),
+                details.apps().stream().map(AppId::value).sorted().toList(),
+                details.roles().stream().sorted().toList(),
                 facts.capacity().total().gpus(),
                 version.commit());
     }
 
-    /// An older node says nothing of them.
-    private static int orNone(@Nullable Integer gpus) {
+    /// Treats a missing GPU count as zero. Older nodes do not report GPUs.
+    private static int orZero(@Nullable Integer gpus) {
         return gpus == null ? 0 : gpus;
     }
 
-    private static Load load(NodeFacts facts, More more, Map<NodeId, Double> watches, long beat) {
+    private static Load load(NodeFacts facts, NodeDetails details, Map<NodeId, Double> watches, long beat) {
         Map<String, Double> phis = new HashMap<>();
         watches.forEach((node, phi) -> phis.put(node.value(), phi));
         return new Load(
@@ -202,56 +215,57 @@ final class NodeGossip {
                 facts.memoryTotalBytes(),
                 facts.load1(),
                 phis,
-                more.homes(),
+                details.homes(),
                 facts.committed().gpus());
     }
 
-    private static Beside beside(List<Guest> guests) {
-        return new Beside(guests.stream()
-                .limit(LOAD_MOST / GUEST_MOST)
-                .map(guest -> new Visitor(
-                        cut(guest.account()),
+    private static GuestList guestList(List<Guest> guests) {
+        return new GuestList(guests.stream()
+                .limit(MAX_SMALL_ENTRY_LENGTH / MAX_GUEST_JSON_LENGTH)
+                .map(guest -> new GuestEntry(
+                        truncate(guest.account()),
                         (int) Math.round(guest.cpuPercent() / 10) * 10,
                         guest.memoryBytes() >> 24 << 24,
                         guest.since(),
                         guest.working(),
-                        guest.project().map(NodeGossip::cut).orElse("")))
+                        guest.project().map(NodeGossip::truncate).orElse("")))
                 .toList());
     }
 
-    private static String cut(String text) {
-        return text.length() <= GUEST_TEXT_MOST ? text : text.substring(0, GUEST_TEXT_MOST);
+    private static String truncate(String text) {
+        return text.length() <= MAX_GUEST_FIELD_LENGTH ? text : text.substring(0, MAX_GUEST_FIELD_LENGTH);
     }
 
-    private static Live live(View own) {
-        List<One> all = new ArrayList<>();
+    private static LiveSessions live(View own) {
+        List<SessionEntry> all = new ArrayList<>();
         own.sessions().values().stream()
                 .filter(session -> session.state().isLive())
                 .sorted(Comparator.comparing(Session::since).thenComparing(Session::id))
-                .forEach(session -> all.add(new One(
+                .forEach(session -> all.add(new SessionEntry(
                         session.id().value(),
                         session.owner().value(),
                         session.app().value(),
                         session.key().name(),
                         session.state().word(),
                         session.since())));
-        int room = LONG_MOST / SESSION_MOST;
-        return new Live(all.subList(0, Math.min(room, all.size())), Math.max(0, all.size() - room));
+        int limit = MAX_LARGE_ENTRY_LENGTH / MAX_SESSION_JSON_LENGTH;
+        return new LiveSessions(all.subList(0, Math.min(limit, all.size())), Math.max(0, all.size() - limit));
     }
 
-    /// @param name  by which it is known
-    /// @param heard when it last changed
-    /// @return empty when anything is missing or makes no sense
-    Optional<Hint> read(Map<String, String> entries, NodeName name, Instant heard) {
+    /// Decodes the gossip entries of another node.
+    /// @param name the name under which the node appears in the view
+    /// @param receivedAt the time at which an entry last changed
+    /// @return empty if any required data is missing or invalid
+    Optional<Hint> read(Map<String, String> entries, NodeName name, Instant receivedAt) {
         try {
-            About about = aboutRead.of(text(entries, ABOUT), text -> read(text, About.class));
+            About about = decodedAbout.of(text(entries, ABOUT), text -> read(text, About.class));
             Load load = read(text(entries, LOAD), Load.class);
-            Live live = liveRead.of(text(entries, SESSIONS), text -> read(text, Live.class));
-            Beside beside = entries.containsKey(GUESTS)
-                    ? besideRead.of(text(entries, GUESTS), text -> read(text, Beside.class))
-                    : new Beside(List.of());
-            return Optional.of(hint(about, load, live, beside, name, heard));
-        } catch (IOException | RuntimeException nonsense) {
+            LiveSessions live = decodedSessions.of(text(entries, SESSIONS), text -> read(text, LiveSessions.class));
+            GuestList guestList = entries.containsKey(GUESTS)
+                    ? decodedGuests.of(text(entries, GUESTS), text -> read(text, GuestList.class))
+                    : new GuestList(List.of());
+            return Optional.of(hint(about, load, live, guestList, name, receivedAt));
+        } catch (IOException | RuntimeException invalid) {
             return Optional.empty();
         }
     }
@@ -261,19 +275,20 @@ final class NodeGossip {
     }
 
     private static <T> T read(String text, Class<T> type) throws IOException {
-        return Json.readAnswer(text.getBytes(StandardCharsets.UTF_8), type);
+        return Json.readResponse(text.getBytes(StandardCharsets.UTF_8), type);
     }
 
-    private static Hint hint(About about, Load load, Live live, Beside beside, NodeName name, Instant heard) {
+    private static Hint hint(
+            About about, Load load, LiveSessions live, GuestList guestList, NodeName name, Instant receivedAt) {
         NodeFacts facts = new NodeFacts(
                 name,
                 new ProgramVersion(about.version(), about.commit()).toString(),
                 about.since(),
                 new Capacity(
-                        new Resources(about.cpuMillis(), about.memoryBytes(), orNone(about.gpus())),
+                        new Resources(about.cpuMillis(), about.memoryBytes(), orZero(about.gpus())),
                         about.maxSessions(),
                         about.starts()),
-                new Resources(load.cpuMillis(), load.memoryBytes(), orNone(load.gpus())),
+                new Resources(load.cpuMillis(), load.memoryBytes(), orZero(load.gpus())),
                 load.sessions(),
                 load.starting(),
                 load.queued(),
@@ -284,24 +299,24 @@ final class NodeGossip {
                 load.load1(),
                 about.isolation(),
                 new Metadata(about.metadata()),
-                beside.guests().stream()
-                        .map(one -> new Guest(
-                                one.account(),
-                                one.cpuPercent(),
-                                one.memoryBytes(),
-                                one.since(),
-                                one.working(),
-                                Optional.of(one.project()).filter(it -> !it.isEmpty())))
+                guestList.guests().stream()
+                        .map(entry -> new Guest(
+                                entry.account(),
+                                entry.cpuPercent(),
+                                entry.memoryBytes(),
+                                entry.since(),
+                                entry.working(),
+                                Optional.of(entry.project()).filter(it -> !it.isEmpty())))
                         .toList());
         Set<AppId> apps = new HashSet<>();
         for (String app : about.apps()) apps.add(new AppId(app));
         List<SessionHint> sessions = new ArrayList<>();
-        for (One one : live.live())
+        for (SessionEntry entry : live.live())
             sessions.add(new SessionHint(
-                    new SessionId(one.id()),
-                    new SessionKey(Owner.parse(one.owner()), new AppId(one.app()), one.name()),
-                    one.state(),
-                    one.since()));
+                    new SessionId(entry.id()),
+                    new SessionKey(Owner.parse(entry.owner()), new AppId(entry.app()), entry.name()),
+                    entry.state(),
+                    entry.since()));
         Map<NodeId, Double> watches = new HashMap<>();
         load.watches().forEach((node, phi) -> watches.put(new NodeId(node), phi));
         return new Hint(
@@ -314,6 +329,6 @@ final class NodeGossip {
                 watches,
                 Set.copyOf(about.roles()),
                 load.homes(),
-                heard);
+                receivedAt);
     }
 }

@@ -11,71 +11,71 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.membership.Island;
-import org.carrel.domain.membership.JoinKnowledge.Asked;
-import org.carrel.domain.membership.JoinKnowledge.Heard;
+import org.carrel.domain.membership.JoinKnowledge.ProbeStatus;
+import org.carrel.domain.membership.JoinKnowledge.ReceivedClaim;
 import org.carrel.domain.membership.MembershipClaim;
 
-/// Everybody who may be another node, and what came of asking them. Safe for any thread.
+/// Tracks the addresses that may belong to other nodes, and the results of probing them. This class is thread-safe.
 ///
-/// Those the administrator named, and those who have proved themselves, always have their place. The rest
-/// is what anybody on the network may say: at most 256, the newest in place of the oldest that never
-/// answered.
+/// Configured and authenticated candidates are never evicted. Anyone on the network can announce other candidates, so
+/// those are limited to 256. At the limit, a new candidate replaces the oldest one that has never responded.
 final class PeerCandidates {
-    static final int STRANGERS_MOST = 256;
-    static final int KNOWN_MOST = 1_000;
+    static final int MAX_UNVERIFIED = 256;
+    static final int MAX_KNOWN = 1_000;
 
     private static final class Entry {
-        boolean named;
+        boolean configured;
         boolean known;
-        boolean proved;
+        boolean authenticated;
         boolean pending;
-        int silences;
-        Optional<Long> askedAt = Optional.empty();
+        int failedProbes;
+        Optional<Long> probedAt = Optional.empty();
 
-        boolean isStranger() {
-            return !named && !known && !proved;
+        boolean isUnverified() {
+            return !configured && !known && !authenticated;
         }
     }
 
-    /// Words further apart are not one and the same.
-    private static final long APART_MOST = Duration.ofSeconds(15).toNanos();
+    /// The maximum gap between two claims from a node for its member list to count as continuously unchanged.
+    private static final long MAX_CLAIM_GAP_NANOS = Duration.ofSeconds(15).toNanos();
 
-    /// @param since the same members have been named
-    private record Word(MembershipClaim claim, long at, long since) {}
+    /// The latest membership claim received from a node.
+    /// @param since the time since which the node has reported the same members
+    private record ClaimRecord(MembershipClaim claim, long at, long since) {}
 
     private final Map<Candidate, Entry> entries = new LinkedHashMap<>();
-    private final Map<String, Word> words = new HashMap<>();
+    private final Map<String, ClaimRecord> claims = new HashMap<>();
     private long newestAt = System.nanoTime();
-    private long turnedAway;
+    private long evictedCount;
 
-    /// By the administrator: these and no others are named from now on.
-    synchronized void name(List<Candidate> named) {
-        Set<Candidate> all = new HashSet<>(named);
-        entries.forEach((candidate, entry) -> entry.named = all.contains(candidate));
-        for (Candidate candidate : named) if (hasRoom()) add(candidate).named = true;
+    /// Replaces the set of candidates that the administrator has configured.
+    synchronized void setConfigured(List<Candidate> configured) {
+        Set<Candidate> all = new HashSet<>(configured);
+        entries.forEach((candidate, entry) -> entry.configured = all.contains(candidate));
+        for (Candidate candidate : configured) if (hasRoom()) add(candidate).configured = true;
     }
 
-    /// From before the restart.
-    synchronized void remember(List<Candidate> doors) {
-        for (Candidate candidate : doors) if (hasRoom()) add(candidate).known = true;
+    /// Adds the peers that this node knew before it restarted.
+    synchronized void addSaved(List<Candidate> peers) {
+        for (Candidate candidate : peers) if (hasRoom()) add(candidate).known = true;
     }
 
-    /// Anybody may have said so.
-    synchronized void hearOf(Candidate candidate) {
+    /// Adds a candidate from an unauthenticated network announcement.
+    synchronized void addDiscovered(Candidate candidate) {
         if (entries.containsKey(candidate)) return;
-        List<Candidate> strangers = new ArrayList<>();
+        List<Candidate> unverified = new ArrayList<>();
         entries.forEach((other, entry) -> {
-            if (entry.isStranger() && !entry.pending) strangers.add(other);
+            if (entry.isUnverified() && !entry.pending) unverified.add(other);
         });
-        if (strangers.size() >= STRANGERS_MOST) {
-            turnedAway++;
-            entries.remove(strangers.getFirst());
+        if (unverified.size() >= MAX_UNVERIFIED) {
+            evictedCount++;
+            entries.remove(unverified.getFirst());
         }
         add(candidate);
     }
 
     private boolean hasRoom() {
-        return entries.size() < KNOWN_MOST + STRANGERS_MOST;
+        return entries.size() < MAX_KNOWN + MAX_UNVERIFIED;
     }
 
     private Entry add(Candidate candidate) {
@@ -85,84 +85,92 @@ final class PeerCandidates {
         });
     }
 
-    synchronized void asking(Candidate candidate) {
+    synchronized void onProbeStarted(Candidate candidate) {
         Entry entry = entries.get(candidate);
         if (entry == null) return;
         entry.pending = true;
-        entry.askedAt = Optional.of(System.nanoTime());
+        entry.probedAt = Optional.of(System.nanoTime());
     }
 
-    /// @param claim what was answered; empty: nothing
-    synchronized void answered(Candidate candidate, Optional<MembershipClaim> claim) {
+    /// Records the result of a probe.
+    /// @param claim the candidate's response, or empty if it did not respond
+    synchronized void onProbeFinished(Candidate candidate, Optional<MembershipClaim> claim) {
         Entry entry = entries.get(candidate);
         if (entry != null) {
             entry.pending = false;
-            entry.silences = claim.isPresent() ? 0 : entry.silences + 1;
-            if (claim.isPresent()) entry.proved = true;
+            entry.failedProbes = claim.isPresent() ? 0 : entry.failedProbes + 1;
+            if (claim.isPresent()) entry.authenticated = true;
         }
-        claim.ifPresent(this::write);
+        claim.ifPresent(this::recordClaim);
     }
 
-    /// By somebody who proved to be a node.
-    synchronized void asked(MembershipClaim asker) {
-        write(asker);
-        if (entries.containsKey(asker.door()) || !hasRoom()) return;
-        add(asker.door()).proved = true;
+    /// Records a probe received from an authenticated node, and adds that node as a candidate.
+    synchronized void onProbeReceived(MembershipClaim requester) {
+        recordClaim(requester);
+        if (entries.containsKey(requester.peer()) || !hasRoom()) return;
+        add(requester.peer()).authenticated = true;
     }
 
-    /// Something has changed for those who did not answer: they are asked again soon.
-    synchronized void forgetSilences() {
-        entries.values().forEach(entry -> entry.silences = 0);
+    /// Resets the failure counts, so that unresponsive candidates are probed again soon.
+    synchronized void resetFailures() {
+        entries.values().forEach(entry -> entry.failedProbes = 0);
     }
 
-    private void write(MembershipClaim claim) {
-        if (words.size() >= KNOWN_MOST && !words.containsKey(claim.address())) return;
+    private void recordClaim(MembershipClaim claim) {
+        if (claims.size() >= MAX_KNOWN && !claims.containsKey(claim.address())) return;
         long now = System.nanoTime();
-        Word last = words.get(claim.address());
+        ClaimRecord last = claims.get(claim.address());
         long since = now;
-        if (last != null && now - last.at() <= APART_MOST && members(claim).equals(members(last.claim())))
-            since = last.since();
-        words.put(claim.address(), new Word(claim, now, since));
+        if (last != null
+                && now - last.at() <= MAX_CLAIM_GAP_NANOS
+                && members(claim).equals(members(last.claim()))) since = last.since();
+        claims.put(claim.address(), new ClaimRecord(claim, now, since));
     }
 
     private static Optional<Set<String>> members(MembershipClaim claim) {
         return claim.island().map(Island::members);
     }
 
-    /// since the last new one came up
-    synchronized Duration quiet() {
+    /// Returns the time since the most recent candidate was added.
+    synchronized Duration timeSinceNewCandidate() {
         return Duration.ofNanos(System.nanoTime() - newestAt);
     }
 
-    /// @param without their doors: members need not be asked
-    synchronized Map<Candidate, Asked> candidates(Set<Candidate> without) {
+    /// Returns the candidates and their probe state.
+    /// @param excluded the peer addresses of current members, which need no probing
+    synchronized Map<Candidate, ProbeStatus> candidates(Set<Candidate> excluded) {
         long now = System.nanoTime();
-        Map<Candidate, Asked> all = new HashMap<>();
+        Map<Candidate, ProbeStatus> all = new HashMap<>();
         entries.forEach((candidate, entry) -> {
-            if (!without.contains(candidate))
+            if (!excluded.contains(candidate))
                 all.put(
                         candidate,
-                        new Asked(
+                        new ProbeStatus(
                                 entry.known,
-                                entry.silences,
-                                entry.askedAt.map(at -> Duration.ofNanos(now - at)),
+                                entry.failedProbes,
+                                entry.probedAt.map(at -> Duration.ofNanos(now - at)),
                                 entry.pending));
         });
         return all;
     }
 
-    synchronized Map<String, Heard> heard() {
+    synchronized Map<String, ReceivedClaim> receivedClaims() {
         long now = System.nanoTime();
-        words.values().removeIf(word -> now - word.at() > Duration.ofMinutes(10).toNanos());
-        Map<String, Heard> all = new HashMap<>();
-        words.forEach((address, word) -> all.put(
+        claims.values()
+                .removeIf(
+                        received -> now - received.at() > Duration.ofMinutes(10).toNanos());
+        Map<String, ReceivedClaim> all = new HashMap<>();
+        claims.forEach((address, received) -> all.put(
                 address,
-                new Heard(word.claim(), Duration.ofNanos(now - word.at()), Duration.ofNanos(now - word.since()))));
+                new ReceivedClaim(
+                        received.claim(),
+                        Duration.ofNanos(now - received.at()),
+                        Duration.ofNanos(now - received.since()))));
         return all;
     }
 
-    /// candidates that lost their place to newer ones, so far
-    synchronized long turnedAway() {
-        return turnedAway;
+    /// Returns the total number of candidates that have been evicted by newer ones.
+    synchronized long evictedCount() {
+        return evictedCount;
     }
 }

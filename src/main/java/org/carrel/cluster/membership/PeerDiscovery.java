@@ -11,66 +11,67 @@ import org.carrel.domain.membership.Candidate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Where candidates come from: the settings, a file, multicast.
+/// Collects peer candidates from the settings, the peers file and multicast DNS.
 final class PeerDiscovery implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PeerDiscovery.class);
-    private static final long FILE_EVERY = TimeUnit.SECONDS.toNanos(5);
-    private static final long MULTICAST_REFRESH = TimeUnit.SECONDS.toNanos(10);
-    private static final long MULTICAST_AGAIN = TimeUnit.SECONDS.toNanos(60);
+    private static final long FILE_POLL_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long MULTICAST_REFRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long MULTICAST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final ClusterSettings settings;
     private final Membership.Self self;
     private final MdnsNames mdnsNames;
-    private final PeerCandidates book;
+    private final PeerCandidates candidates;
     private final Optional<PeersFile> file;
     private volatile String host;
     private volatile Optional<MdnsDiscovery> multicast = Optional.empty();
     private volatile boolean opening;
     private volatile boolean closed;
-    private Optional<InetAddress> used = Optional.empty();
+    private Optional<InetAddress> currentAddress = Optional.empty();
     private long fileAt;
     private long refreshAt = System.nanoTime();
     private long multicastAt;
 
-    PeerDiscovery(ClusterSettings settings, Membership.Self self, MdnsNames mdnsNames, PeerCandidates book) {
+    PeerDiscovery(ClusterSettings settings, Membership.Self self, MdnsNames mdnsNames, PeerCandidates candidates) {
         this.settings = settings;
         this.self = self;
         this.mdnsNames = mdnsNames;
-        this.book = book;
+        this.candidates = candidates;
         this.host = settings.address().map(InetAddress::getHostAddress).orElse("127.0.0.1");
         file = settings.peersFile().map(PeersFile::new);
-        fileAt = System.nanoTime() - FILE_EVERY;
+        fileAt = System.nanoTime() - FILE_POLL_NANOS;
     }
 
-    /// From the address that others reach this node under.
-    void use(InetAddress address) {
+    /// Sets the address at which other nodes reach this node, and restarts mDNS if the address has changed.
+    void setAddress(InetAddress address) {
         host = address.getHostAddress();
-        look();
-        if (used.filter(address::equals).isPresent()) return;
-        used = Optional.of(address);
+        poll();
+        if (currentAddress.filter(address::equals).isPresent()) return;
+        currentAddress = Optional.of(address);
         multicast.ifPresent(MdnsDiscovery::close);
         multicast = Optional.empty();
         if (wantsMulticast(address)) announce(address);
     }
 
-    /// To be called often; does something seldom.
-    void look() {
+    /// Refreshes the sources of candidates that are due. Each source has its own interval, so frequent calls are
+    /// cheap.
+    void poll() {
         long now = System.nanoTime();
-        if (now - fileAt >= FILE_EVERY) {
+        if (now - fileAt >= FILE_POLL_NANOS) {
             fileAt = now;
-            List<Candidate> named = new ArrayList<>(settings.peers());
-            file.ifPresent(it -> named.addAll(it.candidates()));
-            book.name(named);
+            List<Candidate> configured = new ArrayList<>(settings.peers());
+            file.ifPresent(it -> configured.addAll(it.candidates()));
+            candidates.setConfigured(configured);
         }
-        if (now - refreshAt >= MULTICAST_REFRESH) {
+        if (now - refreshAt >= MULTICAST_REFRESH_NANOS) {
             refreshAt = now;
             multicast.ifPresent(MdnsDiscovery::refresh);
         }
-        if (used.isPresent()
+        if (currentAddress.isPresent()
                 && multicast.isEmpty()
                 && !opening
-                && wantsMulticast(used.get())
-                && now - multicastAt >= MULTICAST_AGAIN) announce(used.get());
+                && wantsMulticast(currentAddress.get())
+                && now - multicastAt >= MULTICAST_RETRY_NANOS) announce(currentAddress.get());
     }
 
     private boolean wantsMulticast(InetAddress address) {
@@ -87,7 +88,7 @@ final class PeerDiscovery implements AutoCloseable {
         Thread.ofPlatform().daemon().name("multicast-open").start(() -> {
             try {
                 MdnsDiscovery open =
-                        new MdnsDiscovery(address, settings.name(), self.id(), self.doorPort(), mdnsNames, book);
+                        new MdnsDiscovery(address, settings.name(), self.id(), self.peerPort(), mdnsNames, candidates);
                 multicast = Optional.of(open);
                 if (closed) open.close();
             } catch (IOException | RuntimeException failed) {
@@ -101,7 +102,7 @@ final class PeerDiscovery implements AutoCloseable {
         });
     }
 
-    /// This node announces itself and hasn't heard itself yet.
+    /// Returns whether this node is announcing itself over mDNS but has not yet received its own announcement.
     boolean isEchoAwaited() {
         return opening || multicast.isPresent() && !multicast.get().hasEcho();
     }
@@ -110,8 +111,8 @@ final class PeerDiscovery implements AutoCloseable {
         return host;
     }
 
-    long passedOver() {
-        return multicast.map(MdnsDiscovery::passedOver).orElse(0L);
+    long ignoredCount() {
+        return multicast.map(MdnsDiscovery::ignoredCount).orElse(0L);
     }
 
     @Override

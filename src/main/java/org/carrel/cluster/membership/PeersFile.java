@@ -12,42 +12,45 @@ import org.carrel.domain.membership.Candidate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Candidates in a file that somebody else writes: one a line, `#` begins a comment, at most 1000 and 100
-/// kB. Read again whenever its time of change is another. One thread.
+/// Reads peer addresses from an externally maintained file. The file has one address per line, and `#` starts a
+/// comment. It is limited to 1000 addresses and 100 kB, and is reloaded when its modification time changes. This class
+/// is not thread-safe.
 public final class PeersFile {
     private static final Logger log = LoggerFactory.getLogger(PeersFile.class);
-    static final int CANDIDATES_MOST = 1_000;
-    private static final int BYTES_MOST = 100_000;
+    static final int MAX_CANDIDATES = 1_000;
+    private static final int MAX_FILE_BYTES = 100_000;
 
     private final Path file;
-    private Optional<FileTime> readOf = Optional.empty();
+    private Optional<FileTime> lastModified = Optional.empty();
     private List<Candidate> last = List.of();
-    private boolean complained;
+    private boolean failureLogged;
 
-    /// @param line from 1
-    /// @param what a sentence
-    public record Fault(int line, String what) {}
+    /// An invalid line.
+    /// @param line the line number, starting at 1
+    /// @param message a description of the problem
+    public record Fault(int line, String message) {}
 
-    /// @param faults lines that are passed over, at most as many as candidates
+    /// The parsed contents of a peers file.
+    /// @param faults the invalid lines that were ignored, at most `MAX_CANDIDATES`
     public record Lines(List<Candidate> candidates, List<Fault> faults) {}
 
     PeersFile(Path file) {
         this.file = file;
     }
 
-    /// A file that can't be read says the same as before.
+    /// Returns the addresses in the file. If the file cannot be read, returns the previous result.
     List<Candidate> candidates() {
         try {
             FileTime time = Files.getLastModifiedTime(file);
-            if (readOf.filter(time::equals).isEmpty()) {
+            if (lastModified.filter(time::equals).isEmpty()) {
                 last = read();
-                readOf = Optional.of(time);
+                lastModified = Optional.of(time);
                 log.info("peers file loaded file={} candidates={}", file, last.size());
             }
-            complained = false;
+            failureLogged = false;
         } catch (IOException unreadable) {
-            if (!complained) log.warn("could not read the peers file file={} cause={}", file, unreadable.toString());
-            complained = true;
+            if (!failureLogged) log.warn("could not read the peers file file={} cause={}", file, unreadable.toString());
+            failureLogged = true;
         }
         return last;
     }
@@ -59,7 +62,7 @@ public final class PeersFile {
                     "ignored an invalid line in the peers file file={} line={} cause=\"{}\"",
                     file,
                     fault.line(),
-                    fault.what());
+                    fault.message());
         return lines.candidates();
     }
 
@@ -67,14 +70,14 @@ public final class PeersFile {
         List<Candidate> found = new ArrayList<>();
         List<Fault> faults = new ArrayList<>();
         int number = 0;
-        for (String line : TextFile.readPlain(file, BYTES_MOST).lines().toList()) {
+        for (String line : TextFile.readLeniently(file, MAX_FILE_BYTES).lines().toList()) {
             number++;
-            String word = line.replaceFirst("#.*", "").strip();
-            if (word.isEmpty() || found.size() >= CANDIDATES_MOST) continue;
+            String address = line.replaceFirst("#.*", "").strip();
+            if (address.isEmpty() || found.size() >= MAX_CANDIDATES) continue;
             try {
-                found.add(Candidate.of(word));
-            } catch (IllegalArgumentException unfit) {
-                if (faults.size() < CANDIDATES_MOST) faults.add(new Fault(number, String.valueOf(unfit.getMessage())));
+                found.add(Candidate.of(address));
+            } catch (IllegalArgumentException invalid) {
+                if (faults.size() < MAX_CANDIDATES) faults.add(new Fault(number, String.valueOf(invalid.getMessage())));
             }
         }
         return new Lines(List.copyOf(found), List.copyOf(faults));

@@ -28,18 +28,19 @@ import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.jspecify.annotations.Nullable;
 
-/// One run of the cluster engine (Pekko): starts, joins, lists members, carries what nodes say of
-/// themselves, ends. Nothing here decides; a new run begins with a new engine, in the same program.
+/// Wraps one Pekko actor system, which joins the cluster, lists its members and replicates their gossip. This class
+/// makes no membership decisions. Each membership run creates a new instance in the same process.
 final class PekkoCluster implements AutoCloseable {
     private static final String ID_ROLE = "id.";
     private static final String NAME_ROLE = "name.";
-    private static final Duration END_MOST = Duration.ofSeconds(8);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(8);
 
-    /// @param host      canonical, without brackets
-    /// @param port      0: any free one
-    /// @param tls       empty: plain, for tests on loopback
-    /// @param registry  of the detectors
-    /// @param changed   told on a thread of the engine's when the list of members has changed; never blocks
+    /// The configuration of the actor system.
+    /// @param host the canonical host address, without IPv6 brackets
+    /// @param port the port to listen on, or 0 for any free port
+    /// @param tls the TLS provider, or empty for unencrypted connections in loopback tests
+    /// @param registry the registry of failure detectors
+    /// @param onMembersChanged called on a Pekko thread when the member list changes; must not block
     record Setup(
             String cluster,
             NodeId id,
@@ -48,34 +49,35 @@ final class PekkoCluster implements AutoCloseable {
             int port,
             Optional<TlsEngines> tls,
             PhiFailureDetectors registry,
-            Runnable changed) {}
+            Runnable onMembersChanged) {}
 
-    /// A member as the engine lists it.
-    /// @param self      as `MembershipClaim.self` writes it
-    /// @param joining   welcomed, and not yet up for all
-    /// @param reachable no watcher says otherwise
-    record Seen(
+    /// An entry in Pekko's member list.
+    /// @param self the member's address and run ID, in the format of `MembershipClaim.self`
+    /// @param joining whether the member has been admitted but is not yet up on all nodes
+    /// @param reachable true unless a monitoring node reports the member as unreachable
+    record MemberInfo(
             NodeId id,
             NodeName name,
             String address,
             String self,
-            int age,
+            int upNumber,
             boolean joining,
             boolean leaving,
             boolean reachable) {}
 
-    /// The engine's states are never changed, only replaced.
-    private record Listed(@Nullable CurrentClusterState of, List<Seen> members) {}
+    /// Caches the member list for one cluster state. Pekko's states are immutable, so they can be compared by
+    /// identity.
+    private record CachedMembers(@Nullable CurrentClusterState state, List<MemberInfo> members) {}
 
-    private final ActorSystem<GossipActor.Order> system;
+    private final ActorSystem<GossipActor.Command> system;
     private final Cluster cluster;
     private final String address;
-    private final String run;
-    private final Map<NodeId, GossipActor.Said> said = new ConcurrentHashMap<>();
-    private volatile Listed listed = new Listed(null, List.of());
+    private final String runId;
+    private final Map<NodeId, GossipActor.NodeEntries> receivedGossip = new ConcurrentHashMap<>();
+    private volatile CachedMembers cachedMembers = new CachedMembers(null, List.of());
 
-    /// Blocks for seconds.
-    /// @throws IOException when the address can't be had
+    /// Starts the actor system, which takes several seconds.
+    /// @throws IOException if the address cannot be bound
     PekkoCluster(Setup setup) throws IOException {
         String name = "carrel-" + setup.cluster();
         BootstrapSetup boot = BootstrapSetup.create(config(setup));
@@ -83,19 +85,21 @@ final class PekkoCluster implements AutoCloseable {
                 .map(tls -> ActorSystemSetup.create(boot, SSLEngineProviderSetup.create(_ -> tls)))
                 .orElseGet(() -> ActorSystemSetup.create(boot));
         try {
-            system = ActorSystem.create(GossipActor.behaviour(setup.id(), said, setup.changed()), name, all);
-        } catch (Exception refused) { // Scala doesn't declare its checked ones: on a starved machine a TimeoutException
+            system = ActorSystem.create(
+                    GossipActor.behaviour(setup.id(), receivedGossip, setup.onMembersChanged()), name, all);
+        } catch (Exception refused) {
+            // Scala does not declare checked exceptions, such as the TimeoutException thrown on an overloaded machine.
             throw new IOException(
                     "could not listen for cluster membership traffic on " + setup.host() + ":" + setup.port() + ": "
-                            + root(refused),
+                            + rootMessage(refused),
                     refused);
         }
         cluster = Cluster.get(system);
-        address = place(cluster.selfAddress());
-        run = Long.toHexString(cluster.selfUniqueAddress().longUid());
+        address = hostAndPort(cluster.selfAddress());
+        runId = Long.toHexString(cluster.selfUniqueAddress().longUid());
     }
 
-    private static String root(Throwable thrown) {
+    private static String rootMessage(Throwable thrown) {
         Throwable cause = thrown;
         while (cause.getCause() != null && cause.getCause() != cause) cause = cause.getCause();
         return cause.getMessage() == null ? cause.toString() : cause.getMessage();
@@ -116,31 +120,32 @@ final class PekkoCluster implements AutoCloseable {
                 setup.registry().id(),
                 "pekko.cluster.failure-detector.implementation-class",
                 PhiFailureDetector.class.getName());
-        return ConfigFactory.parseMap(own).withFallback(Usual.CONFIG).resolve();
+        return ConfigFactory.parseMap(own).withFallback(Defaults.CONFIG).resolve();
     }
 
-    private static final class Usual {
+    private static final class Defaults {
         static final Config CONFIG = ConfigFactory.parseResources(PekkoCluster.class, "/cluster.conf")
                 .withFallback(ConfigFactory.defaultReference(PekkoCluster.class.getClassLoader()));
     }
 
-    /// host:port
+    /// Returns this node's Pekko address as host:port.
     String address() {
         return address;
     }
 
-    /// another each time an engine starts
-    String run() {
-        return run;
+    /// Returns an ID that differs for each start of the actor system.
+    String runId() {
+        return runId;
     }
 
-    /// @param address of a member; our own: begins a cluster
+    /// Joins a cluster.
+    /// @param address the address of a member, or this node's own address to form a new cluster
     void join(String address) {
         cluster.join(
                 AddressFromURIString.parse(cluster.selfAddress().protocol() + "://" + system.name() + "@" + address));
     }
 
-    /// Welcomed by a member, or founder; and not on the way out.
+    /// Returns whether this node has joined or formed a cluster and is not leaving it.
     boolean isMember() {
         MemberStatus own = cluster.selfMember().status();
         return !cluster.isTerminated()
@@ -148,50 +153,51 @@ final class PekkoCluster implements AutoCloseable {
                 && cluster.state().getMembers().iterator().hasNext();
     }
 
-    /// Removed by the others, or ended from within: this run can't become a member again.
+    /// Returns whether this node was removed from the cluster or the actor system has terminated. In either case,
+    /// this instance cannot become a member again.
     boolean isOver() {
         return cluster.isTerminated()
                 || system.whenTerminated().isCompleted()
                 || cluster.selfMember().status() == MemberStatus.down();
     }
 
-    /// All members, this one too, the oldest first.
-    List<Seen> members() {
+    /// Returns all members, including this node, oldest first.
+    List<MemberInfo> members() {
         CurrentClusterState state = cluster.state();
-        Listed before = listed;
-        if (before.of() == state) return before.members();
-        List<Seen> members = List.copyOf(members(state));
-        listed = new Listed(state, members);
+        CachedMembers before = cachedMembers;
+        if (before.state() == state) return before.members();
+        List<MemberInfo> members = List.copyOf(members(state));
+        cachedMembers = new CachedMembers(state, members);
         return members;
     }
 
-    private static List<Seen> members(CurrentClusterState state) {
+    private static List<MemberInfo> members(CurrentClusterState state) {
         Set<Member> unreachable = state.getUnreachable();
-        List<Seen> seen = new ArrayList<>();
+        List<MemberInfo> members = new ArrayList<>();
         for (Member member : state.getMembers())
-            seen(member, !unreachable.contains(member)).ifPresent(seen::add);
+            toMemberInfo(member, !unreachable.contains(member)).ifPresent(members::add);
         for (Member member : unreachable)
-            if (seen.stream().noneMatch(it -> it.self().equals(self(member))))
-                seen(member, false).ifPresent(seen::add);
-        seen.sort(Comparator.comparingInt(Seen::age).thenComparing(Seen::self));
-        return seen;
+            if (members.stream().noneMatch(it -> it.self().equals(self(member))))
+                toMemberInfo(member, false).ifPresent(members::add);
+        members.sort(Comparator.comparingInt(MemberInfo::upNumber).thenComparing(MemberInfo::self));
+        return members;
     }
 
-    private static Optional<Seen> seen(Member member, boolean reachable) {
+    private static Optional<MemberInfo> toMemberInfo(Member member, boolean reachable) {
         MemberStatus status = member.status();
         if (status == MemberStatus.removed() || status == MemberStatus.down()) return Optional.empty();
         try {
-            return Optional.of(new Seen(
+            return Optional.of(new MemberInfo(
                     new NodeId(role(member, ID_ROLE)),
                     new NodeName(role(member, NAME_ROLE)),
-                    place(member.address()),
+                    hostAndPort(member.address()),
                     self(member),
                     member.upNumber(),
                     status == MemberStatus.joining(),
                     status == MemberStatus.leaving() || status == MemberStatus.exiting(),
                     reachable));
         } catch (IllegalArgumentException nameless) {
-            return Optional.empty(); // no node of ours has no id
+            return Optional.empty(); // Every Carrel node has an ID, so this member is not a Carrel node.
         }
     }
 
@@ -201,48 +207,48 @@ final class PekkoCluster implements AutoCloseable {
     }
 
     private static String self(Member member) {
-        return place(member.address()) + "#"
+        return hostAndPort(member.address()) + "#"
                 + Long.toHexString(member.uniqueAddress().longUid());
     }
 
-    private static String place(Address address) {
+    private static String hostAndPort(Address address) {
         return address.hostPort().substring(address.hostPort().lastIndexOf('@') + 1);
     }
 
-    /// Says these of this node to all others; only entries that changed travel.
-    /// @param floor of the clock by which the newest wins: greater for each run
-    void say(Map<String, String> entries, long floor) {
-        system.tell(new GossipActor.Order.Say(Map.copyOf(entries), floor));
+    /// Publishes this node's gossip entries. Only changed entries are transmitted.
+    /// @param minTimestamp the minimum timestamp for last-writer-wins merging, which must increase with each run
+    void publish(Map<String, String> entries, long minTimestamp) {
+        system.tell(new GossipActor.Command.Publish(Map.copyOf(entries), minTimestamp));
     }
 
-    void listenTo(Set<NodeId> nodes) {
-        system.tell(new GossipActor.Order.ListenTo(Set.copyOf(nodes)));
+    void subscribeTo(Set<NodeId> nodes) {
+        system.tell(new GossipActor.Command.SubscribeTo(Set.copyOf(nodes)));
     }
 
-    Map<NodeId, GossipActor.Said> said() {
-        return said;
+    Map<NodeId, GossipActor.NodeEntries> receivedGossip() {
+        return receivedGossip;
     }
 
-    /// Takes a member off everybody's list.
-    void forget(String address) {
+    /// Marks a member as down, which removes it from every node's member list.
+    void markDown(String address) {
         cluster.down(
                 AddressFromURIString.parse(cluster.selfAddress().protocol() + "://" + system.name() + "@" + address));
     }
 
-    /// Tells the others first, so that they don't wait for its heartbeats.
-    void leave(Duration patience) throws InterruptedException {
+    /// Leaves the cluster gracefully, so that the other nodes stop expecting heartbeats from this node.
+    void leave(Duration timeout) throws InterruptedException {
         cluster.leave(cluster.selfAddress());
-        // by pauses, not by the clock: a program that stood still meanwhile has told nobody
-        for (long pauses = patience.toMillis() / 50; pauses > 0 && !cluster.isTerminated(); pauses--)
+        // Count sleeps instead of elapsed time, because a paused process cannot notify the other nodes.
+        for (long pauses = timeout.toMillis() / 50; pauses > 0 && !cluster.isTerminated(); pauses--)
             TimeUnit.MILLISECONDS.sleep(50);
     }
 
-    /// Ends without a word: for the others it is out of reach from now on.
+    /// Shuts down without notifying the other nodes, which then see this node as unreachable.
     @Override
     public void close() {
         system.terminate();
         try {
-            system.getWhenTerminated().toCompletableFuture().get(END_MOST.toMillis(), TimeUnit.MILLISECONDS);
+            system.getWhenTerminated().toCompletableFuture().get(SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException slow) {

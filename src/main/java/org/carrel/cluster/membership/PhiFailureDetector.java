@@ -11,29 +11,29 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import scala.concurrent.duration.FiniteDuration;
 
-/// What this node hears of one other: phi, as the engine computes it, and when it was last heard. Made by
-/// the engine, by its name in the configuration. Source: Hayashibara et al., "The phi accrual failure
-/// detector", SRDS 2004.
+/// Monitors one other node, using Pekko's phi value and the time of the last heartbeat. Pekko instantiates this class
+/// by its name in the configuration. Source: Hayashibara et al., "The phi accrual failure detector", SRDS 2004.
 ///
-/// Before it accuses the other, it doubts itself: silence counts only as far as this process ran
-/// meanwhile. Time that was lost (`PauseDetector`) is taken off, so that a node which wakes from a pause accuses
-/// nobody.
+/// Pauses of this process (see `PauseDetector`) are subtracted from the time since the last heartbeat. This prevents a
+/// node that resumes after a pause from reporting other nodes as unreachable.
 public final class PhiFailureDetector implements FailureDetector, FailureDetectorWithAddress {
     private static final Logger log = LoggerFactory.getLogger(PhiFailureDetector.class);
-    /// Heartbeats are often late while nodes that have just joined are still connecting and starting their sessions.
+    /// How long late heartbeats from a new node are logged at INFO instead of WARN level. Heartbeats are often late
+    /// while a new node is connecting and starting its sessions.
     private static final long SETTLING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final long createdAt = System.nanoTime();
     private final PhiAccrualFailureDetector phi;
     private final PhiFailureDetectors registry;
-    private final long patienceNanos;
+    private final long acceptablePauseNanos;
     private volatile String address = "";
-    private volatile long heardAt;
-    private volatile long lostBefore;
+    private volatile long lastHeartbeatAt;
+    private volatile long pausedNanosAtHeartbeat;
 
-    /// @param config the section of the failure detector, with the registry's id in it
+    /// @param config the failure detector's configuration section, which includes the ID of the registry
     public PhiFailureDetector(Config config, EventStream events) {
-        // without the event stream: late heartbeats are logged here, where it is known how new the node is
+        // The event stream is not passed on. This class logs late heartbeats itself, because the log level depends on
+        // how recently the node joined.
         phi = new PhiAccrualFailureDetector(
                 config.getDouble("threshold"),
                 config.getInt("max-sample-size"),
@@ -41,8 +41,8 @@ public final class PhiFailureDetector implements FailureDetector, FailureDetecto
                 duration(config, "acceptable-heartbeat-pause"),
                 duration(config, "heartbeat-interval"),
                 FailureDetector.defaultClock());
-        registry = PhiFailureDetectors.named(config.getString(PhiFailureDetectors.KEY));
-        patienceNanos = config.getDuration("acceptable-heartbeat-pause").toNanos();
+        registry = PhiFailureDetectors.byId(config.getString(PhiFailureDetectors.KEY));
+        acceptablePauseNanos = config.getDuration("acceptable-heartbeat-pause").toNanos();
     }
 
     private static FiniteDuration duration(Config config, String key) {
@@ -58,7 +58,7 @@ public final class PhiFailureDetector implements FailureDetector, FailureDetecto
 
     @Override
     public boolean isAvailable() {
-        return phi.isAvailable() || unheardNanos() < patienceNanos;
+        return phi.isAvailable() || unresponsiveNanos() < acceptablePauseNanos;
     }
 
     @Override
@@ -68,15 +68,15 @@ public final class PhiFailureDetector implements FailureDetector, FailureDetecto
 
     @Override
     public void heartbeat() {
-        long interval = silenceNanos();
-        if (interval >= patienceNanos / 3 * 2 && phi.isAvailable())
+        long interval = nanosSinceHeartbeat();
+        if (interval >= acceptablePauseNanos / 3 * 2 && phi.isAvailable())
             log.atLevel(System.nanoTime() - createdAt < SETTLING_NANOS ? Level.INFO : Level.WARN)
                     .log(
                             "heartbeat from a node arrived late address={} interval_ms={}",
                             address,
                             TimeUnit.NANOSECONDS.toMillis(interval));
-        lostBefore = registry.lostNanos();
-        heardAt = System.nanoTime();
+        pausedNanosAtHeartbeat = registry.pausedNanos();
+        lastHeartbeatAt = System.nanoTime();
         phi.heartbeat();
     }
 
@@ -88,13 +88,13 @@ public final class PhiFailureDetector implements FailureDetector, FailureDetecto
         return phi.threshold();
     }
 
-    /// since the last heartbeat; 0 before the first
-    long silenceNanos() {
-        return isMonitoring() ? System.nanoTime() - heardAt : 0;
+    /// Returns the time since the last heartbeat, or 0 if none has arrived yet.
+    long nanosSinceHeartbeat() {
+        return isMonitoring() ? System.nanoTime() - lastHeartbeatAt : 0;
     }
 
-    /// The silence, without the time in which this process couldn't have heard anything.
-    long unheardNanos() {
-        return silenceNanos() - (registry.lostNanos() - lostBefore);
+    /// Returns the time since the last heartbeat, excluding the time for which this process was paused.
+    long unresponsiveNanos() {
+        return nanosSinceHeartbeat() - (registry.pausedNanos() - pausedNanosAtHeartbeat);
     }
 }

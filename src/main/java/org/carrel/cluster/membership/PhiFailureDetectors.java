@@ -8,27 +8,31 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
-/// The detectors of one run of membership, readable at any time by any thread. The engine makes detectors
-/// by the name of their class, so they find their registry by its id in the configuration.
+/// A thread-safe registry of the failure detectors of one membership run. Pekko creates the detectors by reflection, so
+/// each detector looks up its registry by an ID in the configuration.
 final class PhiFailureDetectors implements AutoCloseable {
     static final String KEY = "carrel-registry";
-    /// Phi grows without end and can be infinite; beyond this it says nothing more.
-    static final double SHOWN_MOST = 100;
+    /// The maximum phi value that is reported. Phi is unbounded and can be infinite, but higher values add no
+    /// information.
+    static final double MAX_REPORTED_PHI = 100;
 
     private static final Map<String, PhiFailureDetectors> OPEN = new ConcurrentHashMap<>();
 
-    /// @param phi       at most 100
-    /// @param available as the detector decides: over the threshold it may still be this node that was asleep
-    /// @param silence   since the last heartbeat
-    record Row(double phi, double threshold, boolean available, Duration silence) {}
+    /// A snapshot of one failure detector.
+    /// @param phi the phi value, capped at 100
+    /// @param available whether the monitored node counts as reachable. This can be true above the threshold if the
+    ///     local process was paused
+    /// @param sinceHeartbeat the time since the last heartbeat
+    record Snapshot(double phi, double threshold, boolean available, Duration sinceHeartbeat) {}
 
     private final String id = UUID.randomUUID().toString();
-    private final LongSupplier lost;
+    private final LongSupplier pausedNanos;
     private final Map<String, PhiFailureDetector> detectors = new ConcurrentHashMap<>();
 
-    /// @param lost nanoseconds that this process wasn't given, so far; rises only
-    PhiFailureDetectors(LongSupplier lost) {
-        this.lost = lost;
+    /// @param pausedNanos supplies the total time for which this process has been paused, in nanoseconds; never
+    ///     decreases
+    PhiFailureDetectors(LongSupplier pausedNanos) {
+        this.pausedNanos = pausedNanos;
         OPEN.put(id, this);
     }
 
@@ -36,7 +40,7 @@ final class PhiFailureDetectors implements AutoCloseable {
         return id;
     }
 
-    static PhiFailureDetectors named(String id) {
+    static PhiFailureDetectors byId(String id) {
         PhiFailureDetectors registry = OPEN.get(id);
         if (registry == null)
             throw new IllegalStateException("the failure detector registry " + id
@@ -44,40 +48,42 @@ final class PhiFailureDetectors implements AutoCloseable {
         return registry;
     }
 
-    /// @param address as the engine writes it: `pekko://carrel-lab@10.0.0.2:7444`
+    /// Registers the detector for a node.
+    /// @param address the node's address in Pekko's format, such as `pekko://carrel-lab@10.0.0.2:7444`
     void put(String address, PhiFailureDetector detector) {
-        detectors.put(place(address), detector);
+        detectors.put(hostAndPort(address), detector);
     }
 
-    long lostNanos() {
-        return lost.getAsLong();
+    long pausedNanos() {
+        return pausedNanos.getAsLong();
     }
 
-    /// @param address host:port
-    /// @return empty when this node doesn't watch that one: each is watched by nine others
-    Optional<Row> row(String address) {
+    /// Returns a snapshot of the detector for a node.
+    /// @param address the node's address as host:port
+    /// @return empty if this node does not monitor the given node. Each node is monitored by only nine others
+    Optional<Snapshot> snapshot(String address) {
         PhiFailureDetector detector = detectors.get(address);
         if (detector == null || !detector.isMonitoring()) return Optional.empty();
-        return Optional.of(new Row(
-                Math.min(SHOWN_MOST, detector.phi()),
+        return Optional.of(new Snapshot(
+                Math.min(MAX_REPORTED_PHI, detector.phi()),
                 detector.threshold(),
                 detector.isAvailable(),
-                Duration.ofNanos(Math.max(0, detector.silenceNanos()))));
+                Duration.ofNanos(Math.max(0, detector.nanosSinceHeartbeat()))));
     }
 
-    /// For how long nothing was heard of it while this process ran; 0 when it isn't watched.
-    /// @param address host:port
-    long unheardNanos(String address) {
+    /// Returns the time since a node's last heartbeat, excluding local pauses, or 0 if the node is not monitored.
+    /// @param address the node's address as host:port
+    long unresponsiveNanos(String address) {
         PhiFailureDetector detector = detectors.get(address);
-        return detector == null ? 0 : detector.unheardNanos();
+        return detector == null ? 0 : detector.unresponsiveNanos();
     }
 
-    /// Forgets those that are no members any more.
-    void keep(Set<String> addresses) {
+    /// Removes the detectors of nodes that are no longer members.
+    void retainOnly(Set<String> addresses) {
         detectors.keySet().retainAll(addresses);
     }
 
-    private static String place(String address) {
+    private static String hostAndPort(String address) {
         return address.substring(address.lastIndexOf('@') + 1);
     }
 

@@ -7,28 +7,33 @@ import javax.net.ssl.SSLSession;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import scala.Option;
 
-/// Gives the engine TLS whose certificates are somebody else's affair. A connection to a node that was silent
-/// for long is given up for a new one: when the network is back, the old one would wait for TCP to try again, which
-/// it does ever more seldom (a minute after a cut of a minute, two minutes after a long one).
+/// Provides Pekko with TLS engines. Certificate handling is delegated to a `Source`.
+///
+/// A connection to a node that has been unresponsive for a long time is dropped and replaced. Otherwise, recovery from
+/// a network outage would have to wait for TCP's retransmission backoff. That wait is one minute after a one-minute
+/// outage, and two minutes after a long outage.
 public final class TlsEngines implements SSLEngineProvider {
-    /// Where engines come from; each asks the other side for its certificate.
+    /// Creates TLS engines that request the peer's certificate.
     public interface Source {
-        /// @param isStale asked before each write: then the engine must break off
+        /// Creates the engine for one connection.
+        /// @param isStale checked before each write. If it returns true, the engine must abort the connection
         SSLEngine engine(boolean client, String host, int port, BooleanSupplier isStale);
 
-        /// After a handshake, a resumed one too.
+        /// Returns whether the peer is trusted. This is called after every handshake, including session
+        /// resumption.
         boolean isTrusted(SSLSession session);
     }
 
-    /// Longer than it takes to say that a node is out of reach; a new connection has as long to be heard.
-    private static final long SILENT_MOST = TimeUnit.SECONDS.toNanos(10);
+    /// How long a node may be unresponsive before its connection is replaced. This exceeds the time needed to
+    /// declare a node unreachable. A new connection is also kept for at least this long.
+    private static final long STALE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Source source;
-    private final PhiFailureDetectors heard;
+    private final PhiFailureDetectors detectors;
 
-    TlsEngines(Source source, PhiFailureDetectors heard) {
+    TlsEngines(Source source, PhiFailureDetectors detectors) {
         this.source = source;
-        this.heard = heard;
+        this.detectors = detectors;
     }
 
     @Override
@@ -44,7 +49,8 @@ public final class TlsEngines implements SSLEngineProvider {
                 true,
                 host,
                 port,
-                () -> System.nanoTime() - opened >= SILENT_MOST && heard.unheardNanos(peer) >= SILENT_MOST);
+                () -> System.nanoTime() - opened >= STALE_AFTER_NANOS
+                        && detectors.unresponsiveNanos(peer) >= STALE_AFTER_NANOS);
     }
 
     @Override

@@ -7,6 +7,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.auth.identity.UserStatuses;
+import org.carrel.base.http.Header;
+import org.carrel.cluster.transport.PeerCalls;
+import org.carrel.cluster.view.View;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -14,47 +18,44 @@ import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
-import org.carrel.cluster.transport.PeerCalls;
-import org.carrel.base.http.Header;
 import org.carrel.session.access.AccessRequest;
 import org.carrel.session.access.Admission;
-import org.carrel.session.access.Carrier;
-import org.carrel.auth.identity.UserStatuses;
-import org.carrel.cluster.view.View;
+import org.carrel.session.access.SessionRoute;
 
-/// The gate to any session of the cluster: this node's agent decides about its own, for all others the agent that owns
-/// them, through its door.  Who wants to a node that is just being started anew waits for it.
+/// Authorizes access to any session in the cluster. This node's agent decides for local sessions. For other sessions,
+/// the owning node's agent is asked over a peer connection. If that node is restarting, the request waits for it.
 public final class ClusterAdmission implements Admission, AutoCloseable {
-    /// longer than a handshake may take, so that it is known whether anybody was there
-    private static final Duration PATIENCE = Duration.ofSeconds(6);
+    /// The timeout exceeds the handshake timeout, so that a failure shows whether the node could be reached at all.
+    private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
-    private final Admission here;
-    private final Neighbours neighbours;
+    private final Admission local;
+    private final PeerSessionViews neighbours;
     private final PeerCalls calls;
     private final UserStatuses users;
-    private final LeaseReports reports;
+    private final LeaseReporter reports;
 
-    public ClusterAdmission(Admission here, Neighbours neighbours, PeerCalls calls, UserStatuses users) {
-        this.here = here;
+    public ClusterAdmission(Admission local, PeerSessionViews neighbours, PeerCalls calls, UserStatuses users) {
+        this.local = local;
         this.users = users;
         this.neighbours = neighbours;
         this.calls = calls;
-        this.reports = new LeaseReports(calls);
+        this.reports = new LeaseReporter(calls);
     }
 
     @Override
     public Verdict admit(AccessRequest accessRequest) throws InterruptedException {
-        Verdict own = here.admit(accessRequest);
+        Verdict own = local.admit(accessRequest);
         if (!(own instanceof Verdict.Absent)) return own;
-        Optional<SocketAddress> door = neighbours.holding(accessRequest.session());
-        if (door.isEmpty() || isOfFormerAccount(accessRequest)) return own;
-        // whoever waits for the answer of a dead machine waits for seconds, each time
-        if (neighbours.isOutOfReach(accessRequest.session(), door.get()) && !calls.isStarting(door.get()))
+        Optional<SocketAddress> peer = neighbours.peerOf(accessRequest.session());
+        if (peer.isEmpty() || isOfFormerAccount(accessRequest)) return own;
+        // Fail immediately, because every request to a dead node would otherwise wait for several seconds.
+        if (neighbours.isUnreachable(accessRequest.session(), peer.get()) && !calls.isStarting(peer.get()))
             return new Verdict.Unreachable("the session's server is unreachable");
-        return ask(door.get(), accessRequest);
+        return admitRemotely(peer.get(), accessRequest);
     }
 
-    /// The session's node receives only the requester's name, and it may not know yet that the name was given away.
+    /// Returns whether the session belongs to an earlier account with the requester's name. The session's node
+    /// receives only the name, and may not know yet that it was reassigned.
     private boolean isOfFormerAccount(AccessRequest accessRequest) {
         return neighbours
                 .current()
@@ -64,20 +65,23 @@ public final class ClusterAdmission implements Admission, AutoCloseable {
                 .isPresent();
     }
 
-    private Verdict ask(SocketAddress door, AccessRequest accessRequest) throws InterruptedException {
-        Words.Admit words = new Words.Admit(
+    private Verdict admitRemotely(SocketAddress peer, AccessRequest accessRequest) throws InterruptedException {
+        NodeMessages.Admit request = new NodeMessages.Admit(
                 accessRequest.session().value(),
                 accessRequest.by().user().value(),
                 List.copyOf(accessRequest.by().groups()),
                 accessRequest.kind().name().toLowerCase(Locale.ROOT));
         try {
-            Words.Admitted said = isOneOfSeveral(accessRequest.session())
-                    ? NodeCalls.ADMIT.ask(calls, door, words, PATIENCE)
-                    : NodeCalls.ADMIT.askAgain(calls, door, words, PATIENCE);
-            return switch (said.verdict()) {
-                case "open" -> open(door, accessRequest, words, said);
-                case "not-yet" -> new Verdict.NotYet(Wire.session(Wire.must(said.session(), "session")));
-                case "gone" -> new Verdict.Gone(Wire.end(Wire.must(said.end(), "end")));
+            NodeMessages.Admitted response = hasOtherReplica(accessRequest.session())
+                    ? NodeCalls.ADMIT.send(calls, peer, request, TIMEOUT)
+                    : NodeCalls.ADMIT.sendWithRetry(calls, peer, request, TIMEOUT);
+            return switch (response.verdict()) {
+                case "open" -> open(peer, accessRequest, request, response);
+                case "not-yet" ->
+                    new Verdict.NotYet(
+                            NodeMessageCodec.session(NodeMessageCodec.requireField(response.session(), "session")));
+                case "gone" ->
+                    new Verdict.Gone(NodeMessageCodec.end(NodeMessageCodec.requireField(response.end(), "end")));
                 default -> new Verdict.Absent();
             };
         } catch (IOException | IllegalArgumentException unreached) {
@@ -85,36 +89,41 @@ public final class ClusterAdmission implements Admission, AutoCloseable {
         }
     }
 
-    /// Of a service that has a copy elsewhere: whoever asks goes there at once.
-    private boolean isOneOfSeveral(SessionId id) {
+    /// Returns whether the session is a service replica and another node has a ready replica. The caller then fails
+    /// over instead of waiting.
+    private boolean hasOtherReplica(SessionId id) {
         View view = neighbours.current();
-        Optional<Session> copy =
+        Optional<Session> replica =
                 view.session(id).filter(session -> session.owner().is(Role.SERVICE));
-        return copy.isPresent()
+        return replica.isPresent()
                 && view.sessions().values().stream()
                         .anyMatch(other -> other.owner().is(Role.SERVICE)
-                                && other.app().equals(copy.get().app())
+                                && other.app().equals(replica.get().app())
                                 && other.state() instanceof SessionState.Ready
-                                && !other.node().equals(copy.get().node()));
+                                && !other.node().equals(replica.get().node()));
     }
 
-    private Verdict open(SocketAddress door, AccessRequest accessRequest, Words.Admit asked, Words.Admitted said) {
-        List<Header> inject = Wire.must(said.inject(), "inject").stream()
+    private Verdict open(
+            SocketAddress peer,
+            AccessRequest accessRequest,
+            NodeMessages.Admit request,
+            NodeMessages.Admitted response) {
+        List<Header> inject = NodeMessageCodec.requireField(response.inject(), "inject").stream()
                 .map(field -> new Header(field.name(), field.value()))
                 .toList();
         return new Verdict.Open(
-                new Carrier.Far(door, atTheDoor(accessRequest)),
-                Wire.rules(Wire.must(said.rules(), "rules")),
+                new SessionRoute.Remote(peer, prefaceRequest(accessRequest)),
+                NodeMessageCodec.rules(NodeMessageCodec.requireField(response.rules(), "rules")),
                 inject,
-                reports.hold(door, Wire.must(said.lease(), "lease"), asked),
+                reports.hold(peer, NodeMessageCodec.requireField(response.lease(), "lease"), request),
                 Optional.empty(),
-                Optional.ofNullable(said.freshSeconds()).map(Duration::ofSeconds));
+                Optional.ofNullable(response.freshSeconds()).map(Duration::ofSeconds));
     }
 
-    /// A preface names a user and no groups. Where those let somebody into a service, its agent has said so just
-    /// now, and this gateway, which is believed about who its users are, asks on from there in the name of the
-    /// service.
-    private AccessRequest atTheDoor(AccessRequest accessRequest) {
+    /// Returns the request to send in a peer connection's preface. A preface has no groups, but access to a service
+    /// may depend on them. The service's agent has just admitted the user and trusts this gateway, so the gateway
+    /// connects in the service's own name.
+    private AccessRequest prefaceRequest(AccessRequest accessRequest) {
         return neighbours
                 .current()
                 .session(accessRequest.session())

@@ -10,55 +10,57 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
-import org.carrel.cluster.transport.ErrorResponse;
-import org.carrel.cluster.transport.PeerCalls;
+import org.carrel.cluster.Peers;
 import org.carrel.cluster.legacy.LegacyBridge;
 import org.carrel.cluster.legacy.LegacyCall;
-import org.carrel.cluster.Peers;
+import org.carrel.cluster.transport.ErrorResponse;
+import org.carrel.cluster.transport.PeerCalls;
 import org.carrel.cluster.trust.Role;
 
-/// During a rolling upgrade, follows the peers that have no replicated store by the calls that they know.
+/// During a rolling upgrade, polls the peers that do not have the replicated store yet, using the calls of their older
+/// version.
 public final class LegacyReplication implements AutoCloseable {
-    /// longer than the earlier versions hold any request
+    /// The timeout exceeds the longest time for which earlier versions hold a request open.
     private static final Duration TIMEOUT = Duration.ofSeconds(65);
     private static final Duration UNKNOWN_CALL_RETRY = Duration.ofSeconds(10);
 
     private final Peers legacyPeers;
     private final PeerCalls calls;
-    private final List<EachDoor> all = new ArrayList<>();
-    private final List<EachDoor> neededToServe = new ArrayList<>();
+    private final List<PeerPoller> all = new ArrayList<>();
+    private final List<PeerPoller> neededToServe = new ArrayList<>();
 
-    /// @param roles of this node
+    /// @param roles this node's roles
     public LegacyReplication(
-            ScheduledExecutorService lookout,
+            ScheduledExecutorService scheduler,
             Peers legacyPeers,
             PeerCalls calls,
             Supplier<Set<Role>> roles,
-            LegacyBridge bridge, NodeProtocol protocol) {
+            LegacyBridge bridge,
+            NodeProtocol protocol) {
         this.legacyPeers = legacyPeers;
         this.calls = calls;
         for (LegacyCall<?, ?> call : bridge.calls()) {
             if (call.poll().isEmpty()) continue;
             NodeCall<?, ?> row = protocol.find(call.path()).orElseThrow();
-            Peers peers = () -> Collections.disjoint(row.asks(), roles.get()) ? List.of() : legacyPeers.doors();
-            EachDoor followers = new EachDoor(
-                    call.path(), lookout, peers, calls.reachability(), peer -> follow(peer, row, call), _ -> {});
+            Peers peers = () -> Collections.disjoint(row.asks(), roles.get()) ? List.of() : legacyPeers.peerAddresses();
+            PeerPoller followers = new PeerPoller(
+                    call.path(), scheduler, peers, calls.reachability(), peer -> follow(peer, row, call), _ -> {});
             all.add(followers);
             if (call.isNeededToServe()) neededToServe.add(followers);
         }
     }
 
-    /// @param deadline as `System.nanoTime`
+    /// @param deadline a value of `System.nanoTime`
     public void awaitCaughtUp(long deadline) throws InterruptedException {
-        neededToServe.forEach(EachDoor::look);
-        for (EachDoor followers : neededToServe) followers.awaitAsked(deadline);
+        neededToServe.forEach(PeerPoller::refreshPeers);
+        for (PeerPoller followers : neededToServe) followers.awaitFirstPoll(deadline);
     }
 
-    @SuppressWarnings("unchecked") // the row and the call have the same path, and so the same types
-    private <Q, A> EachDoor.Talk follow(SocketAddress peer, NodeCall<?, ?> untyped, LegacyCall<Q, A> call) {
+    @SuppressWarnings("unchecked") // The row and the call have the same path, and therefore the same types.
+    private <Q, A> PeerPoller.Poll follow(SocketAddress peer, NodeCall<?, ?> untyped, LegacyCall<Q, A> call) {
         NodeCall<Q, A> row = (NodeCall<Q, A>) untyped;
         LegacyCall.Poll<Q, A> poll = call.poll().orElseThrow();
-        return new EachDoor.Talk() {
+        return new PeerPoller.Poll() {
             private boolean unknown;
             private boolean hasAsked;
 
@@ -67,8 +69,8 @@ public final class LegacyReplication implements AutoCloseable {
                 if (unknown) Thread.sleep(UNKNOWN_CALL_RETRY);
                 else if (hasAsked) Thread.sleep(poll.pause());
                 hasAsked = true;
-                while (legacyPeers.doors().contains(peer)) {
-                    Optional<A> answer = ask(peer, row, poll.nextQuestion());
+                while (legacyPeers.peerAddresses().contains(peer)) {
+                    Optional<A> answer = ask(peer, row, poll.nextRequest());
                     unknown = answer.isEmpty();
                     if (unknown || !poll.receive(answer.get())) return true;
                 }
@@ -81,7 +83,7 @@ public final class LegacyReplication implements AutoCloseable {
     private <Q, A> Optional<A> ask(SocketAddress peer, NodeCall<Q, A> row, Q question)
             throws IOException, InterruptedException {
         try {
-            return Optional.of(row.ask(calls, peer, question, TIMEOUT));
+            return Optional.of(row.send(calls, peer, question, TIMEOUT));
         } catch (ErrorResponse error) {
             if (error.isUnknownCall()) return Optional.empty();
             throw error;
@@ -90,6 +92,6 @@ public final class LegacyReplication implements AutoCloseable {
 
     @Override
     public void close() {
-        all.forEach(EachDoor::close);
+        all.forEach(PeerPoller::close);
     }
 }

@@ -5,59 +5,63 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Set;
 import org.carrel.base.json.Json;
-import org.carrel.cluster.transport.Calls;
+import org.carrel.cluster.transport.PeerCallRegistry;
 import org.carrel.cluster.transport.PeerCalls;
 import org.carrel.cluster.trust.Peer;
 import org.carrel.cluster.trust.Role;
 
-/// One thing that a node may want of another: a row of `NodeCalls`.
-/// @param path     of the POST
-/// @param asks     who asks has at least one of these roles in its certificate, or is refused
-/// @param answers  who answers has one of these, or isn't believed
-/// @param question its JSON
-/// @param answer   its JSON
-/// @param handler  on the side that is asked
+/// Defines one remote call between nodes. `NodeCalls` lists all of them.
+/// @param path the path of the POST request
+/// @param asks the caller's certificate must have at least one of these roles, or the request is rejected
+/// @param answers the responding node must have at least one of these roles, or the response is rejected
+/// @param requestType the type of the JSON request body
+/// @param answer the type of the JSON response body
+/// @param handler handles the request on the receiving node
 public record NodeCall<Q, A>(
-        String path, Set<Role> asks, Set<Role> answers, Class<Q> question, Class<A> answer, Handler<Q, A> handler) {
-public static final Set<Role> GATEWAYS = Set.of(Role.GATEWAY);
-public static final Set<Role> AGENTS = Set.of(Role.AGENT);
-public static final Set<Role> ANY = Role.ALL;
+        String path, Set<Role> asks, Set<Role> answers, Class<Q> requestType, Class<A> answer, Handler<Q, A> handler) {
+    public static final Set<Role> GATEWAYS = Set.of(Role.GATEWAY);
+    public static final Set<Role> AGENTS = Set.of(Role.AGENT);
+    public static final Set<Role> ANY = Role.ALL;
 
-/// Declares a call that only earlier versions make. The `LegacyCall` with the same path handles it.
-public static <Q, A> NodeCall<Q, A> legacy(String path, Set<Role> callers, Set<Role> responders, Class<Q> request, Class<A> response) {
-return new NodeCall<>(path, callers, responders, request, response, (server, peer, body) -> server.legacy(path, peer, body));
-}
+    /// Declares a call that only earlier versions make. The `LegacyCall` with the same path handles it.
+    public static <Q, A> NodeCall<Q, A> legacy(
+            String path, Set<Role> callers, Set<Role> responders, Class<Q> request, Class<A> response) {
+        return new NodeCall<>(
+                path, callers, responders, request, response, (server, peer, body) -> server.legacy(path, peer, body));
+    }
 
-
-    /// Runs on a virtual thread and may block.
+    /// Handles a request from another node. The handler runs on a virtual thread and may block.
     public interface Handler<Q, A> {
-        /// @throws IllegalArgumentException when the question makes no sense; who asks is told
-        A answer(NodeServer here, Peer peer, Q asked) throws IOException, InterruptedException;
+        /// @throws IllegalArgumentException if the request is invalid; the error is reported to the calling
+        ///     node
+        A answer(NodeServer server, Peer peer, Q request) throws IOException, InterruptedException;
     }
 
-    /// @param patience until the whole answer is there
-    A ask(PeerCalls calls, SocketAddress door, Q asked, Duration patience) throws IOException, InterruptedException {
-        return calls.call(door, path, answers, asked, answer, patience);
-    }
-
-    /// The same, but a node that is just being started anew is waited for.
-    /// @param patience of each try
-    A askAgain(PeerCalls calls, SocketAddress door, Q asked, Duration patience)
+    /// Sends the request and returns the response.
+    /// @param timeout how long to wait for the complete response
+    A send(PeerCalls calls, SocketAddress peerAddress, Q request, Duration timeout)
             throws IOException, InterruptedException {
-        return calls.callAgain(door, path, answers, asked, answer, patience);
+        return calls.call(peerAddress, path, answers, request, answer, timeout);
     }
 
-    /// On the side that is asked.
-    Calls.Call at(NodeServer here) {
-        return new Calls.Call() {
+    /// Sends the request, and retries while the peer is restarting.
+    /// @param timeout the timeout of each attempt
+    A sendWithRetry(PeerCalls calls, SocketAddress peerAddress, Q request, Duration timeout)
+            throws IOException, InterruptedException {
+        return calls.callWithRetry(peerAddress, path, answers, request, answer, timeout);
+    }
+
+    /// Binds this call to the server that handles incoming requests.
+    PeerCallRegistry.Call bindTo(NodeServer server) {
+        return new PeerCallRegistry.Call() {
             @Override
-            public Set<Role> asks() {
+            public Set<Role> allowedRoles() {
                 return asks;
             }
 
             @Override
-            public byte[] answer(Peer peer, byte[] asked) throws IOException, InterruptedException {
-                return Json.bytes(handler.answer(here, peer, Wire.read(asked, question)));
+            public byte[] handle(Peer peer, byte[] request) throws IOException, InterruptedException {
+                return Json.bytes(handler.answer(server, peer, NodeMessageCodec.read(request, requestType)));
             }
         };
     }

@@ -4,74 +4,76 @@ import static org.carrel.cluster.rpc.NodeCall.AGENTS;
 import static org.carrel.cluster.rpc.NodeCall.ANY;
 import static org.carrel.cluster.rpc.NodeCall.GATEWAYS;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.carrel.cluster.legacy.LegacyCredentials;
 import org.carrel.cluster.legacy.LegacyCursor;
 import org.carrel.cluster.legacy.LegacyRevokedNodes;
 import org.carrel.cluster.legacy.LegacyUsers;
 import org.carrel.cluster.rpc.NodeCall.Handler;
-import org.carrel.cluster.rpc.Words.Nothing;
+import org.carrel.cluster.rpc.NodeMessages.Nothing;
 import org.carrel.cluster.trust.Role;
-import org.carrel.feature.backup.service.BackupWords;
-import org.carrel.feature.courses.LegacyCourses;
-import org.carrel.feature.fronts.service.ConnectionWords;
-import org.carrel.feature.homes.legacy.LegacyHomes;
-import org.carrel.feature.homes.service.HomeWords;
-import org.carrel.feature.homes.service.ReplicaWords;
-import org.carrel.feature.notices.LegacyNotice;
-import org.carrel.feature.pools.service.PoolWords;
-import org.carrel.feature.publishing.legacy.LegacyApp;
-import org.carrel.feature.publishing.legacy.LegacyApps;
-import org.carrel.feature.publishing.model.Release;
-import org.carrel.feature.publishing.service.PublishWords;
-import org.carrel.feature.usage.UsageWords;
 import org.carrel.web.api.ClaimInfo;
 
 /// The core's calls between nodes. Features add their own calls to the [NodeProtocol].
 ///
-/// Only gateways may make calls on behalf of a user or an administrator. Agents may make the calls that they need to run
-/// sessions. Sign-outs and tokens affect every user, so they are accepted only from gateways. Any node may report its own
-/// sessions, because a node that has lost the agent role still runs its remaining sessions until they end.
+/// Only gateways may make calls on behalf of a user or an administrator. Agents may make the calls that they need to
+/// run sessions. Sign-outs and tokens affect every user, so they are accepted only from gateways. Any node may report
+/// its own sessions, because a node that has lost the agent role still runs its remaining sessions until they end.
 final class NodeCalls {
     private static final List<NodeCall<?, ?>> ALL = new ArrayList<>();
 
-    // sessions
+    // Sessions
 
-    static final NodeCall<Words.Admit, Words.Admitted> ADMIT =
-            row("/v1/admit", GATEWAYS, ANY, Words.Admit.class, Words.Admitted.class, NodeServer::admit);
-    static final NodeCall<Words.Leases, Words.LeasesOver> LEASES =
-            row("/v1/leases", GATEWAYS, ANY, Words.Leases.class, Words.LeasesOver.class, NodeServer::leases);
-    static final NodeCall<Words.AskSessions, Words.Known> SESSIONS =
-            row("/v1/sessions", GATEWAYS, ANY, Words.AskSessions.class, Words.Known.class, NodeServer::sessions);
-    static final NodeCall<PlaceWords.Call, PlaceWords.Answer> PLACE =
-            row("/v1/place", GATEWAYS, ANY, PlaceWords.Call.class, PlaceWords.Answer.class, NodeServer::place);
-    static final NodeCall<Words.Stop, Words.MaybeSession> STOP =
-            row("/v1/stop", GATEWAYS, ANY, Words.Stop.class, Words.MaybeSession.class, NodeServer::stop);
-    static final NodeCall<Words.Extend, Words.MaybeSession> EXTEND =
-            row("/v1/extend", GATEWAYS, ANY, Words.Extend.class, Words.MaybeSession.class, NodeServer::extend);
-    static final NodeCall<ShareWords.Call, ShareWords.Answer> SHARE =
-            row("/v1/share", GATEWAYS, ANY, ShareWords.Call.class, ShareWords.Answer.class, NodeServer::share);
-    /// never asked for: a machine gets tokens of those alone whose sessions it has
-    static final NodeCall<Words.AccessToken, Nothing> ACCESS_TOKEN =
-            row("/v1/access-token", GATEWAYS, AGENTS, Words.AccessToken.class, Nothing.class, NodeServer::accessToken);
-    static final NodeCall<Words.Log, Words.Lines> LOG =
-            row("/v1/log", GATEWAYS, ANY, Words.Log.class, Words.Lines.class, NodeServer::log);
-    static final NodeCall<RemoteWrittenFiles.ReportsRequest, RemoteWrittenFiles.Reports> WRITTEN_FILES = row(
+    static final NodeCall<NodeMessages.Admit, NodeMessages.Admitted> ADMIT = register(
+            "/v1/admit", GATEWAYS, ANY, NodeMessages.Admit.class, NodeMessages.Admitted.class, NodeServer::admit);
+    static final NodeCall<NodeMessages.Leases, NodeMessages.EndedLeases> LEASES = register(
+            "/v1/leases", GATEWAYS, ANY, NodeMessages.Leases.class, NodeMessages.EndedLeases.class, NodeServer::leases);
+    static final NodeCall<NodeMessages.SessionsRequest, NodeMessages.SessionsResponse> SESSIONS = register(
+            "/v1/sessions",
+            GATEWAYS,
+            ANY,
+            NodeMessages.SessionsRequest.class,
+            NodeMessages.SessionsResponse.class,
+            NodeServer::sessions);
+    static final NodeCall<PlacementMessages.Call, PlacementMessages.Answer> PLACE = register(
+            "/v1/place",
+            GATEWAYS,
+            ANY,
+            PlacementMessages.Call.class,
+            PlacementMessages.Answer.class,
+            NodeServer::place);
+    static final NodeCall<NodeMessages.Stop, NodeMessages.MaybeSession> STOP = register(
+            "/v1/stop", GATEWAYS, ANY, NodeMessages.Stop.class, NodeMessages.MaybeSession.class, NodeServer::stop);
+    static final NodeCall<NodeMessages.Extend, NodeMessages.MaybeSession> EXTEND = register(
+            "/v1/extend",
+            GATEWAYS,
+            ANY,
+            NodeMessages.Extend.class,
+            NodeMessages.MaybeSession.class,
+            NodeServer::extend);
+    static final NodeCall<ShareMessages.Call, ShareMessages.Answer> SHARE = register(
+            "/v1/share", GATEWAYS, ANY, ShareMessages.Call.class, ShareMessages.Answer.class, NodeServer::share);
+    /// Pushes an access token to a session's node. Nodes cannot request tokens, so a node receives tokens only for
+    /// the users whose sessions it runs.
+    static final NodeCall<NodeMessages.AccessToken, Nothing> ACCESS_TOKEN = register(
+            "/v1/access-token",
+            GATEWAYS,
+            AGENTS,
+            NodeMessages.AccessToken.class,
+            Nothing.class,
+            NodeServer::accessToken);
+    static final NodeCall<NodeMessages.Log, NodeMessages.Lines> LOG =
+            register("/v1/log", GATEWAYS, ANY, NodeMessages.Log.class, NodeMessages.Lines.class, NodeServer::log);
+    static final NodeCall<RemoteWrittenFiles.ReportsRequest, RemoteWrittenFiles.Reports> WRITTEN_FILES = register(
             "/v1/written-files",
             GATEWAYS,
             ANY,
             RemoteWrittenFiles.ReportsRequest.class,
             RemoteWrittenFiles.Reports.class,
             NodeServer::writtenFiles);
-    static final NodeCall<RemoteWrittenFiles.PieceRequest, RemoteWrittenFiles.Piece> WRITTEN_PIECE = row(
+    static final NodeCall<RemoteWrittenFiles.PieceRequest, RemoteWrittenFiles.Piece> WRITTEN_PIECE = register(
             "/v1/written-files/piece",
             GATEWAYS,
             ANY,
@@ -79,83 +81,113 @@ final class NodeCalls {
             RemoteWrittenFiles.Piece.class,
             NodeServer::writtenPiece);
 
-    // the machine
+    // Node administration
 
-    static final NodeCall<Words.Drain, Nothing> DRAIN =
-            row("/v1/drain", GATEWAYS, ANY, Words.Drain.class, Nothing.class, NodeServer::drain);
-    static final NodeCall<Nothing, Words.Clock> CLOCK =
-            row("/v1/clock", GATEWAYS, ANY, Nothing.class, Words.Clock.class, NodeServer::clock);
-    static final NodeCall<Words.ChangeMetadata, Words.MetadataNow> METADATA = row(
-            "/v1/metadata", GATEWAYS, ANY, Words.ChangeMetadata.class, Words.MetadataNow.class, NodeServer::metadata);
-    static final NodeCall<Words.AskService, Words.ServiceNow> SERVICE =
-            row("/v1/service", GATEWAYS, ANY, Words.AskService.class, Words.ServiceNow.class, NodeServer::service);
-    static final NodeCall<HistoryWords.Ask, HistoryWords.Found> HISTORY =
-            row("/v1/history", GATEWAYS, ANY, HistoryWords.Ask.class, HistoryWords.Found.class, NodeServer::history);
-    static final NodeCall<AuditWords.Ask, AuditWords.Found> AUDIT =
-            row("/v1/audit", GATEWAYS, ANY, AuditWords.Ask.class, AuditWords.Found.class, NodeServer::audit);
+    static final NodeCall<NodeMessages.Drain, Nothing> DRAIN =
+            register("/v1/drain", GATEWAYS, ANY, NodeMessages.Drain.class, Nothing.class, NodeServer::drain);
+    static final NodeCall<Nothing, NodeMessages.Clock> CLOCK =
+            register("/v1/clock", GATEWAYS, ANY, Nothing.class, NodeMessages.Clock.class, NodeServer::clock);
+    static final NodeCall<NodeMessages.ChangeMetadata, NodeMessages.MetadataResponse> METADATA = register(
+            "/v1/metadata",
+            GATEWAYS,
+            ANY,
+            NodeMessages.ChangeMetadata.class,
+            NodeMessages.MetadataResponse.class,
+            NodeServer::metadata);
+    static final NodeCall<NodeMessages.ServiceRequest, NodeMessages.ServiceResponse> SERVICE = register(
+            "/v1/service",
+            GATEWAYS,
+            ANY,
+            NodeMessages.ServiceRequest.class,
+            NodeMessages.ServiceResponse.class,
+            NodeServer::service);
+    static final NodeCall<HistoryMessages.Query, HistoryMessages.Found> HISTORY = register(
+            "/v1/history",
+            GATEWAYS,
+            ANY,
+            HistoryMessages.Query.class,
+            HistoryMessages.Found.class,
+            NodeServer::history);
+    static final NodeCall<AuditMessages.Query, AuditMessages.Found> AUDIT = register(
+            "/v1/audit", GATEWAYS, ANY, AuditMessages.Query.class, AuditMessages.Found.class, NodeServer::audit);
 
-    // shared state
-    /// each record type decides which of its records an agent may send and receive
-    static final NodeCall<StoreReplication.Request, StoreReplication.Response> STORE = row(
+    // Shared state
+    /// Fetches changes to the replicated store. Each record type decides which of its records an agent may send and
+    /// receive.
+    static final NodeCall<StoreReplication.Request, StoreReplication.Response> STORE = register(
             "/v1/store", ANY, ANY, StoreReplication.Request.class, StoreReplication.Response.class, NodeServer::store);
 
-    // proofs
+    // Credentials
 
-    static final NodeCall<Words.Promise, Words.MaybeText> PROMISE =
-            row("/v1/promise", GATEWAYS, ANY, Words.Promise.class, Words.MaybeText.class, NodeServer::promise);
-    static final NodeCall<Words.Redeem, Words.MaybeText> REDEEM =
-            row("/v1/redeem", GATEWAYS, ANY, Words.Redeem.class, Words.MaybeText.class, NodeServer::redeem);
-    static final NodeCall<LegacyCursor, LegacyCredentials.Response> PROOFS =
-            legacy(LegacyCredentials.PATH, GATEWAYS, GATEWAYS, LegacyCursor.class, LegacyCredentials.Response.class);
+    static final NodeCall<NodeMessages.Promise, NodeMessages.MaybeText> PROMISE = register(
+            "/v1/promise",
+            GATEWAYS,
+            ANY,
+            NodeMessages.Promise.class,
+            NodeMessages.MaybeText.class,
+            NodeServer::promise);
+    static final NodeCall<NodeMessages.Redeem, NodeMessages.MaybeText> REDEEM = register(
+            "/v1/redeem", GATEWAYS, ANY, NodeMessages.Redeem.class, NodeMessages.MaybeText.class, NodeServer::redeem);
+    static final NodeCall<LegacyCursor, LegacyCredentials.Response> LEGACY_CREDENTIALS = registerLegacy(
+            LegacyCredentials.PATH, GATEWAYS, GATEWAYS, LegacyCursor.class, LegacyCredentials.Response.class);
 
-    /// agents need the users' groups; only gateways also receive their secrets
+    /// Fetches the users. Agents receive the users' groups, but only gateways also receive the users' secrets.
     static final NodeCall<LegacyCursor, LegacyUsers.Response> USERS =
-            legacy(LegacyUsers.PATH, ANY, GATEWAYS, LegacyCursor.class, LegacyUsers.Response.class);
+            registerLegacy(LegacyUsers.PATH, ANY, GATEWAYS, LegacyCursor.class, LegacyUsers.Response.class);
 
-    /// whom its own file names: they aren't told, but should be the same
-    static final NodeCall<Words.AskFileUsers, Words.FileUsersNow> FILE_USERS = row(
+    /// Fetches the users in another gateway's users file. These files are not replicated, but they should be
+    /// identical.
+    static final NodeCall<NodeMessages.FileUsersRequest, NodeMessages.FileUsersResponse> FILE_USERS = register(
             "/v1/users/in-file",
             GATEWAYS,
             GATEWAYS,
-            Words.AskFileUsers.class,
-            Words.FileUsersNow.class,
+            NodeMessages.FileUsersRequest.class,
+            NodeMessages.FileUsersResponse.class,
             NodeServer::fileUsers);
 
-    /// as which account of its machine somebody would work
-    static final NodeCall<Words.AskAccount, Words.AccountNow> ACCOUNT = row(
-            "/v1/users/account", GATEWAYS, ANY, Words.AskAccount.class, Words.AccountNow.class, NodeServer::account);
+    /// Looks up the system account that would run a user's sessions on the responding node.
+    static final NodeCall<NodeMessages.AccountRequest, NodeMessages.AccountResponse> ACCOUNT = register(
+            "/v1/users/account",
+            GATEWAYS,
+            ANY,
+            NodeMessages.AccountRequest.class,
+            NodeMessages.AccountResponse.class,
+            NodeServer::account);
 
+    // Cluster membership
 
-
-
-
-
-
-
-
-
-    // the cluster itself
-
-    static final NodeCall<LegacyRevokedNodes.Request, LegacyRevokedNodes.Response> SHUT_OUT = legacy(
+    static final NodeCall<LegacyRevokedNodes.Request, LegacyRevokedNodes.Response> REVOKED_NODES = registerLegacy(
             LegacyRevokedNodes.PATH, ANY, ANY, LegacyRevokedNodes.Request.class, LegacyRevokedNodes.Response.class);
-    /// what a node is in the cluster
+    /// Exchanges the membership information of two nodes.
     static final NodeCall<ClaimInfo, ClaimInfo> CLAIM =
-            row("/v1/claim", ANY, ANY, ClaimInfo.class, ClaimInfo.class, NodeServer::claim);
-    /// by nodes that can sign
-    static final NodeCall<Words.Renew, Words.Renewed> RENEW =
-            row("/v1/renew", ANY, ANY, Words.Renew.class, Words.Renewed.class, NodeServer::renew);
+            register("/v1/claim", ANY, ANY, ClaimInfo.class, ClaimInfo.class, NodeServer::claim);
+    /// Renews the caller's certificate. Only nodes that can sign certificates accept this call.
+    static final NodeCall<NodeMessages.Renew, NodeMessages.Renewed> RENEW =
+            register("/v1/renew", ANY, ANY, NodeMessages.Renew.class, NodeMessages.Renewed.class, NodeServer::renew);
 
     private NodeCalls() {}
 
-private static <Q, A> NodeCall<Q, A> row(String path, Set<Role> callers, Set<Role> responders, Class<Q> request, Class<A> response, Handler<Q, A> handler) {
-return listed(new NodeCall<>(path, callers, responders, request, response, handler));
-}
+    private static <Q, A> NodeCall<Q, A> register(
+            String path,
+            Set<Role> callers,
+            Set<Role> responders,
+            Class<Q> request,
+            Class<A> response,
+            Handler<Q, A> handler) {
+        return listed(new NodeCall<>(path, callers, responders, request, response, handler));
+    }
 
-private static <Q, A> NodeCall<Q, A> legacy(String path, Set<Role> callers, Set<Role> responders, Class<Q> request, Class<A> response) {
-return listed(NodeCall.legacy(path, callers, responders, request, response));
-}
+    private static <Q, A> NodeCall<Q, A> registerLegacy(
+            String path, Set<Role> callers, Set<Role> responders, Class<Q> request, Class<A> response) {
+        return listed(NodeCall.legacy(path, callers, responders, request, response));
+    }
 
-private static <Q, A> NodeCall<Q, A> listed(NodeCall<Q, A> call) { ALL.add(call); return call; }
+    private static <Q, A> NodeCall<Q, A> listed(NodeCall<Q, A> call) {
+        ALL.add(call);
+        return call;
+    }
 
-static List<NodeCall<?, ?>> all() { return List.copyOf(ALL); }
+    static List<NodeCall<?, ?>> all() {
+        return List.copyOf(ALL);
+    }
 }

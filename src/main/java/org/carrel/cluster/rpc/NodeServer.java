@@ -1,6 +1,5 @@
 package org.carrel.cluster.rpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;
@@ -14,17 +13,17 @@ import org.carrel.cluster.Node;
 import org.carrel.cluster.Probes;
 import org.carrel.cluster.legacy.LegacyBridge;
 import org.carrel.cluster.legacy.LegacyCall;
-import org.carrel.cluster.rpc.Words.Admitted;
-import org.carrel.cluster.rpc.Words.MaybeText;
-import org.carrel.cluster.rpc.Words.Nothing;
+import org.carrel.cluster.rpc.NodeMessages.Admitted;
+import org.carrel.cluster.rpc.NodeMessages.MaybeText;
+import org.carrel.cluster.rpc.NodeMessages.Nothing;
 import org.carrel.cluster.store.Batch;
 import org.carrel.cluster.store.Change;
 import org.carrel.cluster.store.ReplicatedStore;
-import org.carrel.cluster.transport.Calls;
-import org.carrel.cluster.trust.Issuer;
+import org.carrel.cluster.transport.PeerCallRegistry;
+import org.carrel.cluster.trust.ClusterTrust;
+import org.carrel.cluster.trust.NodeCertificateIssuer;
 import org.carrel.cluster.trust.Peer;
 import org.carrel.cluster.trust.Role;
-import org.carrel.cluster.trust.Trust;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.ClockReading;
@@ -35,15 +34,6 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.backup.service.BackupWords;
-import org.carrel.feature.fronts.service.ConnectionWords;
-import org.carrel.feature.homes.service.HomeDesk;
-import org.carrel.feature.homes.service.HomeWords;
-import org.carrel.feature.homes.service.ReplicaDesk;
-import org.carrel.feature.homes.service.ReplicaWords;
-import org.carrel.feature.pools.service.PoolWords;
-import org.carrel.feature.publishing.service.PublishDesk;
-import org.carrel.feature.usage.UsageWords;
 import org.carrel.session.access.AccessRequest;
 import org.carrel.session.access.AccessRequest.Traffic;
 import org.carrel.session.access.Admission;
@@ -53,161 +43,172 @@ import org.carrel.web.api.ClaimInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Answers the calls of other nodes, each as its row in `NodeCalls` says. Those that ask for a user are gateways by
-/// their certificates: they are believed about who their users are, and about nothing else.
-public final class NodeServer implements Calls, AutoCloseable {
+/// Handles the calls from other nodes that `NodeCalls` defines. A node that calls on behalf of a user must have the
+/// gateway role in its certificate. A gateway is trusted to identify its users, but for nothing else.
+public final class NodeServer implements PeerCallRegistry, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeServer.class);
-    private static final int GROUPS_MOST = 64;
-    private static final int LOG_MOST = 10_000;
+    private static final int MAX_GROUPS = 64;
+    private static final int MAX_LOG_LINES = 10_000;
 
     private final Parts parts;
     private final Node node;
-    private final SessionNews news;
+    private final SessionUpdates sessionUpdates;
     private final RemoteLeases leases = new RemoteLeases();
-    private volatile Probes.Answerer claims = asker -> {
+    private volatile Probes.Responder probeHandler = caller -> {
         throw new IllegalArgumentException("this node is not a cluster member yet");
     };
 
-    /// @param views, admission and codes of this node, not of the cluster: no node leads on to a third
+    /// The dependencies of the server. The views, admission and codes cover only this node, not the cluster,
+    /// because a node never forwards a call to a third node.
     public record Parts(
-            Trust trust,
+            ClusterTrust trust,
             NodeName name,
             Node node,
             Views views,
             Admission admission,
             ReplicatedStore store,
             LegacyBridge legacy,
-            HandOverCodes codes, NodeProtocol protocol) {}
+            HandOverCodes codes,
+            NodeProtocol protocol) {}
 
     public NodeServer(Parts parts) {
         this.parts = parts;
         this.node = parts.node();
-        this.news = new SessionNews(parts.views());
+        this.sessionUpdates = new SessionUpdates(parts.views());
     }
 
-    /// Until then a question for this node's place in the cluster is turned away.
-    public void claimsBy(Probes.Answerer answerer) {
-        claims = answerer;
+    /// Sets the handler for membership probes. Probes are rejected until the handler is set.
+    public void setProbeHandler(Probes.Responder answerer) {
+        probeHandler = answerer;
     }
 
     @Override
     public Optional<Call> find(String path) {
-        return parts.protocol().find(path).map(call -> call.at(this));
+        return parts.protocol().find(path).map(call -> call.bindTo(this));
     }
 
-    PlaceWords.Answer place(Peer peer, PlaceWords.Call asked) throws IOException, InterruptedException {
-        return PlaceWords.words(node.place(asked.call()));
+    PlacementMessages.Answer place(Peer peer, PlacementMessages.Call request) throws IOException, InterruptedException {
+        return PlacementMessages.toJson(node.place(request.call()));
     }
 
-    Words.MaybeSession stop(Peer peer, Words.Stop asked) throws IOException, InterruptedException {
-        return Words.MaybeSession.of(node.stop(new SessionId(asked.session()), Wire.end(asked.because())));
+    NodeMessages.MaybeSession stop(Peer peer, NodeMessages.Stop request) throws IOException, InterruptedException {
+        return NodeMessages.MaybeSession.of(
+                node.stop(new SessionId(request.session()), NodeMessageCodec.end(request.because())));
     }
 
-    Words.MaybeSession extend(Peer peer, Words.Extend asked) throws IOException, InterruptedException {
-        return Words.MaybeSession.of(node.extend(new SessionId(asked.session()), Owner.parse(asked.by())));
+    NodeMessages.MaybeSession extend(Peer peer, NodeMessages.Extend request) throws IOException, InterruptedException {
+        return NodeMessages.MaybeSession.of(node.extend(new SessionId(request.session()), Owner.parse(request.by())));
     }
 
-    ShareWords.Answer share(Peer peer, ShareWords.Call asked) throws IOException, InterruptedException {
-        return ShareWords.Answer.of(node.share(new SessionId(asked.session()), new UserId(asked.by()), asked.change()));
+    ShareMessages.Answer share(Peer peer, ShareMessages.Call request) throws IOException, InterruptedException {
+        return ShareMessages.Answer.of(
+                node.share(new SessionId(request.session()), new UserId(request.by()), request.change()));
     }
 
-    Nothing accessToken(Peer peer, Words.AccessToken asked) throws IOException, InterruptedException {
-        node.accessToken(new SessionId(asked.session()), asked.token());
+    Nothing accessToken(Peer peer, NodeMessages.AccessToken request) throws IOException, InterruptedException {
+        node.accessToken(new SessionId(request.session()), request.token());
         return new Nothing();
     }
 
-    Words.Lines log(Peer peer, Words.Log asked) throws IOException, InterruptedException {
-        return new Words.Lines(node.log(new SessionId(asked.session()), Math.clamp(asked.lines(), 0, LOG_MOST)));
+    NodeMessages.Lines log(Peer peer, NodeMessages.Log request) throws IOException, InterruptedException {
+        return new NodeMessages.Lines(
+                node.log(new SessionId(request.session()), Math.clamp(request.lines(), 0, MAX_LOG_LINES)));
     }
 
-    RemoteWrittenFiles.Reports writtenFiles(Peer peer, RemoteWrittenFiles.ReportsRequest asked)
+    RemoteWrittenFiles.Reports writtenFiles(Peer peer, RemoteWrittenFiles.ReportsRequest request)
             throws IOException, InterruptedException {
-        return new RemoteWrittenFiles.Reports(node.writtenFiles().reports(asked.app(), asked.before()));
+        return new RemoteWrittenFiles.Reports(node.writtenFiles().reports(request.app(), request.before()));
     }
 
-    RemoteWrittenFiles.Piece writtenPiece(Peer peer, RemoteWrittenFiles.PieceRequest asked)
+    RemoteWrittenFiles.Piece writtenPiece(Peer peer, RemoteWrittenFiles.PieceRequest request)
             throws IOException, InterruptedException {
         return new RemoteWrittenFiles.Piece(
-                node.writtenFiles().piece(asked.app(), new SessionId(asked.session()), asked.offset()));
+                node.writtenFiles().piece(request.app(), new SessionId(request.session()), request.offset()));
     }
 
-    Nothing drain(Peer peer, Words.Drain asked) throws IOException, InterruptedException {
-        node.drain(asked.on());
+    Nothing drain(Peer peer, NodeMessages.Drain request) throws IOException, InterruptedException {
+        node.drain(request.on());
         return new Nothing();
     }
 
-    Words.MetadataNow metadata(Peer peer, Words.ChangeMetadata asked) throws IOException, InterruptedException {
-        return Words.MetadataNow.after(asked.change(), node);
+    NodeMessages.MetadataResponse metadata(Peer peer, NodeMessages.ChangeMetadata request)
+            throws IOException, InterruptedException {
+        return NodeMessages.MetadataResponse.after(request.change(), node);
     }
 
-    Words.ServiceNow service(Peer peer, Words.AskService asked) throws IOException, InterruptedException {
-        return Words.ServiceNow.of(node.service(new AppId(asked.app()), asked.from()));
+    NodeMessages.ServiceResponse service(Peer peer, NodeMessages.ServiceRequest request)
+            throws IOException, InterruptedException {
+        return NodeMessages.ServiceResponse.of(node.service(new AppId(request.app()), request.from()));
     }
 
-    Words.FileUsersNow fileUsers(Peer peer, Words.AskFileUsers asked) throws IOException, InterruptedException {
-        FileUsers now = node.fileUsers(asked.digest());
-        return new Words.FileUsersNow(now.digest(), now.users());
+    NodeMessages.FileUsersResponse fileUsers(Peer peer, NodeMessages.FileUsersRequest request)
+            throws IOException, InterruptedException {
+        FileUsers now = node.fileUsers(request.digest());
+        return new NodeMessages.FileUsersResponse(now.digest(), now.users());
     }
 
-    Words.Clock clock(Peer peer, Words.Nothing asked) throws IOException, InterruptedException {
+    NodeMessages.Clock clock(Peer peer, NodeMessages.Nothing request) throws IOException, InterruptedException {
         ClockReading now = node.clock();
-        return new Words.Clock(now.system(), now.internal());
+        return new NodeMessages.Clock(now.system(), now.internal());
     }
 
-    Words.AccountNow account(Peer peer, Words.AskAccount asked) throws IOException, InterruptedException {
-        return new Words.AccountNow(node.account(new UserId(asked.user())));
+    NodeMessages.AccountResponse account(Peer peer, NodeMessages.AccountRequest request)
+            throws IOException, InterruptedException {
+        return new NodeMessages.AccountResponse(node.account(new UserId(request.user())));
     }
 
-    HistoryWords.Found history(Peer peer, HistoryWords.Ask asked) throws IOException, InterruptedException {
-        return HistoryWords.Found.of(node.history(asked.query()));
+    HistoryMessages.Found history(Peer peer, HistoryMessages.Query request) throws IOException, InterruptedException {
+        return HistoryMessages.Found.of(node.history(request.query()));
     }
 
-    AuditWords.Found audit(Peer peer, AuditWords.Ask asked) throws IOException, InterruptedException {
-        return AuditWords.Found.of(node.audit(asked.query()));
+    AuditMessages.Found audit(Peer peer, AuditMessages.Query request) throws IOException, InterruptedException {
+        return AuditMessages.Found.of(node.audit(request.query()));
     }
 
-    Admitted admit(Peer peer, Words.Admit asked) throws InterruptedException {
-        if (asked.groups().size() > GROUPS_MOST)
+    Admitted admit(Peer peer, NodeMessages.Admit request) throws InterruptedException {
+        if (request.groups().size() > MAX_GROUPS)
             throw new IllegalArgumentException("the request lists too many groups");
-        Principal by = new Principal(Owner.parse(asked.user()), Set.copyOf(asked.groups()), Set.of(Scope.USE));
-        Traffic kind = Traffic.valueOf(asked.kind().toUpperCase(Locale.ROOT));
-        return switch (parts.admission().admit(new AccessRequest(new SessionId(asked.session()), by, kind))) {
+        Principal by = new Principal(Owner.parse(request.user()), Set.copyOf(request.groups()), Set.of(Scope.USE));
+        Traffic kind = Traffic.valueOf(request.kind().toUpperCase(Locale.ROOT));
+        return switch (parts.admission().admit(new AccessRequest(new SessionId(request.session()), by, kind))) {
             case Verdict.Open open ->
                 new Admitted(
                         "open",
-                        leases.hold(peer.node(), open.lease()),
-                        Wire.words(open.rules()),
+                        leases.register(peer.node(), open.lease()),
+                        NodeMessageCodec.toJson(open.rules()),
                         open.inject().stream()
-                                .map(header -> new Words.Field(header.name(), header.value()))
+                                .map(header -> new NodeMessages.Field(header.name(), header.value()))
                                 .toList(),
-                        open.fresh()
+                        open.validFor()
                                 .map(fresh -> Math.toIntExact(fresh.toSeconds()))
                                 .orElse(null),
                         null,
                         null);
-            case Verdict.NotYet(var session) -> Admitted.not("not-yet", Wire.words(session), null);
-            case Verdict.Gone(var end) -> Admitted.not("gone", null, Wire.words(end));
-            // no agent has rented machines
-            case Verdict.Absent _, Verdict.Booting _ -> Admitted.not("absent", null, null);
-            case Verdict.Unreachable elsewhere -> Admitted.not("absent", null, null);
+            case Verdict.NotYet(var session) -> Admitted.denied("not-yet", NodeMessageCodec.toJson(session), null);
+            case Verdict.Gone(var end) -> Admitted.denied("gone", null, NodeMessageCodec.toJson(end));
+            // An agent has no cloud machines, so it never reports that a machine is booting.
+            case Verdict.Absent _, Verdict.Booting _ -> Admitted.denied("absent", null, null);
+            case Verdict.Unreachable elsewhere -> Admitted.denied("absent", null, null);
         };
     }
 
-    Words.LeasesOver leases(Peer peer, Words.Leases asked) {
-        return leases.report(peer.node(), asked.leases());
+    NodeMessages.EndedLeases leases(Peer peer, NodeMessages.Leases request) {
+        return leases.report(peer.node(), request.leases());
     }
 
-    Words.Known sessions(Peer peer, Words.AskSessions asked) throws InterruptedException {
-        SessionNews.Since since = news.after(asked.after(), patience(asked.waitMillis(), Words.NEWS_PATIENCE));
-        return new Words.Known(
+    NodeMessages.SessionsResponse sessions(Peer peer, NodeMessages.SessionsRequest request)
+            throws InterruptedException {
+        SessionUpdates.Update since = sessionUpdates.awaitChanges(
+                request.after(), clampTimeout(request.waitMillis(), NodeMessages.LONG_POLL_TIMEOUT));
+        return new NodeMessages.SessionsResponse(
                 id(),
                 parts.name().value(),
-                since.mark(),
-                since.whole(),
-                since.changed().stream().map(Wire::words).toList(),
-                since.gone().stream().map(SessionId::value).toList(),
-                Boolean.TRUE.equals(asked.samples())
-                        ? RemoteSamples.words(parts.views().current().samples())
+                since.cursor(),
+                since.isFullList(),
+                since.changed().stream().map(NodeMessageCodec::toJson).toList(),
+                since.removed().stream().map(SessionId::value).toList(),
+                Boolean.TRUE.equals(request.samples())
+                        ? RemoteSamples.toJson(parts.views().current().samples())
                         : null);
     }
 
@@ -215,75 +216,77 @@ public final class NodeServer implements Calls, AutoCloseable {
         return parts.trust().node().value();
     }
 
-    private static Duration patience(long askedMillis, Duration most) {
-        return Duration.ofMillis(Math.clamp(askedMillis, 0, most.toMillis()));
+    private static Duration clampTimeout(long requestedMillis, Duration max) {
+        return Duration.ofMillis(Math.clamp(requestedMillis, 0, max.toMillis()));
     }
 
-    StoreReplication.Response store(Peer peer, StoreReplication.Request asked) throws InterruptedException {
+    StoreReplication.Response store(Peer peer, StoreReplication.Request request) throws InterruptedException {
         Batch<Change> batch = parts.store()
                 .changesFor(
                         peer.node(),
                         peer.roles().contains(Role.GATEWAY),
-                        asked.after(),
-                        patience(asked.waitMillis(), StoreReplication.MAX_WAIT));
+                        request.after(),
+                        clampTimeout(request.waitMillis(), StoreReplication.MAX_WAIT));
         return new StoreReplication.Response(id(), batch.next(), batch.changes());
     }
 
-    @SuppressWarnings("unchecked") // the row and the call have the same path, and so the same types
-    <Q, A> A legacy(String path, Peer peer, Q asked) throws IOException, InterruptedException {
+    @SuppressWarnings("unchecked") // Calls with the same path have the same types.
+    <Q, A> A legacy(String path, Peer peer, Q request) throws IOException, InterruptedException {
         LegacyCall<Q, A> call = (LegacyCall<Q, A>) parts.legacy()
                 .call(path)
                 .orElseThrow(() -> new IllegalArgumentException("this node does not support the call " + path));
-        return call.answer(
+        return call.handle(
                 new LegacyCall.Caller(
                         peer.node(),
                         peer.roles().contains(Role.GATEWAY),
                         parts.trust().node()),
-                asked);
+                request);
     }
 
     /// Returns this node's implementation of a feature's interface, for the feature's call handlers.
-public <T> T api(Class<T> type) throws IOException { return node.api(type); }
-
-    MaybeText promise(Peer peer, Words.Promise asked) throws IOException, InterruptedException {
-        SessionId session = new SessionId(asked.session());
-        if (parts.views().current().session(session).isEmpty()) return new MaybeText(null);
-        return maybe(parts.codes().promise(session, asked.challenge(), asked.sealed()));
+    public <T> T api(Class<T> type) throws IOException {
+        return node.api(type);
     }
 
-    MaybeText redeem(Peer peer, Words.Redeem asked) throws IOException, InterruptedException {
-        return maybe(parts.codes().redeem(new SessionId(asked.session()), asked.code(), asked.challenge()));
+    MaybeText promise(Peer peer, NodeMessages.Promise request) throws IOException, InterruptedException {
+        SessionId session = new SessionId(request.session());
+        if (parts.views().current().session(session).isEmpty()) return new MaybeText(null);
+        return maybe(parts.codes().issue(session, request.challenge(), request.sealed()));
+    }
+
+    MaybeText redeem(Peer peer, NodeMessages.Redeem request) throws IOException, InterruptedException {
+        return maybe(parts.codes().redeem(new SessionId(request.session()), request.code(), request.challenge()));
     }
 
     private static MaybeText maybe(Optional<String> text) {
         return new MaybeText(text.orElse(null));
     }
 
-    /// A node speaks for itself only.
-    ClaimInfo claim(Peer peer, ClaimInfo said) {
-        MembershipClaim asker = said.claim();
-        if (!asker.node().equals(peer.node()))
+    /// Responds to a membership probe. The caller may send only its own membership information.
+    ClaimInfo claim(Peer peer, ClaimInfo request) {
+        MembershipClaim caller = request.claim();
+        if (!caller.node().equals(peer.node()))
             throw new IllegalArgumentException(
                     "the calling node sent membership information that belongs to a different node");
-        return ClaimInfo.of(claims.answer(asker));
+        return ClaimInfo.of(probeHandler.answer(caller));
     }
 
-    /// Only for itself: whose certificate it becomes is who asks.
-    Words.Renewed renew(Peer peer, Words.Renew asked) throws IOException {
-        Issuer signs = parts.trust()
+    /// Renews the certificate of the calling node. A node cannot request a certificate for another node.
+    NodeMessages.Renewed renew(Peer peer, NodeMessages.Renew request) throws IOException {
+        NodeCertificateIssuer issuer = parts.trust()
                 .issuer()
                 .orElseThrow(() -> new IllegalArgumentException(
                         "this node cannot sign certificates because it does not have the cluster's private key"));
-        Set<Role> roles = asked.roles() == null ? peer.roles() : roles(asked.roles());
-        byte[] signed = signs.renew(peer, roles, Base64.getDecoder().decode(asked.request()));
-        log.info("renewed a node's certificate peer={} roles=\"{}\"", peer.node(), Role.words(roles));
-        return new Words.Renewed(Base64.getEncoder().encodeToString(signed));
+        Set<Role> roles = request.roles() == null ? peer.roles() : roles(request.roles());
+        byte[] signed = issuer.renew(peer, roles, Base64.getDecoder().decode(request.request()));
+        log.info("renewed a node's certificate peer={} roles=\"{}\"", peer.node(), Role.describe(roles));
+        return new NodeMessages.Renewed(Base64.getEncoder().encodeToString(signed));
     }
 
-    private static Set<Role> roles(List<String> words) {
+    private static Set<Role> roles(List<String> roleNames) {
         Set<Role> roles = EnumSet.noneOf(Role.class);
-        for (String word : words)
-            roles.add(Role.of(word).orElseThrow(() -> new IllegalArgumentException("unknown node role")));
+        for (String roleName : roleNames)
+            roles.add(Role.of(roleName).orElseThrow(() -> new IllegalArgumentException("unknown node role")));
         return roles;
     }
 

@@ -7,38 +7,40 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.carrel.cluster.rpc.NodeMessages.LeaseUse;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.session.access.Lease;
-import org.carrel.cluster.rpc.Words.LeaseUse;
 
-/// The leases that other nodes' gateways hold of this node's sessions. What a gateway reports counts here as if it were
-/// this node's own; a lease that nobody reports for a minute ends, since its gateway is gone.
+/// Tracks the leases that other gateways hold on this node's sessions. Activity that a gateway reports counts like
+/// local activity. A lease expires if it is not reported for one minute, because its gateway is then assumed to be
+/// down.
 final class RemoteLeases implements AutoCloseable {
-    static final long LIFE_NANOS = TimeUnit.SECONDS.toNanos(60);
-    /// of all gateways together
-    static final int MOST = 100_000;
+    static final long LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(60);
+    /// The maximum total number of leases across all gateways.
+    static final int MAX_LEASES = 100_000;
 
-    private final Map<String, Held> held = new ConcurrentHashMap<>();
+    private final Map<String, HeldLease> leases = new ConcurrentHashMap<>();
     private final SecureRandom random = new SecureRandom();
-    private volatile long swept = System.nanoTime();
+    private volatile long lastSweepNanos = System.nanoTime();
 
-    private static final class Held {
+    private static final class HeldLease {
         final NodeId gateway;
         final Lease lease;
         int connections;
-        long reported = System.nanoTime();
+        long lastReportNanos = System.nanoTime();
 
-        Held(NodeId gateway, Lease lease) {
+        HeldLease(NodeId gateway, Lease lease) {
             this.gateway = gateway;
             this.lease = lease;
         }
     }
 
-    /// @return the name it is reported by
-    /// @throws IllegalArgumentException when there are too many; the lease is closed then
-    String hold(NodeId gateway, Lease lease) {
-        sweep();
-        if (held.size() >= MOST) {
+    /// Registers a lease for a gateway.
+    /// @return the ID that the gateway uses to report the lease
+    /// @throws IllegalArgumentException if there are too many leases, in which case the given lease is closed
+    String register(NodeId gateway, Lease lease) {
+        removeExpired();
+        if (leases.size() >= MAX_LEASES) {
             lease.close();
             throw new IllegalArgumentException(
                     "other gateways have too many open connections to the sessions on this node");
@@ -46,51 +48,51 @@ final class RemoteLeases implements AutoCloseable {
         byte[] bytes = new byte[12];
         random.nextBytes(bytes);
         String name = HexFormat.of().formatHex(bytes);
-        held.put(name, new Held(gateway, lease));
+        leases.put(name, new HeldLease(gateway, lease));
         return name;
     }
 
-    Words.LeasesOver report(NodeId gateway, List<LeaseUse> uses) {
-        sweep();
+    NodeMessages.EndedLeases report(NodeId gateway, List<LeaseUse> uses) {
+        removeExpired();
         List<String> over = new ArrayList<>();
         List<String> unknown = new ArrayList<>();
         for (LeaseUse use : uses) {
-            Held known = held.get(use.lease());
+            HeldLease known = leases.get(use.lease());
             if (known == null || !known.gateway.equals(gateway)) {
                 over.add(use.lease());
                 unknown.add(use.lease());
                 continue;
             }
             synchronized (known) {
-                known.reported = System.nanoTime();
-                if (use.input()) known.lease.sawInput(1);
+                known.lastReportNanos = System.nanoTime();
+                if (use.input()) known.lease.recordInput(1);
                 int now = Math.max(0, use.connections());
                 if (now != known.connections) known.lease.connections(now - known.connections);
                 known.connections = now;
             }
             boolean ended = use.closed() || !known.lease.stillAllowed();
-            if (ended && held.remove(use.lease(), known)) known.lease.close();
+            if (ended && leases.remove(use.lease(), known)) known.lease.close();
             if (ended && !use.closed()) over.add(use.lease());
         }
-        return new Words.LeasesOver(over, unknown);
+        return new NodeMessages.EndedLeases(over, unknown);
     }
 
     int size() {
-        return held.size();
+        return leases.size();
     }
 
-    private void sweep() {
+    private void removeExpired() {
         long now = System.nanoTime();
-        if (now - swept < TimeUnit.SECONDS.toNanos(5)) return;
-        swept = now;
-        held.forEach((name, known) -> {
-            if (now - known.reported > LIFE_NANOS && held.remove(name, known)) known.lease.close();
+        if (now - lastSweepNanos < TimeUnit.SECONDS.toNanos(5)) return;
+        lastSweepNanos = now;
+        leases.forEach((name, known) -> {
+            if (now - known.lastReportNanos > LIFETIME_NANOS && leases.remove(name, known)) known.lease.close();
         });
     }
 
     @Override
     public void close() {
-        held.values().forEach(known -> known.lease.close());
-        held.clear();
+        leases.values().forEach(known -> known.lease.close());
+        leases.clear();
     }
 }

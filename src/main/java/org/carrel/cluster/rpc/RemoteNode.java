@@ -3,7 +3,6 @@ package org.carrel.cluster.rpc;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -26,79 +25,64 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.backup.service.BackupDesk;
-import org.carrel.feature.backup.service.RemoteBackup;
-import org.carrel.feature.fronts.service.ConnectionWords;
-import org.carrel.feature.homes.service.HomeDesk;
-import org.carrel.feature.homes.service.RemoteHomes;
-import org.carrel.feature.homes.service.RemoteReplicas;
-import org.carrel.feature.homes.service.ReplicaDesk;
-import org.carrel.feature.pools.service.Pools;
-import org.carrel.feature.pools.service.RemotePools;
-import org.carrel.feature.publishing.service.PublishDesk;
-import org.carrel.feature.publishing.service.RemotePublishing;
-import org.carrel.feature.usage.UsageWords;
-import org.carrel.feature.usage.api.Tally;
-import org.carrel.feature.usage.api.UsageQuery;
-import org.carrel.feature.usage.model.MachineFacts;
-import org.carrel.feature.usage.model.MachinePeriods.Ran;
 import org.carrel.session.ServiceStatus;
 import org.carrel.session.WrittenFiles;
-import org.carrel.session.agent.Connections;
 import org.carrel.session.sharing.SharingAnswer;
 
-/// Another machine, asked through its door.
+/// A client that calls another node through its peer port.
 public final class RemoteNode implements Node {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
-    /// Longer than any placement waits for one; it asks again.
-    private static final Duration PLACE_PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    /// The timeout of a placement call. It is longer than placement waits for a response before retrying.
+    private static final Duration PLACEMENT_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration USERS_FILE_TIMEOUT = Duration.ofSeconds(15);
-private static final Duration LEDGER_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration LEDGER_TIMEOUT = Duration.ofSeconds(10);
 
     private final NodeProtocol protocol;
-private final PeerCalls calls;
-    private final Neighbours neighbours;
-    private final SocketAddress door;
+    private final PeerCalls calls;
+    private final PeerSessionViews neighbours;
+    private final SocketAddress peerAddress;
 
-    /// @param neighbours told of sessions that are heard of on the way
-    public RemoteNode(NodeProtocol protocol, PeerCalls calls, Neighbours neighbours, SocketAddress door) { this.protocol = protocol;
+    /// @param neighbours is notified of the sessions that appear in responses
+    public RemoteNode(NodeProtocol protocol, PeerCalls calls, PeerSessionViews neighbours, SocketAddress peerAddress) {
+        this.protocol = protocol;
         this.calls = calls;
         this.neighbours = neighbours;
-        this.door = door;
+        this.peerAddress = peerAddress;
     }
 
-    public <Q, A> A call(NodeCall<Q, A> call, Q words, Duration patience) throws IOException, InterruptedException {
-        return call.ask(calls, door, words, patience);
+    public <Q, A> A call(NodeCall<Q, A> call, Q request, Duration timeout) throws IOException, InterruptedException {
+        return call.send(calls, peerAddress, request, timeout);
     }
 
-    /// @param reading of the answer's words, which may make no sense
-    public <Q, A, T> T ask(NodeCall<Q, A> call, Q words, Duration patience, Function<A, T> reading)
+    /// @param decoder decodes the response, and throws `IllegalArgumentException` if the response is invalid
+    public <Q, A, T> T callAndDecode(NodeCall<Q, A> call, Q request, Duration timeout, Function<A, T> decoder)
             throws IOException, InterruptedException {
-        return read(call(call, words, patience), reading);
+        return decode(call(call, request, timeout), decoder);
     }
 
-    /// Concerns one session, which nobody else can answer for: a node that is just being started anew is waited for.
-    private <Q, A, T> T ofSession(NodeCall<Q, A> call, Q words, Function<A, T> reading)
+    /// Makes a call about one session. The call is retried while the node is restarting, because no other node can
+    /// respond for that session.
+    private <Q, A, T> T callWithRetry(NodeCall<Q, A> call, Q request, Function<A, T> decoder)
             throws IOException, InterruptedException {
-        return read(call.askAgain(calls, door, words, PATIENCE), reading);
+        return decode(call.sendWithRetry(calls, peerAddress, request, TIMEOUT), decoder);
     }
 
-    private <A, T> T read(A answer, Function<A, T> reading) throws IOException {
+    private <A, T> T decode(A answer, Function<A, T> decoder) throws IOException {
         try {
-            return reading.apply(answer);
-        } catch (IllegalArgumentException senseless) {
-            throw new IOException("the node at " + door + " sent an invalid response", senseless);
+            return decoder.apply(answer);
+        } catch (IllegalArgumentException invalid) {
+            throw new IOException("the node at " + peerAddress + " sent an invalid response", invalid);
         }
     }
 
     @Override
     public PlacementReply place(PlacementCall call) throws IOException, InterruptedException {
-        PlacementReply reply = ask(
+        PlacementReply reply = callAndDecode(
                 NodeCalls.PLACE,
-                PlaceWords.words(call),
-                PLACE_PATIENCE,
-                (PlaceWords.Answer answer) -> PlaceWords.reply(call, answer));
-        session(reply).ifPresent(session -> neighbours.learn(door, session));
+                PlacementMessages.toJson(call),
+                PLACEMENT_TIMEOUT,
+                (PlacementMessages.Answer answer) -> PlacementMessages.reply(call, answer));
+        session(reply).ifPresent(session -> neighbours.learn(peerAddress, session));
         return reply;
     }
 
@@ -107,38 +91,42 @@ private final PeerCalls calls;
         return switch (answer) {
             case NodeAnswer.Granted(var session) -> Optional.of(session);
             case NodeAnswer.Existing(var session) -> Optional.of(session);
-            case NodeAnswer.Report report -> report.holds();
+            case NodeAnswer.Report report -> report.existingSession();
             default -> Optional.empty();
         };
     }
 
     @Override
     public Optional<Session> stop(SessionId id, End because) throws IOException, InterruptedException {
-        return ofSession(NodeCalls.STOP, new Words.Stop(id.value(), Wire.words(because)), RemoteNode::maybe);
+        return callWithRetry(
+                NodeCalls.STOP,
+                new NodeMessages.Stop(id.value(), NodeMessageCodec.toJson(because)),
+                RemoteNode::decodeSession);
     }
 
     @Override
     public Optional<Session> extend(SessionId id, Owner by) throws IOException, InterruptedException {
-        return ofSession(NodeCalls.EXTEND, new Words.Extend(id.value(), by.value()), RemoteNode::maybe);
+        return callWithRetry(
+                NodeCalls.EXTEND, new NodeMessages.Extend(id.value(), by.value()), RemoteNode::decodeSession);
     }
 
-    private static Optional<Session> maybe(Words.MaybeSession said) {
-        return Optional.ofNullable(said.session()).map(Wire::session);
+    private static Optional<Session> decodeSession(NodeMessages.MaybeSession response) {
+        return Optional.ofNullable(response.session()).map(NodeMessageCodec::session);
     }
 
     @Override
     public SharingAnswer share(SessionId id, UserId by, SharingChange change) throws IOException, InterruptedException {
-        return ofSession(NodeCalls.SHARE, ShareWords.Call.of(id, by, change), ShareWords.Answer::answer);
+        return callWithRetry(NodeCalls.SHARE, ShareMessages.Call.of(id, by, change), ShareMessages.Answer::answer);
     }
 
     @Override
     public void accessToken(SessionId id, String token) throws IOException, InterruptedException {
-        call(NodeCalls.ACCESS_TOKEN, new Words.AccessToken(id.value(), token), PATIENCE);
+        call(NodeCalls.ACCESS_TOKEN, new NodeMessages.AccessToken(id.value(), token), TIMEOUT);
     }
 
     @Override
     public List<String> log(SessionId id, int lines) throws IOException, InterruptedException {
-        return ofSession(NodeCalls.LOG, new Words.Log(id.value(), lines), Words.Lines::lines);
+        return callWithRetry(NodeCalls.LOG, new NodeMessages.Log(id.value(), lines), NodeMessages.Lines::lines);
     }
 
     @Override
@@ -148,51 +136,60 @@ private final PeerCalls calls;
 
     @Override
     public void drain(boolean on) throws IOException, InterruptedException {
-        call(NodeCalls.DRAIN, new Words.Drain(on), PATIENCE);
+        call(NodeCalls.DRAIN, new NodeMessages.Drain(on), TIMEOUT);
     }
 
     @Override
     public Metadata change(Metadata.Change change) throws IOException, InterruptedException {
-        Words.MetadataNow now = call(NodeCalls.METADATA, Words.ChangeMetadata.of(change), PATIENCE);
-        String refused = now.refused();
+        NodeMessages.MetadataResponse response =
+                call(NodeCalls.METADATA, NodeMessages.ChangeMetadata.of(change), TIMEOUT);
+        String refused = response.refused();
         if (refused != null) throw new IllegalArgumentException(refused);
-        return new Metadata(now.metadata());
+        return new Metadata(response.metadata());
     }
 
     @Override
     public ServiceStatus service(AppId app, long from) throws IOException, InterruptedException {
-        return ask(NodeCalls.SERVICE, new Words.AskService(app.value(), from), PATIENCE, Words.ServiceNow::status);
+        return callAndDecode(
+                NodeCalls.SERVICE,
+                new NodeMessages.ServiceRequest(app.value(), from),
+                TIMEOUT,
+                NodeMessages.ServiceResponse::status);
     }
 
     @Override
     public List<Session> history(HistoryQuery query) throws IOException, InterruptedException {
-        return ask(NodeCalls.HISTORY, HistoryWords.Ask.of(query), LEDGER_PATIENCE, HistoryWords.Found::sessions);
+        return callAndDecode(
+                NodeCalls.HISTORY, HistoryMessages.Query.of(query), LEDGER_TIMEOUT, HistoryMessages.Found::sessions);
     }
 
     @Override
     public List<AuditLine> audit(AuditQuery query) throws IOException, InterruptedException {
-        return ask(NodeCalls.AUDIT, AuditWords.Ask.of(query), LEDGER_PATIENCE, AuditWords.Found::lines);
+        return callAndDecode(
+                NodeCalls.AUDIT, AuditMessages.Query.of(query), LEDGER_TIMEOUT, AuditMessages.Found::lines);
     }
 
     @Override
     public FileUsers fileUsers(String known) throws IOException, InterruptedException {
-        Words.FileUsersNow now = call(NodeCalls.FILE_USERS, new Words.AskFileUsers(known), USERS_FILE_TIMEOUT);
-        return new FileUsers(now.digest(), new TreeMap<>(now.users()));
+        NodeMessages.FileUsersResponse response =
+                call(NodeCalls.FILE_USERS, new NodeMessages.FileUsersRequest(known), USERS_FILE_TIMEOUT);
+        return new FileUsers(response.digest(), new TreeMap<>(response.users()));
     }
 
     @Override
     public ClockReading clock() throws IOException, InterruptedException {
-        Words.Clock clock = call(NodeCalls.CLOCK, new Words.Nothing(), PATIENCE);
+        NodeMessages.Clock clock = call(NodeCalls.CLOCK, new NodeMessages.Nothing(), TIMEOUT);
         return new ClockReading(clock.system(), clock.internal());
     }
 
     @Override
     public String account(UserId user) throws IOException, InterruptedException {
-        return call(NodeCalls.ACCOUNT, new Words.AskAccount(user.value()), PATIENCE)
+        return call(NodeCalls.ACCOUNT, new NodeMessages.AccountRequest(user.value()), TIMEOUT)
                 .account();
     }
 
     @Override
-    public <T> T api(Class<T> type) { return protocol.client(type, this);
+    public <T> T api(Class<T> type) {
+        return protocol.client(type, this);
     }
 }

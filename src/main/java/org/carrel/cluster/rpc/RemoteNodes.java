@@ -3,40 +3,41 @@ package org.carrel.cluster.rpc;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import org.carrel.cluster.Node;
+import org.carrel.cluster.Nodes;
+import org.carrel.cluster.transport.PeerCalls;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.session.SessionId;
-import org.carrel.cluster.transport.PeerCalls;
-import org.carrel.cluster.Node;
-import org.carrel.cluster.Nodes;
-import org.carrel.cluster.view.OtherNode;
-import org.carrel.cluster.view.Views;
 
-/// The other machines of the cluster.
+/// Provides clients for the other nodes of the cluster.
 public final class RemoteNodes implements Nodes {
     private final PeerCalls calls;
-    private final Neighbours neighbours;
+    private final PeerSessionViews neighbours;
     private final Views members;
-private final NodeProtocol protocol;
+    private final NodeProtocol protocol;
 
-    /// @param members where the other nodes' doors are found
-    public RemoteNodes(PeerCalls calls, Neighbours neighbours, Views members, NodeProtocol protocol) { this.protocol = protocol;
+    /// @param members provides the peer addresses of the other nodes
+    public RemoteNodes(PeerCalls calls, PeerSessionViews neighbours, Views members, NodeProtocol protocol) {
+        this.protocol = protocol;
         this.calls = calls;
         this.neighbours = neighbours;
         this.members = members;
     }
 
-    /// @throws IOException when it is no member, or has not said yet where it is
+    /// @throws IOException if the node is not a cluster member or has not announced its address yet
     @Override
     public Node at(NodeName name) throws IOException {
         OtherNode node = members.current().others().get(name);
         if (node == null || node.hint().isEmpty()) throw new IOException("the address of node " + name + " is unknown");
-        Candidate at = node.hint().get().door();
+        Candidate at = node.hint().get().peerAddress();
         return new RemoteNode(protocol, calls, neighbours, new InetSocketAddress(at.host(), at.port()));
     }
 
-    /// The one that has this session.
-    Optional<Node> having(SessionId session) {
-        return neighbours.holding(session).map(door -> new RemoteNode(protocol, calls, neighbours, door));
+    /// Returns the node that runs the given session.
+    Optional<Node> nodeOf(SessionId session) {
+        return neighbours.peerOf(session).map(peerAddress -> new RemoteNode(protocol, calls, neighbours, peerAddress));
     }
 }

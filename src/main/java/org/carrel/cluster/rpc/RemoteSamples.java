@@ -7,26 +7,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.cluster.rpc.NodeMessages.SampleJson;
+import org.carrel.cluster.view.Sample;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.session.SessionId;
-import org.carrel.cluster.view.Sample;
-import org.carrel.cluster.rpc.Words.SampleWords;
 import org.jspecify.annotations.Nullable;
 
-/// What another node last observed of its sessions. It tells the last of it; what came before is kept here.
+/// Encodes and decodes the usage samples of sessions. A node sends only its latest samples, and the receiving node
+/// keeps the history.
 final class RemoteSamples {
-    private static final int HISTORY_MOST = 60;
-    private static final int PROJECT_MOST = 200;
+    private static final int MAX_HISTORY_SIZE = 60;
+    private static final int MAX_PROJECT_LENGTH = 200;
 
     private RemoteSamples() {}
 
-    static Map<String, SampleWords> words(Map<SessionId, Sample> samples) {
-        Map<String, SampleWords> words = new HashMap<>();
-        samples.forEach((id, sample) -> words.put(id.value(), words(sample)));
-        return words;
+    static Map<String, SampleJson> toJson(Map<SessionId, Sample> samples) {
+        Map<String, SampleJson> json = new HashMap<>();
+        samples.forEach((id, sample) -> json.put(id.value(), toJson(sample)));
+        return json;
     }
 
-    private static SampleWords words(Sample sample) {
+    private static SampleJson toJson(Sample sample) {
         Optional<Instant> stopsAt = switch (sample.verdict()) {
             case IdleVerdict.Keep keep -> Optional.of(keep.stopsAt()).filter(at -> !at.equals(Instant.MAX));
             case IdleVerdict.Warn warn -> Optional.of(warn.stopsAt());
@@ -37,7 +38,7 @@ final class RemoteSamples {
             case IdleVerdict.Warn warn -> "warn";
             case IdleVerdict.Stop stop -> "stop";
         };
-        return new SampleWords(
+        return new SampleJson(
                 sample.cpuPercent(),
                 sample.memoryBytes(),
                 sample.connections(),
@@ -49,48 +50,49 @@ final class RemoteSamples {
                 sample.verdict().stopsAnyway());
     }
 
-    /// @param told   null: nothing was asked for
-    /// @param before what was known of the same node
-    /// @param its    the sessions it has: of others it has nothing to tell
-    static Map<SessionId, Sample> heard(
-            @Nullable Map<String, SampleWords> told, Map<SessionId, Sample> before, Set<SessionId> its) {
-        if (told == null) return before;
-        Map<SessionId, Sample> heard = new HashMap<>();
-        told.forEach((text, words) -> {
+    /// Combines the samples from another node with their history.
+    /// @param received the received samples, or null if none were requested
+    /// @param previous the previous samples from the same node
+    /// @param nodeSessions the sessions of that node; samples of other sessions are ignored
+    static Map<SessionId, Sample> merge(
+            @Nullable Map<String, SampleJson> received, Map<SessionId, Sample> previous, Set<SessionId> nodeSessions) {
+        if (received == null) return previous;
+        Map<SessionId, Sample> merged = new HashMap<>();
+        received.forEach((text, json) -> {
             SessionId id = new SessionId(text);
-            if (its.contains(id)) heard.put(id, sample(words, Optional.ofNullable(before.get(id))));
+            if (nodeSessions.contains(id)) merged.put(id, sample(json, Optional.ofNullable(previous.get(id))));
         });
-        return Map.copyOf(heard);
+        return Map.copyOf(merged);
     }
 
-    private static Sample sample(SampleWords words, Optional<Sample> before) {
+    private static Sample sample(SampleJson json, Optional<Sample> previous) {
         return new Sample(
-                words.cpuPercent(),
-                words.memoryBytes(),
-                grown(before.map(Sample::cpuHistory).orElse(List.of()), words.cpuPercent()),
-                grown(before.map(Sample::memoryHistory).orElse(List.of()), words.memoryBytes()),
-                words.connections(),
-                words.lastInput(),
-                verdict(words),
-                Optional.ofNullable(words.project()).filter(it -> it.length() <= PROJECT_MOST));
+                json.cpuPercent(),
+                json.memoryBytes(),
+                append(previous.map(Sample::cpuHistory).orElse(List.of()), json.cpuPercent()),
+                append(previous.map(Sample::memoryHistory).orElse(List.of()), json.memoryBytes()),
+                json.connections(),
+                json.lastInput(),
+                verdict(json),
+                Optional.ofNullable(json.project()).filter(it -> it.length() <= MAX_PROJECT_LENGTH));
     }
 
-    private static IdleVerdict verdict(SampleWords words) {
-        Instant stopsAt = Optional.ofNullable(words.stopsAt()).orElse(Instant.MAX);
-        boolean anyway = Boolean.TRUE.equals(words.anyway());
-        return switch (words.verdict()) {
-            case "keep" -> new IdleVerdict.Keep(words.reason(), stopsAt, anyway);
-            case "warn" -> new IdleVerdict.Warn(words.reason(), stopsAt, anyway);
-            case "stop" -> new IdleVerdict.Stop(words.reason());
+    private static IdleVerdict verdict(SampleJson json) {
+        Instant stopsAt = Optional.ofNullable(json.stopsAt()).orElse(Instant.MAX);
+        boolean anyway = Boolean.TRUE.equals(json.anyway());
+        return switch (json.verdict()) {
+            case "keep" -> new IdleVerdict.Keep(json.reason(), stopsAt, anyway);
+            case "warn" -> new IdleVerdict.Warn(json.reason(), stopsAt, anyway);
+            case "stop" -> new IdleVerdict.Stop(json.reason());
             default ->
                 throw new IllegalArgumentException(
                         "the node sent an idle check result that this version of Carrel does not recognize");
         };
     }
 
-    private static <T> List<T> grown(List<T> history, T next) {
-        List<T> grown = new ArrayList<>(history);
-        grown.add(next);
-        return grown.subList(Math.max(0, grown.size() - HISTORY_MOST), grown.size());
+    private static <T> List<T> append(List<T> history, T next) {
+        List<T> extended = new ArrayList<>(history);
+        extended.add(next);
+        return extended.subList(Math.max(0, extended.size() - MAX_HISTORY_SIZE), extended.size());
     }
 }

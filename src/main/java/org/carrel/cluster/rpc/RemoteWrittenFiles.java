@@ -4,37 +4,37 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import org.carrel.web.api.WrittenFilesInfo.Report;
 import org.carrel.domain.session.SessionId;
 import org.carrel.session.WrittenFiles;
+import org.carrel.web.api.WrittenFilesInfo.Report;
 
-/// The files that another node's sessions wrote, and the messages that ask for them.
+/// Fetches the files that another node's sessions wrote, and defines the messages for these calls.
 record RemoteWrittenFiles(RemoteNode node) implements WrittenFiles {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     record ReportsRequest(String app, Instant before) {
         ReportsRequest {
-            Wire.must(app, "app");
-            Wire.must(before, "before");
+            NodeMessageCodec.requireField(app, "app");
+            NodeMessageCodec.requireField(before, "before");
         }
     }
 
     record Reports(List<Report> reports) {
         Reports {
-            Wire.must(reports, "reports");
+            NodeMessageCodec.requireField(reports, "reports");
         }
     }
 
     record PieceRequest(String app, String session, long offset) {
         PieceRequest {
-            Wire.must(app, "app");
-            Wire.must(session, "session");
+            NodeMessageCodec.requireField(app, "app");
+            NodeMessageCodec.requireField(session, "session");
         }
     }
 
     record Piece(byte[] bytes) {
         Piece {
-            Wire.must(bytes, "bytes");
+            NodeMessageCodec.requireField(bytes, "bytes");
         }
     }
 

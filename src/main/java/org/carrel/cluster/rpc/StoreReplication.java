@@ -7,66 +7,70 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
-import org.carrel.domain.machine.NodeId;
-import org.carrel.cluster.transport.ErrorResponse;
-import org.carrel.cluster.transport.OtherRole;
-import org.carrel.cluster.transport.PeerCalls;
 import org.carrel.cluster.Peers;
 import org.carrel.cluster.store.Change;
 import org.carrel.cluster.store.Cursor;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.cluster.transport.ErrorResponse;
+import org.carrel.cluster.transport.MissingPeerRoleException;
+import org.carrel.cluster.transport.PeerCalls;
 import org.carrel.cluster.trust.Role;
+import org.carrel.domain.machine.NodeId;
 
-/// Follows the replicated store of every other node, with one long poll for each. A node only ever asks, so it knows
-/// from the peer's certificate who sent each record.
+/// Follows the replicated store of every other node, with one long poll per node. Records are always pulled, never
+/// pushed, so the peer's certificate identifies the sender of each record.
 public final class StoreReplication implements AutoCloseable {
-    /// how long a peer may hold a request while it has no changes
-    static final Duration MAX_WAIT = Words.NEWS_PATIENCE;
+    /// The maximum time that a peer may hold a request open while it has no changes.
+    static final Duration MAX_WAIT = NodeMessages.LONG_POLL_TIMEOUT;
 
     private static final Duration TIMEOUT = MAX_WAIT.plusSeconds(5);
     private static final Duration LEGACY_RETRY = Duration.ofSeconds(1);
 
-    private final NodeId me;
+    private final NodeId localNodeId;
     private final PeerCalls calls;
     private final ReplicatedStore store;
     private final Set<SocketAddress> legacyPeers = ConcurrentHashMap.newKeySet();
-    private final EachDoor peers;
+    private final PeerPoller peers;
 
     record Request(Cursor after, long waitMillis) {
         Request {
-            Wire.must(after, "after");
+            NodeMessageCodec.requireField(after, "after");
         }
     }
 
     record Response(String nodeId, Cursor next, List<Change> changes) {
         Response {
-            Wire.must(nodeId, "nodeId");
-            Wire.must(next, "next");
-            Wire.must(changes, "changes");
+            NodeMessageCodec.requireField(nodeId, "nodeId");
+            NodeMessageCodec.requireField(next, "next");
+            NodeMessageCodec.requireField(changes, "changes");
         }
     }
 
     public StoreReplication(
-            NodeId me, ScheduledExecutorService lookout, Peers peers, PeerCalls calls, ReplicatedStore store) {
-        this.me = me;
+            NodeId localNodeId,
+            ScheduledExecutorService scheduler,
+            Peers peers,
+            PeerCalls calls,
+            ReplicatedStore store) {
+        this.localNodeId = localNodeId;
         this.calls = calls;
         this.store = store;
-        this.peers = new EachDoor(
-                "shared records", lookout, peers, calls.reachability(), Follower::new, legacyPeers::remove);
+        this.peers = new PeerPoller(
+                "shared records", scheduler, peers, calls.reachability(), Follower::new, legacyPeers::remove);
     }
 
-    /// The peers whose version has no replicated store.
+    /// Returns the peers that run a version without the replicated store.
     public List<SocketAddress> legacyPeers() {
         return List.copyOf(legacyPeers);
     }
 
     /// Waits until every known peer has sent all its records or has failed to respond.
-    /// @param deadline as `System.nanoTime`
+    /// @param deadline the time at which to stop waiting, as a `System.nanoTime` value
     public void awaitCaughtUp(long deadline) throws InterruptedException {
-        peers.awaitAsked(deadline);
+        peers.awaitFirstPoll(deadline);
     }
 
-    private final class Follower implements EachDoor.Talk {
+    private final class Follower implements PeerPoller.Poll {
         private final SocketAddress peer;
         private Cursor cursor = Cursor.START;
         private boolean fromGateway;
@@ -95,13 +99,13 @@ public final class StoreReplication implements AutoCloseable {
                 Response response;
                 boolean gateway = true;
                 try {
-                    response = ask(Role.GATEWAY, request);
-                } catch (OtherRole _) {
+                    response = send(Role.GATEWAY, request);
+                } catch (MissingPeerRoleException _) {
                     gateway = false;
-                    response = ask(Role.AGENT, request);
+                    response = send(Role.AGENT, request);
                 }
                 legacyPeers.remove(peer);
-                if (new NodeId(response.nodeId()).equals(me)) return false;
+                if (new NodeId(response.nodeId()).equals(localNodeId)) return false;
                 store.receive(response.changes(), gateway);
                 // If the peer has just become a gateway, some of its earlier records were ignored.
                 boolean promoted = gateway && !fromGateway && !cursor.equals(Cursor.START);
@@ -112,7 +116,7 @@ public final class StoreReplication implements AutoCloseable {
             }
         }
 
-        private Response ask(Role role, Request request) throws IOException, InterruptedException {
+        private Response send(Role role, Request request) throws IOException, InterruptedException {
             return calls.call(peer, NodeCalls.STORE.path(), Set.of(role), request, Response.class, TIMEOUT);
         }
     }

@@ -21,7 +21,7 @@ final class ChangeLog {
 
     record Entry(String type, String key) {}
 
-    /// @param position of the last entry that was looked at
+    /// @param position the position of the last entry that was examined
     record Page(long position, List<Entry> entries) {}
 
     private record Follower(Set<String> types, long position) {}
@@ -41,7 +41,7 @@ final class ChangeLog {
         if (position != null) byPosition.remove(position);
     }
 
-    /// Waits up to `timeout` if no record of these types has changed after the position.
+    /// Returns the entries of these types after the position, waiting up to `timeout` if there are none.
     synchronized Page after(long position, Set<String> types, int maxEntries, Duration timeout)
             throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
@@ -62,7 +62,8 @@ final class ChangeLog {
                 .orElse(0);
     }
 
-    /// A follower that asks for the changes after a position has merged everything up to that position.
+    /// Records a follower's position. A follower that requests the changes after a position has merged everything
+    /// up to it.
     synchronized void acknowledge(NodeId node, Set<String> types, long position) {
         followers.put(node, new Follower(types, position));
         notifyAll();

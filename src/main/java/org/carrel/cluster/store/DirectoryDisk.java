@@ -11,14 +11,14 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.carrel.base.file.AtomicFile;
-import org.carrel.base.file.StateFile;
+import org.carrel.base.file.OwnerOnlyFile;
 
 /// Keeps each record type in a file `NAME.jsonl` that only Carrel's own user can read.
 public record DirectoryDisk(Path directory) implements Disk {
     @Override
     public List<String> read(String type) throws IOException {
         if (Files.notExists(file(type))) return List.of();
-        String text = new String(StateFile.read(file(type)), UTF_8);
+        String text = new String(OwnerOnlyFile.read(file(type)), UTF_8);
         return text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
     }
 
@@ -37,7 +37,8 @@ public record DirectoryDisk(Path directory) implements Disk {
         }
     }
 
-    /// A line that a crash or a full disk cut off would damage the next line.
+    /// Finds the end of the last complete line. A partial line left by a crash or a full disk would corrupt the
+    /// next line.
     private static long endOfLastLine(FileChannel file) throws IOException {
         ByteBuffer one = ByteBuffer.allocate(1);
         long end = file.size();

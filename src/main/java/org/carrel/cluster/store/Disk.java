@@ -3,18 +3,18 @@ package org.carrel.cluster.store;
 import java.io.IOException;
 import java.util.List;
 
-/// Where the store keeps its records: one list of text lines for each record type. Every write returns when it
-/// would survive a power cut.
+/// The persistent storage of the replicated store, with one list of text lines per record type. Every write is durable
+/// when it returns.
 public interface Disk {
-    /// @return empty if nothing was written yet. A last line that a crash cut off is left out.
+    /// Returns the stored lines, or an empty list if nothing has been written. A partial last line is omitted.
     List<String> read(String type) throws IOException;
 
-    /// If this fails, some of the lines may have been written.
+    /// Appends the lines. If this fails, some of them may have been written.
     void append(String type, List<String> lines) throws IOException;
 
     /// Replaces all lines atomically.
     void replace(String type, List<String> lines) throws IOException;
 
-    /// For messages.
+    /// Returns the storage location for use in messages.
     String locationOf(String type);
 }

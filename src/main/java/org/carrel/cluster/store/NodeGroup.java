@@ -3,9 +3,9 @@ package org.carrel.cluster.store;
 /// The nodes that may write or read a type of record, by the roles in their certificates.
 public enum NodeGroup {
     GATEWAYS,
-    /// As writers: an agent may also write, but its records count only on that agent.
+    /// Gateways may write. An agent may also write, but its records apply only on that agent.
     GATEWAYS_AND_LOCAL,
-    /// includes nodes that are only agents
+    /// All nodes, including those that have only the agent role.
     ALL_NODES;
 
     boolean mayWriteLocally(boolean gateway) {

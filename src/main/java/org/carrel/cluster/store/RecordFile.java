@@ -9,10 +9,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.carrel.base.json.Json;
+import org.carrel.base.AlertSource;
+import org.carrel.base.AlertSource.Alert;
 import org.carrel.base.file.WriteFault;
-import org.carrel.base.Troubles;
-import org.carrel.base.Troubles.Trouble;
+import org.carrel.base.json.Json;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,14 +20,14 @@ import org.slf4j.LoggerFactory;
 /// merged when they are read. Only one thread may write at a time.
 final class RecordFile<V> {
     private static final Logger log = LoggerFactory.getLogger(RecordFile.class);
-    /// The file is rewritten when it has this many lines more than twice the number of records.
+    /// The file is compacted when its line count exceeds twice the number of records plus this margin.
     private static final int SPARE_LINES = 1_000;
 
     private final Disk disk;
     private final RecordType<V> type;
     private final List<Integer> damagedLines = new ArrayList<>();
     private int lines;
-    /// why some records exist only in memory
+    /// The reason why some records could not be saved and exist only in memory.
     private volatile Optional<String> unsaved = Optional.empty();
 
     private record Line(String key, Object value) {}
@@ -45,7 +45,7 @@ final class RecordFile<V> {
                 JsonNode json = Json.readTree(line.getBytes(UTF_8));
                 records.merge(
                         json.required("key").asText(),
-                        Json.readAnswer(json.required("value"), type.json()),
+                        Json.readResponse(json.required("value"), type.json()),
                         type.merge());
             } catch (IOException | IllegalArgumentException _) {
                 // The parser's message is left out because it may quote a secret.
@@ -63,7 +63,7 @@ final class RecordFile<V> {
                     + " no backup, delete both this file and auth/key in the state directory. All users"
                     + " then have to sign in again, and any tokens in the damaged file are lost");
         log.error("skipped a damaged record file={} line={}", location(), lines);
-        if (damagedLines.size() < Troubles.MOST) damagedLines.add(lines);
+        if (damagedLines.size() < AlertSource.MAX_ALERTS) damagedLines.add(lines);
     }
 
     void append(Map<String, V> changed) throws IOException {
@@ -102,15 +102,15 @@ final class RecordFile<V> {
         return unsaved.isEmpty();
     }
 
-    List<Trouble> problems() {
-        List<Trouble> problems = new ArrayList<>();
+    List<Alert> problems() {
+        List<Alert> problems = new ArrayList<>();
         for (int line : damagedLines)
-            problems.add(new Trouble(
+            problems.add(new Alert(
                     "store",
                     location() + ":" + line + " is damaged and was ignored",
                     "in a cluster, the record is restored automatically from other nodes. On a single"
                             + " node, the change stored in that line may be lost; if so, make the change again"));
-        unsaved.ifPresent(reason -> problems.add(new Trouble(
+        unsaved.ifPresent(reason -> problems.add(new Alert(
                 "disk",
                 "could not save " + location() + " (" + reason
                         + "); recent changes are in effect, but this node will lose them if it restarts",

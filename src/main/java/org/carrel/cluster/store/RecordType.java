@@ -6,21 +6,21 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// Declares one kind of record in the replicated store. Start with [#of], which allows only gateways.
-/// @param name         names the file, and identifies the type between nodes; it must never change
-/// @param json         the Java record that is stored and sent as JSON, so its component names are a storage format
-/// @param merge        combines two records with the same key. The result must not depend on the order of merging or
-///                     on repetition; `MergeLaws` tests this.
-/// @param maxRecords   above this number, this node creates no more records
-/// @param writers      a record is accepted only from these nodes
-/// @param readers      a record is sent only to these nodes
-/// @param forAgents    removes what a node that is only an agent must not see. Merging the result into the complete
-///                     record must change nothing.
-/// @param keepUntil    after this time, each node drops the record. Leave a margin for differences between clocks.
-/// @param isValid      checks the key and the record before it is merged, for example a signature
-/// @param failOnDamage whether a damaged line on disk prevents the start; otherwise the line is skipped and reported
-/// @param prunes       whether `merge` drops old entries, so that a node can drop one that it needs later. A record
-///                     is then sent again when another node turns out to lack a part of it.
+/// Declares one kind of record in the replicated store. Start with [#of], which lets only gateways read and write.
+/// @param name the name of the file and of the type in the peer protocol; it must never change
+/// @param json the Java record that is stored and sent as JSON, so its component names are a storage format
+/// @param merge combines two records with the same key; it must be commutative, associative and idempotent, which
+///     `MergeLaws` tests
+/// @param maxRecords the number of records at which this node stops creating new ones
+/// @param writers the nodes from which records are accepted
+/// @param readers the nodes to which records are sent
+/// @param forAgents removes the data that agent-only nodes must not see; merging the result into the complete record
+///     must change nothing
+/// @param keepUntil returns the time after which every node drops the record; leave a margin for clock skew
+/// @param isValid validates the key and the record before merging, for example by checking a signature
+/// @param failOnDamage whether a damaged line on disk prevents startup; otherwise the line is skipped and reported
+/// @param prunes whether `merge` drops old entries, which a node may need again later; if so, a record is sent again to
+///     any node that lacks part of it
 public record RecordType<V>(
         String name,
         Class<V> json,
@@ -59,7 +59,7 @@ public record RecordType<V>(
                 name, json, merge, maxRecords, writers, nodes, forAgents, keepUntil, isValid, failOnDamage, prunes);
     }
 
-    /// All nodes read the records, but agents receive only what the function leaves.
+    /// Lets all nodes read the records, but filters them through the function before sending them to agents.
     public RecordType<V> readByAgentsAs(UnaryOperator<V> withoutSecrets) {
         return new RecordType<>(
                 name,

@@ -12,8 +12,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import org.carrel.base.AlertSource.Alert;
 import org.carrel.base.json.Json;
-import org.carrel.base.Troubles.Trouble;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,12 +49,12 @@ public final class ReplicatedMap<V> {
         return Collections.unmodifiableMap(records);
     }
 
-    /// Increases after every change, and after the listeners have seen it.
+    /// Returns a counter that increases with every change, after the listeners have been notified.
     public long version() {
         return version;
     }
 
-    /// Identifies this run of this node in the fields of `domain.replication`.
+    /// Returns the ID that identifies this process as a writer in the mergeable fields of `domain.replication`.
     public String writer() {
         return store.run();
     }
@@ -108,7 +108,7 @@ public final class ReplicatedMap<V> {
             V known = records.get(key);
             if (value.equals(known) || isExpired(value)) return;
             if (!type.isValid().test(key, value)) log.warn("ignored an invalid record type={}", type.name());
-            // Each side of a partition may fill the map, and the sides must still converge.
+            // Allow twice the limit, because both sides of a partition may fill the map and must still converge.
             else if (known == null && !hasRoom(2 * type.maxRecords() - changed.size()))
                 log.error("ignored a record because the store is full type={}", type.name());
             else changed.put(key, known == null ? value : type.merge().apply(known, value));
@@ -200,7 +200,7 @@ public final class ReplicatedMap<V> {
         return type;
     }
 
-    List<Trouble> problems() {
+    List<Alert> problems() {
         return file.problems();
     }
 
@@ -214,7 +214,7 @@ public final class ReplicatedMap<V> {
         Map<String, V> received = new LinkedHashMap<>();
         for (Change change : changes)
             try {
-                received.merge(change.key(), Json.readAnswer(change.value(), type.json()), type.merge());
+                received.merge(change.key(), Json.readResponse(change.value(), type.json()), type.merge());
             } catch (IOException _) {
                 // The parser's message is left out because it may quote a secret.
                 log.warn("ignored an unreadable record from another node type={}", type.name());

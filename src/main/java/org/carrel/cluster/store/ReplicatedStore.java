@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.carrel.base.AlertSource;
 import org.carrel.base.json.Json;
 import org.carrel.domain.machine.NodeId;
-import org.carrel.base.Troubles;
 import org.jspecify.annotations.Nullable;
 
 /// The records that all nodes of a cluster share. Every node keeps all records that it may read, in memory and on its
@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
 /// type's merge function settles their conflicts afterwards.
 ///
 /// Open all maps before the first call of [#receive].
-public final class ReplicatedStore implements Troubles, AutoCloseable {
+public final class ReplicatedStore implements AlertSource, AutoCloseable {
     public static final Duration REPLICATION_TIMEOUT = Duration.ofSeconds(1);
 
     private static final int MAX_BATCH_RECORDS = 500;
-    /// well below the limit for a response between nodes
+    /// This size is well below the limit for a response between nodes.
     private static final int MAX_BATCH_BYTES = 4 << 20;
     private static final Duration SAVE_RETRY = Duration.ofSeconds(2);
 
@@ -53,7 +53,7 @@ public final class ReplicatedStore implements Troubles, AutoCloseable {
         this.replicationTimeout = replicationTimeout;
     }
 
-    /// @param directory is created at the first change
+    /// @param directory the store's directory, which is created at the first change
     public static ReplicatedStore open(Path directory, InstantSource clock) {
         String run = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
         return new ReplicatedStore(new DirectoryDisk(directory), clock, run, REPLICATION_TIMEOUT);
@@ -68,7 +68,7 @@ public final class ReplicatedStore implements Troubles, AutoCloseable {
         return map;
     }
 
-    /// A node that is not part of a cluster may write everything.
+    /// Makes write access depend on this node's role. Until this is called, the node may write all record types.
     public void joinCluster(BooleanSupplier thisNodeIsGateway) {
         isGateway = thisNodeIsGateway;
     }
@@ -81,7 +81,8 @@ public final class ReplicatedStore implements Troubles, AutoCloseable {
                 .filter(type -> type.readers().includes(gateway))
                 .map(RecordType::name)
                 .collect(Collectors.toSet());
-        // An agent that becomes a gateway must start again, because it lacks the secrets.
+        // Agents get different cursors, so that an agent that becomes a gateway reads everything again, including the
+        // secrets.
         String issuer = gateway ? run : run + "-agent";
         long position = after.run().equals(issuer) ? after.position() : 0;
         log.acknowledge(follower, readable, position);
@@ -164,8 +165,8 @@ public final class ReplicatedStore implements Troubles, AutoCloseable {
     }
 
     @Override
-    public List<Trouble> present() {
-        List<Trouble> problems = new ArrayList<>();
+    public List<Alert> activeAlerts() {
+        List<Alert> problems = new ArrayList<>();
         maps.values().forEach(map -> problems.addAll(map.problems()));
         return problems;
     }

@@ -10,125 +10,138 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.carrel.domain.node.ConnectionLimiter;
 import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.node.ConnectionLimiter;
 
-/// Where connections to workloads that speak first are counted and stand in line. Such a workload takes its clients
-/// one by one, from a short backlog (Rserve: 16). Who comes beyond it is turned away at a unix socket, and
-/// forgotten without a word at a TCP port (of 100 at once, 57 never heard the greeting): so only a few wait for the
-/// greeting at a time, whichever gateway they come from. Fronts that found one full leave word here and are told of
-/// room. Any thread.
+/// Counts and queues the connections to workloads that send a greeting first, such as Rserve. This class is
+/// thread-safe.
+///
+/// Such a workload accepts clients one at a time from a short backlog (16 for Rserve). Excess connections are refused
+/// on a Unix socket and silently dropped on a TCP port: of 100 simultaneous connections, 57 never received the
+/// greeting. Therefore only a few connections, across all gateways, may wait for the greeting at a time.
+///
+/// A front that finds a workload full can register a waiter, which is notified when capacity becomes free.
 public final class ConnectionLimiters {
-    static final int GREETINGS_AT_ONCE = 8;
+    static final int MAX_PENDING_GREETINGS = 8;
 
-    /// Of a front of this node or another.
-    /// @param loop where it is told
-    record Word(EventExecutor loop, Runnable told) {}
+    /// A request from a local or remote front to be notified of free capacity.
+    /// @param loop the event loop on which the callback runs
+    record Waiter(EventExecutor loop, Runnable callback) {}
 
-    private static final class Known {
-        private final ConnectionLimiter<Word> gate = new ConnectionLimiter<>();
-        private int greeting;
-        private final Deque<Runnable> line = new ArrayDeque<>();
+    private static final class EndpointState {
+        private final ConnectionLimiter<Waiter> limiter = new ConnectionLimiter<>();
+        private int pendingGreetings;
+        private final Deque<Runnable> queue = new ArrayDeque<>();
     }
 
-    private final long began = System.nanoTime();
-    private final Map<Endpoint, Known> gates = new HashMap<>();
-    private final Clients clients = new Clients();
+    private final long startNanos = System.nanoTime();
+    private final Map<Endpoint, EndpointState> byEndpoint = new HashMap<>();
+    private final FrontClientTracker clients = new FrontClientTracker();
 
-    /// for whom the connections are that were greeted
-    public Clients clients() {
+    /// Returns the tracker for the clients of established connections.
+    public FrontClientTracker clients() {
         return clients;
     }
 
-    /// Takes a place for one more connection, to be given back by `leave`.
-    /// @return false when there are as many as there may be
-    synchronized boolean enter(Endpoint endpoint, int most) {
-        return gates.computeIfAbsent(endpoint, _ -> new Known()).gate.enter(most);
+    /// Acquires a permit for one connection. The caller must release the permit with `release`.
+    /// @return false if the connection limit has been reached
+    synchronized boolean tryAcquire(Endpoint endpoint, int maxConnections) {
+        return byEndpoint
+                .computeIfAbsent(endpoint, _ -> new EndpointState())
+                .limiter
+                .tryAcquire(maxConnections);
     }
 
-    void leave(Endpoint endpoint) {
+    void release(Endpoint endpoint) {
         synchronized (this) {
-            Known known = gates.get(endpoint);
-            if (known == null) return;
-            known.gate.leave();
-            forgetIdle(endpoint, known);
+            EndpointState state = byEndpoint.get(endpoint);
+            if (state == null) return;
+            state.limiter.release();
+            removeIfIdle(endpoint, state);
         }
-        look(endpoint);
+        notifyNextWaiter(endpoint);
     }
 
-    private void forgetIdle(Endpoint endpoint, Known known) {
-        if (known.gate.isIdle()) gates.remove(endpoint);
+    private void removeIfIdle(Endpoint endpoint, EndpointState state) {
+        if (state.limiter.isIdle()) byEndpoint.remove(endpoint);
     }
 
-    /// Who left it is told once when there may be room; see `ConnectionLimiter`.
-    /// @param waited by its client
-    void leaveWord(Endpoint endpoint, Word word, Duration waited, int most) {
+    /// Registers a waiter, which is notified once when capacity may be free. See `ConnectionLimiter`.
+    /// @param waited how long the waiter's client has already waited
+    void addWaiter(Endpoint endpoint, Waiter waiter, Duration waited, int maxConnections) {
         synchronized (this) {
-            gates.computeIfAbsent(endpoint, _ -> new Known()).gate.leaveWord(word, now().minus(waited), most);
+            byEndpoint
+                    .computeIfAbsent(endpoint, _ -> new EndpointState())
+                    .limiter
+                    .subscribe(waiter, now().minus(waited), maxConnections);
         }
-        look(endpoint);
+        notifyNextWaiter(endpoint);
     }
 
-    synchronized void takeWordBack(Endpoint endpoint, Word word) {
-        Known known = gates.get(endpoint);
-        if (known == null) return;
-        known.gate.takeWordBack(word);
-        forgetIdle(endpoint, known);
+    synchronized void removeWaiter(Endpoint endpoint, Waiter waiter) {
+        EndpointState state = byEndpoint.get(endpoint);
+        if (state == null) return;
+        state.limiter.unsubscribe(waiter);
+        removeIfIdle(endpoint, state);
     }
 
-    private void look(Endpoint endpoint) {
-        Optional<Word> next;
+    private void notifyNextWaiter(Endpoint endpoint) {
+        Optional<Waiter> next;
         synchronized (this) {
-            Known known = gates.get(endpoint);
-            if (known == null) return;
-            next = known.gate.next();
-            forgetIdle(endpoint, known);
+            EndpointState state = byEndpoint.get(endpoint);
+            if (state == null) return;
+            next = state.limiter.pollSubscriber();
+            removeIfIdle(endpoint, state);
         }
         if (next.isEmpty()) return;
         EventExecutor loop = next.get().loop();
         try {
-            loop.execute(next.get().told());
-            loop.schedule(() -> look(endpoint), ConnectionLimiter.PASSED_ON.toMillis(), TimeUnit.MILLISECONDS);
+            loop.execute(next.get().callback());
+            loop.schedule(
+                    () -> notifyNextWaiter(endpoint),
+                    ConnectionLimiter.NOTIFY_NEXT_DELAY.toMillis(),
+                    TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closing) {
-            // that one is no more: the next
-            look(endpoint);
+            // This waiter's event loop has shut down, so notify the next waiter.
+            notifyNextWaiter(endpoint);
         }
     }
 
-    /// By a clock that is never set.
+    /// Returns the time on a monotonic clock.
     private Instant now() {
-        return Instant.EPOCH.plusNanos(System.nanoTime() - began);
+        return Instant.EPOCH.plusNanos(System.nanoTime() - startNanos);
     }
 
-    /// to all workloads of this node that speak first, whichever gateways they come from
+    /// Returns the number of connections, from all gateways, to this node's workloads that send a greeting.
     public synchronized int connections() {
-        return gates.values().stream()
-                .mapToInt(known -> known.gate.connections())
+        return byEndpoint.values().stream()
+                .mapToInt(state -> state.limiter.connections())
                 .sum();
     }
 
-    /// Runs it when few enough wait for a greeting; to be followed by `greeted`. Who stands in line has entered, which
-    /// bounds the line.
-    void inTurn(Endpoint endpoint, Runnable turn) {
+    /// Runs `connect` as soon as fewer than `MAX_PENDING_GREETINGS` connections are waiting for a greeting. The
+    /// caller must call `finishGreeting` afterwards. The queue is bounded, because every caller holds a connection
+    /// permit.
+    void enqueueConnect(Endpoint endpoint, Runnable connect) {
         synchronized (this) {
-            Known gate = gates.get(endpoint);
-            if (gate != null && gate.greeting >= GREETINGS_AT_ONCE) {
-                gate.line.add(turn);
+            EndpointState state = byEndpoint.get(endpoint);
+            if (state != null && state.pendingGreetings >= MAX_PENDING_GREETINGS) {
+                state.queue.add(connect);
                 return;
             }
-            if (gate != null) gate.greeting++;
+            if (state != null) state.pendingGreetings++;
         }
-        turn.run();
+        connect.run();
     }
 
-    /// The greeting came, or never will.
-    void greeted(Endpoint endpoint) {
+    /// Lets the next queued connection proceed, after a greeting has arrived or the attempt has failed.
+    void finishGreeting(Endpoint endpoint) {
         Runnable next;
         synchronized (this) {
-            Known gate = gates.get(endpoint);
-            if (gate == null) return;
-            next = gate.line.poll();
-            if (next == null) gate.greeting--;
+            EndpointState state = byEndpoint.get(endpoint);
+            if (state == null) return;
+            next = state.queue.poll();
+            if (next == null) state.pendingGreetings--;
         }
         if (next != null) next.run();
     }

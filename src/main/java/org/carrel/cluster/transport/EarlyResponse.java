@@ -17,7 +17,8 @@ public final class EarlyResponse extends ChannelInboundHandlerAdapter {
 
     private EarlyResponse() {}
 
-    /// Does nothing for a stream to another node, because that node has the socket.
+    /// Installs this handler on a socket. Does nothing for a stream to another node, because that node holds the
+    /// socket.
     public static void allowOn(Channel channel) {
         if (!(channel instanceof DuplexChannel)) return;
         channel.config().setAutoClose(false);

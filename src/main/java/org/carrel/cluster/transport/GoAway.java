@@ -8,11 +8,12 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2GoAwayFrame;
 import io.netty.util.AttributeKey;
 
-/// One side of a connection takes no new streams on it; those it has go on to their end. Source: RFC 9113, 6.8.
+/// Sends and detects the HTTP/2 GOAWAY frame, which stops new streams and lets existing streams finish (RFC 9113,
+/// section 6.8).
 final class GoAway extends ChannelInboundHandlerAdapter {
     private static final AttributeKey<Boolean> RECEIVED = AttributeKey.valueOf("carrel.go-away");
 
-    /// No stream is named as the last one: some may be on their way.
+    /// Sends GOAWAY with the highest possible stream ID, because new streams may already be in flight.
     static void send(Channel connection) {
         connection.writeAndFlush(new DefaultHttp2GoAwayFrame(Http2Error.NO_ERROR).setExtraStreamIds(Integer.MAX_VALUE));
     }

@@ -11,53 +11,59 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.carrel.base.json.Json;
-import org.carrel.domain.machine.NodeId;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
-import org.carrel.base.audit.Audit.What;
-import org.carrel.cluster.trust.Invitations;
-import org.carrel.cluster.trust.Issuer;
-import org.carrel.cluster.trust.Issuer.Admitted;
+import org.carrel.base.audit.Audit.EventType;
+import org.carrel.base.json.Json;
 import org.carrel.cluster.trust.JoinToken;
+import org.carrel.cluster.trust.JoinTokenRegistry;
+import org.carrel.cluster.trust.NodeCertificateIssuer;
+import org.carrel.cluster.trust.NodeCertificateIssuer.JoinResult;
 import org.carrel.cluster.trust.Role;
+import org.carrel.domain.machine.NodeId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Where newcomers show their tokens, and where tokens are made. Hears nobody until one was made, and nobody from a day
-/// after the last one ended. Who is refused is told why, counted by the door, and written to the audit log, where one
-/// entry a second says how many it stands for; at most `AT_ONCE` are there at a time.
+/// Issues join tokens and handles join requests. Requests are accepted only from the creation of the first token until
+/// a day after the last token has expired. At most `MAX_CONCURRENT_REQUESTS` requests are handled concurrently.
+///
+/// A rejected client receives the reason, and the peer server counts the rejection. The audit log gets at most one
+/// rejection per second, together with the number of suppressed entries.
 public final class JoinServer {
     private static final Logger log = LoggerFactory.getLogger(JoinServer.class);
-    private static final int AT_ONCE = 16;
-    private static final Duration ENTRY_EVERY = Duration.ofSeconds(1);
+    private static final int MAX_CONCURRENT_REQUESTS = 16;
+    private static final Duration MIN_LOG_INTERVAL = Duration.ofSeconds(1);
 
-    /// @param words JSON
-    record Answer(boolean welcome, byte[] words) {}
+    /// @param body the JSON response body
+    record Response(boolean accepted, byte[] body) {}
 
-    private final Issuer issuer;
+    private final NodeCertificateIssuer issuer;
     private final Predicate<NodeId> isAlive;
-    private final Supplier<List<String>> doors;
+    private final Supplier<List<String>> peerAddresses;
     private final Audit audit;
-    private final Semaphore places = new Semaphore(AT_ONCE);
-    private long lastEntry = System.nanoTime() - ENTRY_EVERY.toNanos();
-    private int unwritten;
+    private final Semaphore permits = new Semaphore(MAX_CONCURRENT_REQUESTS);
+    private long lastEntry = System.nanoTime() - MIN_LOG_INTERVAL.toNanos();
+    private int suppressed;
 
-    /// @param isAlive whether a node of that id is a member at the moment
-    /// @param doors   under which this node is reached, `host:port`
-    public JoinServer(Issuer issuer, Predicate<NodeId> isAlive, Supplier<List<String>> doors, Audit audit) {
+    /// @param isAlive tests whether a node is currently a member of the cluster
+    /// @param peerAddresses supplies this node's peer addresses, as `host:port`
+    public JoinServer(
+            NodeCertificateIssuer issuer,
+            Predicate<NodeId> isAlive,
+            Supplier<List<String>> peerAddresses,
+            Audit audit) {
         this.issuer = issuer;
         this.isAlive = isAlive;
-        this.doors = doors;
+        this.peerAddresses = peerAddresses;
         this.audit = audit;
     }
 
-    /// A token for one machine.
-    /// @param life  as `Invitations` bounds it
-    /// @param roles that it may have
-    /// @return empty when too many are alive
-    public Optional<JoinToken> invite(Duration life, Set<Role> roles) {
-        return issuer.invitations().make(life, roles, doors.get());
+    /// Creates a join token for one machine.
+    /// @param lifetime the token's lifetime, within the limits of `JoinTokenRegistry`
+    /// @param roles the roles that the new node may have
+    /// @return empty if there are too many valid tokens
+    public Optional<JoinToken> invite(Duration lifetime, Set<Role> roles) {
+        return issuer.invitations().create(lifetime, roles, peerAddresses.get());
     }
 
     boolean isOpen() {
@@ -65,92 +71,94 @@ public final class JoinServer {
     }
 
     SslHandler tls() {
-        return PeerTls.toNewcomer(issuer);
+        return PeerTls.joinHandler(issuer);
     }
 
-    /// So that those who have no certificate take no place from those who have.
-    /// @return false when it must be hung up on; else `leave` when it is closed
-    boolean enter() {
-        return places.tryAcquire();
+    /// Acquires a permit for a join connection, to be released with `release`. This separate limit prevents clients
+    /// without a certificate from crowding out cluster members.
+    /// @return false if the connection must be closed
+    boolean tryAcquire() {
+        return permits.tryAcquire();
     }
 
-    void leave() {
-        places.release();
+    void release() {
+        permits.release();
     }
 
-    Answer answer(InetAddress from, byte[] said) throws IOException {
-        JoinWords.Join asked;
+    Response handle(InetAddress from, byte[] message) throws IOException {
+        JoinMessages.Join join;
         NodeId node;
         byte[] request;
         try {
-            asked = Json.readAnswer(said, JoinWords.Join.class);
-            node = new NodeId(asked.node());
-            request = Base64.getDecoder().decode(asked.request());
-        } catch (IOException | IllegalArgumentException senseless) {
-            return refused(from, "", "", "the join request is invalid");
+            join = Json.readResponse(message, JoinMessages.Join.class);
+            node = new NodeId(join.node());
+            request = Base64.getDecoder().decode(join.request());
+        } catch (IOException | IllegalArgumentException invalid) {
+            return reject(from, "", "", "the join request is invalid");
         }
         try {
-            return switch (issuer.admit(asked.id(), asked.secret(), node, isAlive, request)) {
-                case Admitted.Welcome welcome -> welcome(from, asked.id(), node, welcome);
-                case Admitted.Refused(var why) -> refused(from, asked.id(), node.value(), sentence(why));
+            return switch (issuer.admit(join.id(), join.secret(), node, isAlive, request)) {
+                case JoinResult.Accepted welcome -> welcome(from, join.id(), node, welcome);
+                case JoinResult.Refused(var reason) -> reject(from, join.id(), node.value(), describe(reason));
             };
-        } catch (IllegalArgumentException senseless) {
-            return refused(from, asked.id(), node.value(), String.valueOf(senseless.getMessage()));
+        } catch (IllegalArgumentException invalid) {
+            return reject(from, join.id(), node.value(), String.valueOf(invalid.getMessage()));
         }
     }
 
-    private Answer welcome(InetAddress from, String token, NodeId node, Admitted.Welcome welcome) {
+    private Response welcome(InetAddress from, String token, NodeId node, JoinResult.Accepted welcome) {
         log.info("accepted a join request node_id={} from={} token={}", node, from.getHostAddress(), token);
         audit.note(entry(Entry.OK, from, token, node.value()));
         Base64.Encoder text = Base64.getEncoder();
-        return new Answer(
+        return new Response(
                 true,
-                Json.bytes(new JoinWords.Joined(
+                Json.bytes(new JoinMessages.Joined(
                         null,
                         text.encodeToString(welcome.certificate()),
                         text.encodeToString(welcome.cluster()),
                         text.encodeToString(welcome.secret()),
-                        doors.get())));
+                        peerAddresses.get())));
     }
 
-    private Answer refused(InetAddress from, String token, String node, String why) {
+    private Response reject(InetAddress from, String token, String node, String reason) {
         String id = token.matches("[0-9a-f]{8}") ? token : "";
-        int before = entryDue();
+        int before = throttleLogging();
         if (before >= 0) {
             log.warn(
                     "rejected a join request from={} token={} why=\"{}\" suppressed_messages={}",
                     from.getHostAddress(),
                     id,
-                    why,
+                    reason,
                     before);
-            audit.note(entry(why, from, id, node).with("unwritten", before));
+            audit.note(entry(reason, from, id, node).with("unwritten", before));
         }
-        return new Answer(false, Json.bytes(new JoinWords.Joined(why, null, null, null, null)));
+        return new Response(false, Json.bytes(new JoinMessages.Joined(reason, null, null, null, null)));
     }
 
-    /// Who asks at random must not fill the disk.
-    /// @return how many were not written since the last entry; negative when this one isn't either
-    private synchronized int entryDue() {
+    /// Rate-limits the logging of rejections, so that invalid requests cannot fill the disk.
+    /// @return the number of entries suppressed since the last one, or a negative number if this entry must also be
+    ///     suppressed
+    private synchronized int throttleLogging() {
         long now = System.nanoTime();
-        if (now - lastEntry < ENTRY_EVERY.toNanos()) {
-            unwritten++;
+        if (now - lastEntry < MIN_LOG_INTERVAL.toNanos()) {
+            suppressed++;
             return -1;
         }
-        int before = unwritten;
+        int before = suppressed;
         lastEntry = now;
-        unwritten = 0;
+        suppressed = 0;
         return before;
     }
 
     private static Entry entry(String outcome, InetAddress from, String token, String node) {
-        return Entry.of(What.NODE_JOIN, "", outcome)
+        return Entry.of(EventType.NODE_JOIN, "", outcome)
                 .with("node", node)
                 .with("token", token)
                 .with("from", from.getHostAddress());
     }
 
-    private static String sentence(Invitations.Answer why) {
-        return switch (why) {
+    private static String describe(JoinTokenRegistry.RedeemResult reason) {
+        return switch (reason) {
             case GOOD -> "";
             case UNKNOWN ->
                 "this node does not recognize the token (tokens are lost when a"

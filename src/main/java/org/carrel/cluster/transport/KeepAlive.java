@@ -7,15 +7,15 @@ import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.util.concurrent.TimeUnit;
 
-/// Asks a connection between nodes that has been silent for a while, and hangs up when it stays silent: a machine that
-/// lost its power says no goodbye.
+/// Pings an idle peer connection and closes it if there is no response. This detects peers that disappear without
+/// closing the connection, for example after a power failure.
 final class KeepAlive extends IdleStateHandler {
-    private static final int SILENT_SECONDS = 5;
-    private static final int ASKED_MOST = 2;
-    private int asked;
+    private static final int IDLE_SECONDS = 5;
+    private static final int MAX_UNANSWERED_PINGS = 2;
+    private int unansweredPings;
 
     private KeepAlive() {
-        super(SILENT_SECONDS, 0, 0, TimeUnit.SECONDS);
+        super(IDLE_SECONDS, 0, 0, TimeUnit.SECONDS);
     }
 
     static void install(ChannelPipeline pipeline) {
@@ -24,13 +24,14 @@ final class KeepAlive extends IdleStateHandler {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
-        asked = 0;
+        unansweredPings = 0;
         super.channelRead(context, message);
     }
 
     @Override
     protected void channelIdle(ChannelHandlerContext context, IdleStateEvent event) {
-        if (asked++ < ASKED_MOST) context.channel().writeAndFlush(new DefaultHttp2PingFrame(asked));
+        if (unansweredPings++ < MAX_UNANSWERED_PINGS)
+            context.channel().writeAndFlush(new DefaultHttp2PingFrame(unansweredPings));
         else context.close();
     }
 }

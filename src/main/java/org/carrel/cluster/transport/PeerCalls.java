@@ -37,136 +37,138 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.carrel.base.json.Json;
+import org.carrel.cluster.trust.ClusterTrust;
 import org.carrel.cluster.trust.Role;
-import org.carrel.cluster.trust.Trust;
 
-/// Calls other nodes' agents, by `carrel-api/1`: one connection for each door, kept. Blocking; any thread but an event
-/// loop's.
+/// Calls the agents of other nodes over `carrel-api/1`, with one persistent connection per peer. This class is
+/// thread-safe. Calls block, so they must not be made on an event loop.
 public final class PeerCalls implements AutoCloseable {
-    private static final int ANSWER_MOST = 16 << 20;
-    /// A Carrel takes less, also on a machine that is busy.
-    private static final Duration START = Duration.ofSeconds(30);
-    private static final Duration AGAIN = Duration.ofMillis(100);
+    private static final int MAX_RESPONSE_BYTES = 16 << 20;
+    /// An upper bound on Carrel's startup time, even on a busy machine.
+    private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     private final MultiThreadIoEventLoopGroup group;
     private final EventLoop loop;
-    private final Class<? extends Channel> sockets;
+    private final Class<? extends Channel> channelClass;
     private final PeerTls peerTls;
-    private final Map<SocketAddress, PeerConnection> byDoor = new HashMap<>();
-    private final Outages outages;
+    private final Map<SocketAddress, PeerConnection> connections = new HashMap<>();
+    private final PeerOutages outages;
     private final ReachabilityLog reachability = new ReachabilityLog(System::nanoTime);
 
-    public PeerCalls(Trust trust) {
-        this(trust, START);
+    public PeerCalls(ClusterTrust trust) {
+        this(trust, STARTUP_TIMEOUT);
     }
 
-    /// @param start how long a Carrel that is started anew is waited for
-    public PeerCalls(Trust trust, Duration start) {
-        this.outages = new Outages(start, System::nanoTime);
+    /// @param startupTimeout how long to wait for a peer that is restarting
+    public PeerCalls(ClusterTrust trust, Duration startupTimeout) {
+        this.outages = new PeerOutages(startupTimeout, System::nanoTime);
         boolean epoll = Epoll.isAvailable();
         group = new MultiThreadIoEventLoopGroup(
                 1,
                 new DefaultThreadFactory("door-calls", true),
                 epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
         loop = group.next();
-        sockets = epoll ? EpollSocketChannel.class : NioSocketChannel.class;
-        peerTls = PeerTls.client(trust.mutual(Role.ALL), Protocol.API);
+        channelClass = epoll ? EpollSocketChannel.class : NioSocketChannel.class;
+        peerTls = PeerTls.client(trust.mutual(Role.ALL), PeerProtocol.API);
     }
 
-    /// The same, but where a Carrel is just being started anew it is waited for, and asked again: what is asked does no
-    /// harm twice.
-    /// @param patience of each try
-    /// @throws Unavailable when none has been there for as long as a start takes
-    public <T> T callAgain(
-            SocketAddress door, String path, Set<Role> answers, Object words, Class<T> type, Duration patience)
+    /// Like `call`, but retries while the peer is restarting. The request must be idempotent.
+    /// @param timeout the timeout for each attempt
+    /// @throws PeerUnavailableException if the peer has been unavailable for longer than the startup timeout
+    public <T> T callWithRetry(
+            SocketAddress peer, String path, Set<Role> requiredRoles, Object request, Class<T> type, Duration timeout)
             throws IOException, InterruptedException {
         while (true)
             try {
-                return call(door, path, answers, words, type, patience);
-            } catch (Unavailable nobody) {
-                if (!outages.isShort(door)) throw nobody;
-                Thread.sleep(AGAIN);
+                return call(peer, path, requiredRoles, request, type, timeout);
+            } catch (PeerUnavailableException unavailable) {
+                if (!outages.isRestarting(peer)) throw unavailable;
+                Thread.sleep(RETRY_DELAY);
             }
     }
 
-    /// @param answers  who answers has one of these roles in its certificate, or isn't believed
-    /// @param patience until the whole answer is there
-    /// @throws IOException when the door can't be entered, or its answer isn't what it should be
+    /// Sends a request and waits for the response.
+    /// @param requiredRoles the roles of which the peer's certificate must contain at least one
+    /// @param timeout the timeout for the complete response
+    /// @throws IOException if the connection fails or the response is invalid
     public <T> T call(
-            SocketAddress door, String path, Set<Role> answers, Object words, Class<T> type, Duration patience)
+            SocketAddress peer, String path, Set<Role> requiredRoles, Object request, Class<T> type, Duration timeout)
             throws IOException, InterruptedException {
-        CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        byte[] body = Json.bytes(words);
+        CompletableFuture<byte[]> result = new CompletableFuture<>();
+        byte[] body = Json.bytes(request);
         try {
-            loop.execute(() -> send(door, path, answers, body, answer));
-            byte[] said = answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
-            outages.answered(door);
-            return Json.readAnswer(said, type);
-        } catch (TimeoutException silent) {
-            String why = "the node at " + door + " did not respond within " + patience;
-            // where nobody was a moment ago, a Carrel is coming up: on a busy machine it answers later than it listens
-            if (outages.isShort(door)) throw new Unavailable(why);
-            throw new Unreachable(why, silent);
+            loop.execute(() -> send(peer, path, requiredRoles, body, result));
+            byte[] responseBody = result.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            outages.recordResponse(peer);
+            return Json.readResponse(responseBody, type);
+        } catch (TimeoutException timedOut) {
+            String message = "the node at " + peer + " did not respond within " + timeout;
+            // The peer was down a moment ago and is probably starting. On a busy machine, it listens before it can
+            // respond.
+            if (outages.isRestarting(peer)) throw new PeerUnavailableException(message);
+            throw new PeerUnreachableException(message, timedOut);
         } catch (RejectedExecutionException closing) {
             throw new IOException("closing", closing);
         } catch (ExecutionException failed) {
             Throwable cause = failed.getCause();
-            if (cause instanceof OtherRole other) throw other;
-            if (cause instanceof Unavailable nobody) {
-                outages.unavailable(door);
-                throw nobody;
+            if (cause instanceof MissingPeerRoleException other) throw other;
+            if (cause instanceof PeerUnavailableException unavailable) {
+                outages.recordFailure(peer);
+                throw unavailable;
             }
-            if (cause instanceof Unreachable unreachable) throw unreachable;
+            if (cause instanceof PeerUnreachableException unreachable) throw unreachable;
             if (cause instanceof ErrorResponse error) throw error;
             throw new IOException(cause == null ? "failed" : String.valueOf(cause.getMessage()), failed);
         } finally {
-            answer.cancel(false);
+            result.cancel(false);
         }
     }
 
-    /// Shared by all feeds that poll peers through these connections.
+    /// Returns the reachability log that all feeds using these connections share.
     public ReachabilityLog reachability() {
         return reachability;
     }
 
-    /// Whether a Carrel is probably just being started anew there.
-    public boolean isStarting(SocketAddress door) {
-        return outages.isShort(door);
+    /// Returns whether the peer is probably restarting.
+    public boolean isStarting(SocketAddress peer) {
+        return outages.isRestarting(peer);
     }
 
-    /// Keeps no connection for a door where nobody was.
-    public void forget(SocketAddress door) {
+    /// Closes and discards the connection to an address at which no node was found.
+    public void forget(SocketAddress peer) {
         try {
             loop.execute(() -> {
-                PeerConnection connection = byDoor.remove(door);
+                PeerConnection connection = connections.remove(peer);
                 if (connection != null) connection.close();
             });
         } catch (RejectedExecutionException closing) {
-            // nothing is kept
+            // This client is closing, which closes all connections.
         }
     }
 
     private void send(
-            SocketAddress door, String path, Set<Role> answers, byte[] body, CompletableFuture<byte[]> answer) {
-        byDoor.computeIfAbsent(door, it -> new PeerConnection(loop, sockets, peerTls, Protocol.API, it))
-                .open(answers, new ChannelInitializer<Channel>() {
+            SocketAddress peer, String path, Set<Role> requiredRoles, byte[] body, CompletableFuture<byte[]> result) {
+        connections
+                .computeIfAbsent(peer, it -> new PeerConnection(loop, channelClass, peerTls, PeerProtocol.API, it))
+                .open(requiredRoles, new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel stream) {
                         stream.pipeline()
                                 .addLast(
                                         new Http2StreamFrameToHttpObjectCodec(false),
-                                        new HttpObjectAggregator(ANSWER_MOST),
-                                        new Answered(answer));
+                                        new HttpObjectAggregator(MAX_RESPONSE_BYTES),
+                                        new ResponseHandler(result));
                     }
                 })
                 .addListener((Future<Channel> opened) -> {
                     if (!opened.isSuccess()) {
-                        answer.completeExceptionally(opened.cause());
+                        result.completeExceptionally(opened.cause());
                         return;
                     }
                     Channel stream = opened.getNow();
-                    // nobody waits any more
-                    answer.whenComplete((bytes, failed) -> stream.close());
+                    // Close the stream once the call has completed or been canceled.
+                    result.whenComplete((bytes, failed) -> stream.close());
                     DefaultFullHttpRequest request = new DefaultFullHttpRequest(
                             HttpVersion.HTTP_1_1, HttpMethod.POST, path, Unpooled.wrappedBuffer(body));
                     request.headers()
@@ -178,38 +180,39 @@ public final class PeerCalls implements AutoCloseable {
                 });
     }
 
-    private static final class Answered extends SimpleChannelInboundHandler<FullHttpResponse> {
-        private final CompletableFuture<byte[]> answer;
+    private static final class ResponseHandler extends SimpleChannelInboundHandler<FullHttpResponse> {
+        private final CompletableFuture<byte[]> result;
 
-        Answered(CompletableFuture<byte[]> answer) {
-            this.answer = answer;
+        ResponseHandler(CompletableFuture<byte[]> result) {
+            this.result = result;
         }
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, FullHttpResponse response) {
             byte[] body = ByteBufUtil.getBytes(response.content());
             int status = response.status().code();
-            if (status == 200) answer.complete(body);
+            if (status == 200) result.complete(body);
             else
-                answer.completeExceptionally(new ErrorResponse(
+                result.completeExceptionally(new ErrorResponse(
                         status, new String(body, 0, Math.min(body.length, 200), StandardCharsets.UTF_8)));
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            answer.completeExceptionally(new Unavailable("the connection closed before the node responded"));
+            result.completeExceptionally(
+                    new PeerUnavailableException("the connection closed before the node responded"));
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            answer.completeExceptionally(cause);
+            result.completeExceptionally(cause);
             context.close();
         }
     }
 
     @Override
     public void close() {
-        loop.execute(() -> byDoor.values().forEach(PeerConnection::close));
+        loop.execute(() -> connections.values().forEach(PeerConnection::close));
         group.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
     }
 }

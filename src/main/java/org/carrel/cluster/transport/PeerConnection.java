@@ -27,58 +27,63 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLException;
-import org.carrel.cluster.DoorUrl;
+import org.carrel.cluster.PeerUrl;
 import org.carrel.cluster.trust.Peer;
 import org.carrel.cluster.trust.Role;
 import org.jspecify.annotations.Nullable;
 
-/// The one connection of one event loop to one other node's door, for one protocol: opened when first needed, opened
-/// again after it broke or takes no new streams. A silent one is asked, and closed when it stays silent. Only ever
-/// touched by its event loop.
+/// The connection from one event loop to one peer for one protocol. It is opened on first use, and reopened after it
+/// fails or stops accepting streams. An idle connection is pinged, and closed if the peer does not respond. Only the
+/// owning event loop may use this object.
 final class PeerConnection {
-    /// whose door it is
+    /// The authenticated identity of the remote node.
     private static final AttributeKey<Peer> PEER = AttributeKey.valueOf("carrel.peer");
 
-    /// as what this node was seen there
-    private static final AttributeKey<Set<Role>> SHOWN = AttributeKey.valueOf("carrel.shown");
+    /// The roles in the certificate that this node presented on the connection.
+    private static final AttributeKey<Set<Role>> PRESENTED_ROLES = AttributeKey.valueOf("carrel.shown");
 
     private static final int CONNECT_MILLIS = 3_000;
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
 
     private final EventLoop loop;
-    private final Class<? extends Channel> sockets;
+    private final Class<? extends Channel> channelClass;
     private final PeerTls peerTls;
-    private final Protocol protocol;
-    private final SocketAddress door;
-    private @Nullable Promise<Channel> present;
+    private final PeerProtocol protocol;
+    private final SocketAddress address;
+    private @Nullable Promise<Channel> current;
 
-    /// @param sockets class of TCP channels that fits the loop
+    /// @param channelClass the TCP channel class that matches the event loop
     PeerConnection(
-            EventLoop loop, Class<? extends Channel> sockets, PeerTls peerTls, Protocol protocol, SocketAddress door) {
+            EventLoop loop,
+            Class<? extends Channel> channelClass,
+            PeerTls peerTls,
+            PeerProtocol protocol,
+            SocketAddress address) {
         this.loop = loop;
-        this.sockets = sockets;
+        this.channelClass = channelClass;
         this.peerTls = peerTls;
         this.protocol = protocol;
-        this.door = door;
+        this.address = address;
     }
 
-    /// @param answers roles of which whoever answers there must have one
-    /// @param handler put on the new stream
-    Future<Channel> open(Set<Role> answers, ChannelHandler handler) {
+    /// Opens a stream to the peer.
+    /// @param requiredRoles the roles of which the peer must have at least one
+    /// @param handler the handler for the new stream
+    Future<Channel> open(Set<Role> requiredRoles, ChannelHandler handler) {
         Promise<Channel> opened = loop.newPromise();
         connection().addListener((Future<Channel> connected) -> {
             if (!connected.isSuccess()) opened.tryFailure(connected.cause());
-            else if (!connected.getNow().attr(PEER).get().hasAny(answers))
-                opened.tryFailure(new OtherRole(
-                        "the certificate of the node at " + door + " does not grant the role " + Role.words(answers)));
+            else if (!connected.getNow().attr(PEER).get().hasAny(requiredRoles))
+                opened.tryFailure(new MissingPeerRoleException("the certificate of the node at " + address
+                        + " does not grant the role " + Role.describe(requiredRoles)));
             else
                 new Http2StreamChannelBootstrap(connected.getNow())
                         .handler(handler)
                         .open()
                         .addListener((Future<Http2StreamChannel> done) -> {
                             if (!done.isSuccess()) {
-                                // it has no more streams to give; those it gave go on
-                                if (present == connected) present = null;
+                                // The connection cannot open any more streams. Its existing streams continue.
+                                if (current == connected) current = null;
                                 opened.tryFailure(done.cause());
                             } else if (!opened.trySuccess(done.getNow()))
                                 done.getNow().close();
@@ -88,63 +93,67 @@ final class PeerConnection {
     }
 
     void close() {
-        Promise<Channel> left = present;
-        present = null;
-        if (left != null)
-            left.addListener((Future<Channel> done) -> {
+        Promise<Channel> previous = current;
+        current = null;
+        if (previous != null)
+            previous.addListener((Future<Channel> done) -> {
                 if (done.isSuccess()) done.getNow().close();
             });
     }
 
     private Promise<Channel> connection() {
-        Promise<Channel> known = present;
+        Promise<Channel> known = current;
         if (known != null && !known.isDone()) return known;
         if (known != null && isOpen(known) && !GoAway.isReceived(known.getNow())) {
-            if (known.getNow().attr(SHOWN).get().equals(peerTls.roles())) return known;
-            // it got other roles: the other side must see its present certificate
+            if (known.getNow().attr(PRESENTED_ROLES).get().equals(peerTls.roles())) return known;
+            // This node's roles have changed, so reconnect to present the new certificate.
             known.getNow().close();
         }
         Promise<Channel> fresh = loop.newPromise();
-        present = fresh;
-        if (door instanceof DoorUrl url) lookUp(url, fresh);
+        current = fresh;
+        if (address instanceof PeerUrl url) resolveAndConnect(url, fresh);
         else
             dial(
-                    door,
+                    address,
                     new ChannelInitializer<>() {
                         @Override
                         protected void initChannel(Channel channel) {
-                            greet(channel, fresh);
+                            startHandshake(channel, fresh);
                         }
                     },
                     fresh);
         return fresh;
     }
 
-    /// Names are looked up elsewhere: that blocks.
-    private void lookUp(DoorUrl url, Promise<Channel> fresh) {
+    /// Resolves the host name on a virtual thread, because DNS lookups block.
+    private void resolveAndConnect(PeerUrl url, Promise<Channel> fresh) {
         Thread.ofVirtual().name("door-look-up").start(() -> {
             InetSocketAddress proxy = new InetSocketAddress(url.host(), url.port());
             if (proxy.isUnresolved()) {
-                fresh.tryFailure(new Unreachable("could not connect to the node at " + url + ": host not found"));
+                fresh.tryFailure(
+                        new PeerUnreachableException("could not connect to the node at " + url + ": host not found"));
                 return;
             }
             try {
-                loop.execute(() -> dial(proxy, new WebWay(url, fresh, channel -> greet(channel, fresh)), fresh));
+                loop.execute(() -> dial(
+                        proxy,
+                        new PeerWebSocketInitializer(url, fresh, channel -> startHandshake(channel, fresh)),
+                        fresh));
             } catch (RejectedExecutionException closing) {
-                // nobody waits any more
+                // The event loop is shutting down, so no caller is waiting.
             }
         });
     }
 
-    private void greet(Channel channel, Promise<Channel> fresh) {
-        SslHandler handler = peerTls.handler(door);
-        channel.pipeline().addLast(handler, new Greeting(handler, fresh));
+    private void startHandshake(Channel channel, Promise<Channel> fresh) {
+        SslHandler handler = peerTls.handler(address);
+        channel.pipeline().addLast(handler, new HandshakeHandler(handler, fresh));
     }
 
     private void dial(SocketAddress to, ChannelHandler first, Promise<Channel> fresh) {
         new Bootstrap()
                 .group(loop)
-                .channel(sockets)
+                .channel(channelClass)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
@@ -152,49 +161,51 @@ final class PeerConnection {
                 .handler(first)
                 .connect(to)
                 .addListener(done -> {
-                    if (!done.isSuccess()) fresh.tryFailure(notConnected(done.cause()));
+                    if (!done.isSuccess()) fresh.tryFailure(connectFailure(done.cause()));
                 });
     }
 
-    private IOException notConnected(Throwable cause) {
-        String why = "could not connect to the node at " + door + ": " + cause.getMessage();
+    private IOException connectFailure(Throwable cause) {
+        String reason = "could not connect to the node at " + address + ": " + cause.getMessage();
         boolean refused = cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException);
-        return refused ? new Unavailable(why) : new Unreachable(why);
+        return refused ? new PeerUnavailableException(reason) : new PeerUnreachableException(reason);
     }
 
     private static boolean isOpen(Promise<Channel> done) {
         return done.isSuccess() && done.getNow().isActive();
     }
 
-    private final class Greeting extends ChannelInboundHandlerAdapter {
+    private final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         private final SslHandler handler;
-        private final Promise<Channel> greeted;
-        private final Set<Role> shown = peerTls.roles();
+        private final Promise<Channel> established;
+        private final Set<Role> presentedRoles = peerTls.roles();
 
-        Greeting(SslHandler handler, Promise<Channel> greeted) {
+        HandshakeHandler(SslHandler handler, Promise<Channel> established) {
             this.handler = handler;
-            this.greeted = greeted;
+            this.established = established;
         }
 
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) throws Http2Exception {
-            if (!(event instanceof SslHandshakeCompletionEvent shaken)) {
+            if (!(event instanceof SslHandshakeCompletionEvent handshake)) {
                 context.fireUserEventTriggered(event);
                 return;
             }
-            if (!shaken.isSuccess()) {
-                Throwable cause = shaken.cause();
-                // an objection to a certificate is said while the connection is open
-                boolean nobody =
+            if (!handshake.isSuccess()) {
+                Throwable cause = handshake.cause();
+                // A certificate error is reported while the connection is still open.
+                boolean unavailable =
                         !(cause instanceof SSLException) || !context.channel().isActive();
-                String why = "the TLS handshake failed: " + cause.getMessage();
-                if (cause instanceof SslHandshakeTimeoutException) fail(context, new Unavailable(whole(why), true));
-                else fail(context, nobody, why);
+                String reason = "the TLS handshake failed: " + cause.getMessage();
+                if (cause instanceof SslHandshakeTimeoutException)
+                    fail(context, new PeerUnavailableException(failureMessage(reason), true));
+                else fail(context, unavailable, reason);
                 return;
             }
             Optional<Peer> peer = peerTls.peer(handler);
             if (peer.isEmpty()
-                    || !protocol.alpn().equals(PeerTls.agreed(handler).orElse(""))) {
+                    || !protocol.alpn()
+                            .equals(PeerTls.negotiatedProtocol(handler).orElse(""))) {
                 fail(
                         context,
                         false,
@@ -205,27 +216,31 @@ final class PeerConnection {
             }
             Channel channel = context.channel();
             channel.attr(PEER).set(peer.get());
-            channel.attr(SHOWN).set(shown);
-            peerTls.watch(channel, peer.get());
+            channel.attr(PRESENTED_ROLES).set(presentedRoles);
+            peerTls.closeOnRevocation(channel, peer.get());
             KeepAlive.install(channel.pipeline());
-            Multiplexing.client(channel, new ChannelInboundHandlerAdapter());
+            PeerMultiplexing.installClient(channel, new ChannelInboundHandlerAdapter());
             channel.pipeline().addLast(new GoAway());
             channel.pipeline().remove(this);
-            greeted.trySuccess(channel);
+            established.trySuccess(channel);
         }
 
-        /// @param nobody the connection was taken, and then no program was there for it
-        private void fail(ChannelHandlerContext context, boolean nobody, String why) {
-            fail(context, nobody ? new Unavailable(whole(why)) : new IOException(whole(why)));
+        /// @param unavailable whether the TCP connection was accepted but no process served it
+        private void fail(ChannelHandlerContext context, boolean unavailable, String reason) {
+            fail(
+                    context,
+                    unavailable
+                            ? new PeerUnavailableException(failureMessage(reason))
+                            : new IOException(failureMessage(reason)));
         }
 
         private void fail(ChannelHandlerContext context, IOException failure) {
-            greeted.tryFailure(failure);
+            established.tryFailure(failure);
             context.close();
         }
 
-        private String whole(String why) {
-            return "could not establish a peer connection to " + door + ": " + why;
+        private String failureMessage(String reason) {
+            return "could not establish a peer connection to " + address + ": " + reason;
         }
 
         @Override

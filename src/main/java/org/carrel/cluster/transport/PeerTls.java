@@ -9,76 +9,77 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.carrel.cluster.trust.Issuer;
-import org.carrel.cluster.trust.Mutual;
+import org.carrel.cluster.trust.MutualTls;
+import org.carrel.cluster.trust.NodeCertificateIssuer;
 import org.carrel.cluster.trust.Peer;
 import org.carrel.cluster.trust.Role;
 
-/// Mutual TLS as Netty's handlers, for one side and its protocols. The engines are the JDK's own: Netty's contexts try
-/// out keys and key stores of formats that nobody uses here, which was a third of a second of each start.
+/// Creates Netty's mutual TLS handlers for the client or server end of peer connections. It uses the JDK's engines
+/// directly, because Netty's SSL contexts probe unused key and key store formats, which added a third of a second to
+/// every startup.
 final class PeerTls {
     static final long HANDSHAKE_SECONDS = 5;
-    private final Mutual mutual;
+    private final MutualTls mutual;
     private final boolean client;
-    private final List<String> spoken;
+    private final List<String> protocols;
 
-    private PeerTls(Mutual mutual, boolean client, List<String> spoken) {
+    private PeerTls(MutualTls mutual, boolean client, List<String> protocols) {
         this.mutual = mutual;
         this.client = client;
-        this.spoken = spoken;
+        this.protocols = protocols;
     }
 
-    static PeerTls server(Mutual mutual) {
-        List<String> spoken =
-                Arrays.stream(Protocol.values()).map(Protocol::alpn).toList();
-        return new PeerTls(mutual, false, spoken);
+    static PeerTls server(MutualTls mutual) {
+        List<String> protocols =
+                Arrays.stream(PeerProtocol.values()).map(PeerProtocol::alpn).toList();
+        return new PeerTls(mutual, false, protocols);
     }
 
-    static PeerTls client(Mutual mutual, Protocol protocol) {
+    static PeerTls client(MutualTls mutual, PeerProtocol protocol) {
         return new PeerTls(mutual, true, List.of(protocol.alpn()));
     }
 
-    /// For newcomers, who have no certificate to show: only the protocol in which they present a token.
-    static SslHandler toNewcomer(Issuer issuer) {
-        return patient(new SslHandler(issuer.engine(Joining.ALPN)));
+    /// Creates a handler for a joining machine, which has no certificate yet. Only the join protocol is offered.
+    static SslHandler joinHandler(NodeCertificateIssuer issuer) {
+        return withTimeouts(new SslHandler(issuer.engine(JoinRequestHandler.ALPN)));
     }
 
     SslHandler handler() {
         return handler(InetSocketAddress.createUnresolved("", 0));
     }
 
-    /// @param to by which a client finds a session to resume
+    /// @param to the peer's address, which a client uses to find a TLS session to resume
     SslHandler handler(SocketAddress to) {
-        return patient(new SslHandler(
-                to instanceof InetSocketAddress door
-                        ? mutual.engine(client, door.getHostString(), door.getPort(), spoken)
-                        // several doors may lie behind one proxy
-                        : mutual.engine(client, to.toString(), 0, spoken)));
+        return withTimeouts(new SslHandler(
+                to instanceof InetSocketAddress address
+                        ? mutual.engine(client, address.getHostString(), address.getPort(), protocols)
+                        // Use the whole URL as the key, because several peers may be behind one proxy.
+                        : mutual.engine(client, to.toString(), 0, protocols)));
     }
 
-    /// What the two agreed on to speak; empty when on nothing.
-    static Optional<String> agreed(SslHandler handler) {
-        return Optional.ofNullable(handler.engine().getApplicationProtocol()).filter(word -> !word.isEmpty());
+    /// Returns the protocol negotiated through ALPN, or empty if there is none.
+    static Optional<String> negotiatedProtocol(SslHandler handler) {
+        return Optional.ofNullable(handler.engine().getApplicationProtocol()).filter(name -> !name.isEmpty());
     }
 
-    private static SslHandler patient(SslHandler handler) {
+    private static SslHandler withTimeouts(SslHandler handler) {
         handler.setHandshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
         handler.setCloseNotifyFlushTimeout(1, TimeUnit.SECONDS);
         return handler;
     }
 
-    /// Hangs up as soon as the node at the other end is shut out, also when it was while they shook hands.
-    void watch(Channel channel, Peer peer) {
-        Runnable over = mutual.onShutOut(peer.node(), channel::close);
-        channel.closeFuture().addListener(_ -> over.run());
+    /// Closes the channel as soon as the peer is revoked, even if the revocation happened during the handshake.
+    void closeOnRevocation(Channel channel, Peer peer) {
+        Runnable unsubscribe = mutual.onRevoked(peer.node(), channel::close);
+        channel.closeFuture().addListener(_ -> unsubscribe.run());
     }
 
-    /// What this node shows that it may do.
+    /// Returns the roles in this node's certificate.
     Set<Role> roles() {
         return mutual.roles();
     }
 
-    /// Who shook hands; empty when it must be hung up on.
+    /// Returns the authenticated peer, or empty if the connection must be closed.
     Optional<Peer> peer(SslHandler handler) {
         return mutual.peer(handler.engine().getSession());
     }

@@ -32,41 +32,48 @@ public final class ReachabilityLog {
         Duration grace = START_GRACE;
     }
 
-    /// @param nanos as `System.nanoTime`
+    /// @param nanos a monotonic clock, such as `System.nanoTime`
     ReachabilityLog(LongSupplier nanos) {
         this.nanos = nanos;
     }
 
-    public synchronized void responded(SocketAddress door, String feed) {
-        PeerState peer = peers.computeIfAbsent(door, _ -> new PeerState());
+    public synchronized void responded(SocketAddress address, String feed) {
+        PeerState peer = peers.computeIfAbsent(address, _ -> new PeerState());
         peer.reached = true;
         if (peer.failing.remove(feed) && peer.failing.isEmpty() && peer.warned)
-            log.info("peer is reachable again door={}", door);
+            log.info("peer is reachable again door={}", address);
     }
 
-    public synchronized void failed(SocketAddress door, String feed, Unreachable cause) {
-        PeerState peer = peers.computeIfAbsent(door, _ -> new PeerState());
+    public synchronized void failed(SocketAddress address, String feed, PeerUnreachableException cause) {
+        PeerState peer = peers.computeIfAbsent(address, _ -> new PeerState());
         long now = nanos.getAsLong();
         if (peer.failing.isEmpty()) {
             peer.since = now;
             peer.warned = false;
             peer.grace = peer.reached ? RECONNECT_GRACE : START_GRACE;
             if (peer.reached)
-                log.info("lost contact with a peer (Carrel will retry) door={} cause=\"{}\"", door, cause.getMessage());
-            else log.info("waiting for a peer that has not started yet door={} cause=\"{}\"", door, cause.getMessage());
+                log.info(
+                        "lost contact with a peer (Carrel will retry) door={} cause=\"{}\"",
+                        address,
+                        cause.getMessage());
+            else
+                log.info(
+                        "waiting for a peer that has not started yet door={} cause=\"{}\"",
+                        address,
+                        cause.getMessage());
         }
         peer.failing.add(feed);
         Duration lasted = Duration.ofNanos(now - peer.since);
         if (peer.warned || lasted.compareTo(peer.grace) < 0) return;
         peer.warned = true;
-        log.warn("peer is unreachable door={} for_s={} cause=\"{}\"", door, lasted.toSeconds(), cause.getMessage());
+        log.warn("peer is unreachable door={} for_s={} cause=\"{}\"", address, lasted.toSeconds(), cause.getMessage());
     }
 
-    /// The feed no longer polls this peer.
-    public synchronized void stopped(SocketAddress door, String feed) {
-        PeerState peer = peers.get(door);
+    /// Records that the feed no longer polls this peer.
+    public synchronized void stopped(SocketAddress address, String feed) {
+        PeerState peer = peers.get(address);
         if (peer == null) return;
         peer.failing.remove(feed);
-        if (peer.failing.isEmpty()) peers.remove(door);
+        if (peer.failing.isEmpty()) peers.remove(address);
     }
 }

@@ -19,84 +19,87 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.carrel.cluster.trust.ClusterTrust;
 import org.carrel.cluster.trust.Role;
-import org.carrel.cluster.trust.Trust;
 
-/// Connections to sessions on other nodes, for one event loop of a gateway: a channel like that of a session on this
-/// node, opened behind a preface and its answer. Only ever touched by its event loop.
+/// Opens connections to sessions on other nodes. After the stream header has been accepted, the channel behaves like a
+/// connection to a local session. Each instance belongs to one event loop of a gateway and may be used only on that
+/// loop.
 public final class RemoteConnections {
-    /// beyond that it is no cluster
-    private static final int DOORS_MOST = 1_000;
+    /// A safety limit that is above the size of any real cluster.
+    private static final int MAX_PEERS = 1_000;
 
     private final EventLoop loop;
-    private final Class<? extends Channel> sockets;
+    private final Class<? extends Channel> channelClass;
     private final PeerTls peerTls;
-    private final Map<SocketAddress, PeerConnection> byDoor = new HashMap<>();
+    private final Map<SocketAddress, PeerConnection> connections = new HashMap<>();
 
-    /// @param sockets class of TCP channels that fits the loop
-    public RemoteConnections(EventLoop loop, Class<? extends Channel> sockets, Trust trust) {
+    /// @param channelClass the TCP channel class that matches the event loop
+    public RemoteConnections(EventLoop loop, Class<? extends Channel> channelClass, ClusterTrust trust) {
         this.loop = loop;
-        this.sockets = sockets;
-        this.peerTls = PeerTls.client(trust.mutual(Role.ALL), Protocol.SESSION);
+        this.channelClass = channelClass;
+        this.peerTls = PeerTls.client(trust.mutual(Role.ALL), PeerProtocol.SESSION);
     }
 
-    /// @param handler added when it is open; a channel's end, its half-closure and its back-pressure are as of a socket
-    /// @return fails with `Refused` when the owner's door says no, with `Unavailable` when nobody is behind it just
-    ///         now, with another exception when it can't be reached
-    public Future<Channel> open(SocketAddress door, Preface preface, Duration patience, ChannelHandler handler) {
-        if (byDoor.size() >= DOORS_MOST && !byDoor.containsKey(door))
-            return loop.newFailedFuture(new IOException("cannot connect to more than " + DOORS_MOST + " nodes"));
-        PeerConnection connection =
-                byDoor.computeIfAbsent(door, it -> new PeerConnection(loop, sockets, peerTls, Protocol.SESSION, it));
+    /// Opens a stream that supports closing, half-closing and back-pressure like a socket.
+    /// @param handler added once the stream is open
+    /// @return a future that fails with `StreamRefusedException` if the peer rejects the stream, with
+    ///     `PeerUnavailableException` if Carrel is not serving on the peer, or with another exception if the peer
+    ///     is unreachable
+    public Future<Channel> open(
+            SocketAddress peer, SessionStreamHeader header, Duration timeout, ChannelHandler handler) {
+        if (connections.size() >= MAX_PEERS && !connections.containsKey(peer))
+            return loop.newFailedFuture(new IOException("cannot connect to more than " + MAX_PEERS + " nodes"));
+        PeerConnection connection = connections.computeIfAbsent(
+                peer, it -> new PeerConnection(loop, channelClass, peerTls, PeerProtocol.SESSION, it));
         Promise<Channel> opened = loop.newPromise();
-        Knocking knocking = new Knocking(opened, handler);
+        HeaderExchange exchange = new HeaderExchange(opened, handler);
         connection
                 .open(Role.ALL, new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel stream) {
-                        stream.pipeline().addLast(new StreamBytes(), knocking);
+                        stream.pipeline().addLast(new StreamSocketAdapter(), exchange);
                     }
                 })
                 .addListener((Future<Channel> done) -> {
-                    if (done.isSuccess()) knocking.knock(done.getNow(), preface, patience);
+                    if (done.isSuccess()) exchange.sendHeader(done.getNow(), header, timeout);
                     else opened.tryFailure(done.cause());
                 });
         return opened;
     }
 
-    /// Whether a connection that this opened is to be used no longer than it must be: another program has taken the
-    /// place of the one at its other end.
-    public static boolean isLeaving(Channel opened) {
+    /// Returns whether the process at the other end of the channel is being replaced. Such a channel should be
+    /// closed as soon as possible.
+    public static boolean isPeerDraining(Channel opened) {
         Channel connection = opened.parent();
         return connection != null && GoAway.isReceived(connection);
     }
 
-    /// Between the preface and its answer.
-    private static final class Knocking extends ChannelInboundHandlerAdapter {
+    /// Sends the stream header and waits for the status byte.
+    private static final class HeaderExchange extends ChannelInboundHandlerAdapter {
         private final Promise<Channel> opened;
         private final ChannelHandler handler;
 
-        Knocking(Promise<Channel> opened, ChannelHandler handler) {
+        HeaderExchange(Promise<Channel> opened, ChannelHandler handler) {
             this.opened = opened;
             this.handler = handler;
         }
 
-        void knock(Channel stream, Preface preface, Duration patience) {
+        void sendHeader(Channel stream, SessionStreamHeader header, Duration timeout) {
             ByteBuf bytes = stream.alloc().directBuffer(256);
-            preface.write(bytes);
+            header.write(bytes);
             stream.write(new DefaultHttp2HeadersFrame(
                     new DefaultHttp2Headers().method("CONNECT").authority("session")));
             stream.writeAndFlush(bytes);
-            ScheduledFuture<?> late = stream.eventLoop()
+            ScheduledFuture<?> timeoutTask = stream.eventLoop()
                     .schedule(
                             () -> fail(
                                     stream,
-                                    new IOException(
-                                            "the node did not respond to the stream header within " + patience)),
-                            patience.toMillis(),
+                                    new IOException("the node did not respond to the stream header within " + timeout)),
+                            timeout.toMillis(),
                             TimeUnit.MILLISECONDS);
             opened.addListener(done -> {
-                late.cancel(false);
+                timeoutTask.cancel(false);
                 if (done.isCancelled()) stream.close();
             });
         }
@@ -104,27 +107,27 @@ public final class RemoteConnections {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             ByteBuf in = (ByteBuf) message;
-            Optional<Status> status = Status.of(in.readUnsignedByte());
-            if (status.isEmpty() || status.get() != Status.OPEN) {
+            Optional<SessionStreamStatus> status = SessionStreamStatus.of(in.readUnsignedByte());
+            if (status.isEmpty() || status.get() != SessionStreamStatus.OPEN) {
                 in.release();
-                fail(context.channel(), new Refused(status.orElse(Status.BROKEN)));
+                fail(context.channel(), new StreamRefusedException(status.orElse(SessionStreamStatus.BROKEN)));
                 return;
             }
             context.pipeline().replace(this, null, handler);
             Channel stream = context.channel();
-            // from here on it is the handler's; what came early goes to it after it was told
+            // The caller's handler now owns the stream. Complete the promise before delivering any data.
             if (!opened.trySuccess(stream)) {
                 in.release();
                 stream.close();
             } else if (in.isReadable())
-                // what follows the byte in one frame: behind what took the frame apart
-                stream.pipeline().context(StreamBytes.class).fireChannelRead(in);
+                // Forward the data that followed the status byte to the handler after the frame decoder.
+                stream.pipeline().context(StreamSocketAdapter.class).fireChannelRead(in);
             else in.release();
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            fail(context.channel(), new Unavailable("the other node closed the connection"));
+            fail(context.channel(), new PeerUnavailableException("the other node closed the connection"));
         }
 
         @Override
@@ -138,7 +141,7 @@ public final class RemoteConnections {
     }
 
     public void close() {
-        byDoor.values().forEach(PeerConnection::close);
-        byDoor.clear();
+        connections.values().forEach(PeerConnection::close);
+        connections.clear();
     }
 }

@@ -17,62 +17,62 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.carrel.domain.machine.Endpoint;
-import org.carrel.cluster.transport.DoorCounts.Turned;
-import org.carrel.session.access.AccessRequest.Traffic;
-import org.carrel.session.access.Admission.Verdict;
-import org.carrel.session.access.Carrier;
-import org.carrel.session.access.Lease;
-import org.carrel.session.access.SocketOwner;
+import org.carrel.cluster.transport.PeerServerCounters.RejectionReason;
 import org.carrel.cluster.trust.Peer;
 import org.carrel.cluster.trust.Role;
+import org.carrel.domain.machine.Endpoint;
+import org.carrel.session.access.AccessRequest.Traffic;
+import org.carrel.session.access.Admission.Verdict;
+import org.carrel.session.access.Lease;
+import org.carrel.session.access.SessionRoute;
+import org.carrel.session.access.SocketOwner;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The owner's end of a connection to a session: reads the preface, asks the agent, connects to the workload, says
-/// `OPEN`, and from then on passes bytes. Anything else is one status byte and the end. Where word is left, that
-/// byte comes when there may be room.
+/// The server end of a stream to a local session. It reads the header, has the agent authorize the request, connects to
+/// the workload, responds with `OPEN` and then relays bytes. Otherwise, it sends another status byte and ends the
+/// stream. For a capacity request, the status byte is sent when capacity may be free.
 final class SessionStream extends ChannelInboundHandlerAdapter {
-    /// They speak for users, and a connection is one user\'s.
-    static final Set<Role> MAY_OPEN = Set.of(Role.GATEWAY);
+    /// Only gateways may open session streams, because only gateways act on behalf of users.
+    static final Set<Role> ALLOWED_ROLES = Set.of(Role.GATEWAY);
 
     private static final Logger log = LoggerFactory.getLogger(SessionStream.class);
 
-    private final Door door;
+    private final PeerServer server;
     private final Peer peer;
-    private final Deque<ByteBuf> waiting = new ArrayDeque<>();
-    private @Nullable ByteBuf early;
-    private @Nullable ScheduledFuture<?> late;
-    private boolean asked;
+    private final Deque<ByteBuf> pendingData = new ArrayDeque<>();
+    private @Nullable ByteBuf headerBuffer;
+    private @Nullable ScheduledFuture<?> headerTimeout;
+    private boolean headerReceived;
     private boolean closed;
     private boolean spliced;
     private volatile @Nullable Channel stream;
     private volatile @Nullable Lease lease;
     private volatile boolean http;
-    /// as `System.nanoTime`, the last bytes from the gateway
-    private volatile long heard;
-    private boolean doubted;
+    /// The `System.nanoTime` at which data last arrived from the gateway.
+    private volatile long lastReadNanos;
+    private boolean lastCheckFailed;
 
-    SessionStream(Door door, Peer peer) {
-        this.door = door;
+    SessionStream(PeerServer server, Peer peer) {
+        this.server = server;
         this.peer = peer;
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         stream = context.channel();
-        late = context.channel()
+        headerTimeout = context.channel()
                 .eventLoop()
                 .schedule(
-                        () -> refuse(context, Status.BAD, Turned.PREFACE),
-                        door.limits.preface().toMillis(),
+                        () -> refuse(context, SessionStreamStatus.BAD, RejectionReason.PREFACE),
+                        server.limits.headerTimeout().toMillis(),
                         TimeUnit.MILLISECONDS);
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        heard = System.nanoTime();
+        lastReadNanos = System.nanoTime();
         if (spliced) {
             context.fireChannelRead(message);
             return;
@@ -82,23 +82,23 @@ final class SessionStream extends ChannelInboundHandlerAdapter {
             in.release();
             return;
         }
-        if (asked) {
-            // whoever doesn't wait for the answer may send as much as the stream's window holds
-            waiting.add(in);
+        if (headerReceived) {
+            // Buffer the data that arrives before the response. The stream's flow-control window limits the amount.
+            pendingData.add(in);
             return;
         }
-        early = early == null ? in : joined(context, early, in);
+        headerBuffer = headerBuffer == null ? in : concat(context, headerBuffer, in);
         try {
-            Optional<Preface> preface = Preface.read(early);
-            preface.ifPresent(whole -> ask(context, whole));
-        } catch (IOException senseless) {
-            log.info("rejected an invalid stream header peer={} why=\"{}\"", peer.node(), senseless.getMessage());
-            refuse(context, Status.BAD, Turned.PREFACE);
+            Optional<SessionStreamHeader> header = SessionStreamHeader.read(headerBuffer);
+            header.ifPresent(whole -> authorize(context, whole));
+        } catch (IOException invalid) {
+            log.info("rejected an invalid stream header peer={} why=\"{}\"", peer.node(), invalid.getMessage());
+            refuse(context, SessionStreamStatus.BAD, RejectionReason.PREFACE);
         }
     }
 
-    /// Copied, because a preface may come byte by byte.
-    private static ByteBuf joined(ChannelHandlerContext context, ByteBuf first, ByteBuf second) {
+    /// Copies both buffers into one, because a header may arrive byte by byte.
+    private static ByteBuf concat(ChannelHandlerContext context, ByteBuf first, ByteBuf second) {
         ByteBuf both = context.alloc().buffer(first.readableBytes() + second.readableBytes());
         both.writeBytes(first).writeBytes(second);
         first.release();
@@ -106,63 +106,66 @@ final class SessionStream extends ChannelInboundHandlerAdapter {
         return both;
     }
 
-    private void ask(ChannelHandlerContext context, Preface preface) {
-        if (door.guard.objection(peer, Protocol.SESSION.alpn(), MAY_OPEN).isPresent()) {
-            refuse(context, Status.ROLE);
+    private void authorize(ChannelHandlerContext context, SessionStreamHeader header) {
+        if (server.guard
+                .checkRoles(peer, PeerProtocol.SESSION.alpn(), ALLOWED_ROLES)
+                .isPresent()) {
+            refuse(context, SessionStreamStatus.ROLE);
             return;
         }
-        asked = true;
-        http = preface.kind() == Traffic.HTTP;
-        if (late != null) late.cancel(false);
+        headerReceived = true;
+        http = header.kind() == Traffic.HTTP;
+        if (headerTimeout != null) headerTimeout.cancel(false);
         context.channel().config().setAutoRead(false);
         Thread.ofVirtual().name("door-admit").start(() -> {
             try {
-                Verdict verdict = door.admission.admit(preface.request());
+                Verdict verdict = server.admission.admit(header.request());
                 switch (verdict) {
-                    case Verdict.Open open -> opened(context, preface, open);
-                    case Verdict.NotYet notYet -> later(context, Status.NOT_YET);
-                    case Verdict.Gone gone -> later(context, Status.GONE);
-                    case Verdict.Absent _, Verdict.Booting _ -> later(context, Status.ABSENT);
-                    case Verdict.Unreachable elsewhere -> later(context, Status.ABSENT);
+                    case Verdict.Open open -> onAuthorized(context, header, open);
+                    case Verdict.NotYet notYet -> refuseOnLoop(context, SessionStreamStatus.NOT_YET);
+                    case Verdict.Gone gone -> refuseOnLoop(context, SessionStreamStatus.GONE);
+                    case Verdict.Absent _, Verdict.Booting _ -> refuseOnLoop(context, SessionStreamStatus.ABSENT);
+                    case Verdict.Unreachable elsewhere -> refuseOnLoop(context, SessionStreamStatus.ABSENT);
                 }
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
             } catch (RuntimeException broken) {
                 log.error(
                         "could not check whether access to the session is allowed session={} peer={}",
-                        preface.session(),
+                        header.session(),
                         peer.node(),
                         broken);
-                later(context, Status.BROKEN);
+                refuseOnLoop(context, SessionStreamStatus.BROKEN);
             }
         });
     }
 
-    private void later(ChannelHandlerContext context, Status status) {
-        onLoop(context, () -> refuse(context, status, Turned.ADMISSION));
+    private void refuseOnLoop(ChannelHandlerContext context, SessionStreamStatus status) {
+        onLoop(context, () -> refuse(context, status, RejectionReason.ADMISSION));
     }
 
-    /// Who may listen at its socket is looked up here, because event loops don't touch files.
-    private void opened(ChannelHandlerContext context, Preface preface, Verdict.Open open) {
-        if (!(open.carrier() instanceof Carrier.Near(Endpoint endpoint))) {
-            // no node leads on to a third
+    /// Looks up the expected socket owner and then connects. The lookup accesses files, so it must not run on an
+    /// event loop.
+    private void onAuthorized(ChannelHandlerContext context, SessionStreamHeader header, Verdict.Open open) {
+        if (!(open.carrier() instanceof SessionRoute.Local(Endpoint endpoint))) {
+            // A node never forwards a stream to a third node.
             open.lease().close();
-            later(context, Status.ABSENT);
+            refuseOnLoop(context, SessionStreamStatus.ABSENT);
             return;
         }
         try {
             Optional<SocketOwner> owner = SocketOwner.of(endpoint);
-            if (!onLoop(context, () -> connect(context, preface, open, endpoint, owner)))
+            if (!onLoop(context, () -> connect(context, header, open, endpoint, owner)))
                 open.lease().close();
         } catch (IOException gone) {
             open.lease().close();
-            onLoop(context, () -> refuse(context, Status.SILENT, Turned.WORKLOAD));
+            onLoop(context, () -> refuse(context, SessionStreamStatus.SILENT, RejectionReason.WORKLOAD));
         }
     }
 
     private void connect(
             ChannelHandlerContext context,
-            Preface preface,
+            SessionStreamHeader header,
             Verdict.Open open,
             Endpoint endpoint,
             Optional<SocketOwner> owner) {
@@ -171,141 +174,144 @@ final class SessionStream extends ChannelInboundHandlerAdapter {
             open.lease().close();
             return;
         }
-        door.open.add(this);
-        if (preface.waited().isPresent()) {
-            awaitRoom(context, open, endpoint, preface.waited().get());
+        server.open.add(this);
+        if (header.waited().isPresent()) {
+            awaitCapacity(context, open, endpoint, header.waited().get());
             return;
         }
-        // on the loop of this connection, which may be one of the gateway's
+        // Use this connection's event loop, which may belong to the gateway.
         boolean epoll = context.channel().parent() instanceof EpollSocketChannel;
-        new WorkloadDial(
+        new WorkloadConnector(
                         epoll,
                         context.channel().eventLoop(),
                         endpoint,
                         owner,
-                        open.greeted(),
-                        door.gates,
-                        door.limits.connect())
-                .dial(new WorkloadDial.Caller() {
+                        open.greeting(),
+                        server.connectionLimiters,
+                        server.limits.connectTimeout())
+                .dial(new WorkloadConnector.Callback() {
                     @Override
-                    public void connected(Channel workload, ByteBuf words) {
+                    public void onConnected(Channel workload, ByteBuf greeting) {
                         if (closed) {
-                            words.release();
+                            greeting.release();
                             workload.close();
                         } else {
-                            preface.client()
-                                    .ifPresent(it -> door.gates.clients().opened(workload, it));
-                            splice(context, workload, words);
+                            header.client()
+                                    .ifPresent(it ->
+                                            server.connectionLimiters.clients().track(workload, it));
+                            splice(context, workload, greeting);
                         }
                     }
 
                     @Override
-                    public void full() {
-                        refuse(context, Status.FULL, Turned.WORKLOAD);
+                    public void onFull() {
+                        refuse(context, SessionStreamStatus.FULL, RejectionReason.WORKLOAD);
                     }
 
                     @Override
-                    public void foreign(String who) {
+                    public void onWrongOwner(String actualOwner) {
                         log.warn(
                                 "refused to connect to a session's socket because"
                                         + " another user owns the socket session={} peer=\"{}\"",
-                                preface.session(),
-                                who);
-                        refuse(context, Status.FOREIGN, Turned.WORKLOAD);
+                                header.session(),
+                                actualOwner);
+                        refuse(context, SessionStreamStatus.FOREIGN, RejectionReason.WORKLOAD);
                     }
 
                     @Override
-                    public void silent(Throwable cause) {
-                        refuse(context, Status.SILENT, Turned.WORKLOAD);
+                    public void onFailure(Throwable cause) {
+                        refuse(context, SessionStreamStatus.SILENT, RejectionReason.WORKLOAD);
                     }
                 });
     }
 
-    private void awaitRoom(ChannelHandlerContext context, Verdict.Open open, Endpoint endpoint, Duration waited) {
-        Runnable told = () -> {
-            if (!closed) refuse(context, Status.ROOM);
+    private void awaitCapacity(ChannelHandlerContext context, Verdict.Open open, Endpoint endpoint, Duration waited) {
+        Runnable callback = () -> {
+            if (!closed) refuse(context, SessionStreamStatus.ROOM);
         };
-        if (open.greeted().isEmpty()) {
-            told.run();
+        if (open.greeting().isEmpty()) {
+            callback.run();
             return;
         }
-        ConnectionLimiters.Word word =
-                new ConnectionLimiters.Word(context.channel().eventLoop(), told);
-        context.channel().closeFuture().addListener(_ -> door.gates.takeWordBack(endpoint, word));
-        door.gates.leaveWord(endpoint, word, waited, open.greeted().get().connections());
+        ConnectionLimiters.Waiter waiter =
+                new ConnectionLimiters.Waiter(context.channel().eventLoop(), callback);
+        context.channel().closeFuture().addListener(_ -> server.connectionLimiters.removeWaiter(endpoint, waiter));
+        server.connectionLimiters.addWaiter(
+                endpoint, waiter, waited, open.greeting().get().connections());
     }
 
-    private void splice(ChannelHandlerContext context, Channel workload, ByteBuf words) {
+    private void splice(ChannelHandlerContext context, Channel workload, ByteBuf greeting) {
         spliced = true;
-        Channel mine = context.channel();
-        door.counts.opened.increment();
-        mine.write(new DefaultHttp2HeadersFrame(new DefaultHttp2Headers().status("200")));
-        mine.write(status(Status.OPEN));
-        mine.writeAndFlush(words);
-        StreamBytes.allowHalfClosure(mine);
-        StreamBytes.allowHalfClosure(workload);
+        Channel channel = context.channel();
+        server.counts.opened.increment();
+        channel.write(new DefaultHttp2HeadersFrame(new DefaultHttp2Headers().status("200")));
+        channel.write(status(SessionStreamStatus.OPEN));
+        channel.writeAndFlush(greeting);
+        StreamSocketAdapter.allowHalfClosure(channel);
+        StreamSocketAdapter.allowHalfClosure(workload);
         EarlyResponse.allowOn(workload);
-        if (early != null) waiting.addFirst(early);
-        early = null;
-        mine.pipeline().addLast(new Splice(workload));
-        workload.pipeline().addLast(new Splice(mine));
-        while (!waiting.isEmpty()) workload.write(waiting.poll());
+        if (headerBuffer != null) pendingData.addFirst(headerBuffer);
+        headerBuffer = null;
+        channel.pipeline().addLast(new ChannelRelay(workload));
+        workload.pipeline().addLast(new ChannelRelay(channel));
+        while (!pendingData.isEmpty()) workload.write(pendingData.poll());
         workload.flush();
-        mine.config().setAutoRead(true);
+        channel.config().setAutoRead(true);
         workload.config().setAutoRead(true);
     }
 
-    private void refuse(ChannelHandlerContext context, Status status, Turned why) {
+    private void refuse(ChannelHandlerContext context, SessionStreamStatus status, RejectionReason reason) {
         if (closed || spliced) return;
-        door.counts.turnedAway(why);
+        server.counts.countRejection(reason);
         refuse(context, status);
     }
 
-    private void refuse(ChannelHandlerContext context, Status status) {
+    private void refuse(ChannelHandlerContext context, SessionStreamStatus status) {
         closed = true;
-        if (late != null) late.cancel(false);
-        drop();
-        Channel mine = context.channel();
-        mine.write(new DefaultHttp2HeadersFrame(new DefaultHttp2Headers().status("200")));
-        mine.writeAndFlush(status(status)).addListener(_ -> StreamBytes.endOutput(mine));
-        // the asker reads the byte and closes; if it doesn't, we do
-        mine.eventLoop().schedule(() -> mine.close(), 1, TimeUnit.SECONDS);
+        if (headerTimeout != null) headerTimeout.cancel(false);
+        releaseBuffers();
+        Channel channel = context.channel();
+        channel.write(new DefaultHttp2HeadersFrame(new DefaultHttp2Headers().status("200")));
+        channel.writeAndFlush(status(status)).addListener(_ -> StreamSocketAdapter.endOutput(channel));
+        // The peer should close the stream after reading the status. Close it after a second in case the peer does not.
+        channel.eventLoop().schedule(() -> channel.close(), 1, TimeUnit.SECONDS);
     }
 
-    /// What came and is for nobody.
-    private void drop() {
-        if (early != null) early.release();
-        early = null;
-        while (!waiting.isEmpty()) waiting.poll().release();
+    /// Releases the buffered data that will not be delivered.
+    private void releaseBuffers() {
+        if (headerBuffer != null) headerBuffer.release();
+        headerBuffer = null;
+        while (!pendingData.isEmpty()) pendingData.poll().release();
     }
 
-    private static ByteBuf status(Status status) {
+    private static ByteBuf status(SessionStreamStatus status) {
         return Unpooled.wrappedBuffer(new byte[] {(byte) status.code()});
     }
 
-    /// Whether it carries HTTP and was asked something within this time. What is older is a long poll or a stream.
-    boolean hasRequestOf(Duration last) {
-        return http && System.nanoTime() - heard < last.toNanos();
+    /// Returns whether this is an HTTP stream that received data within the given time. Older requests are long
+    /// polls or streaming responses.
+    boolean hasRequestWithin(Duration last) {
+        return http && System.nanoTime() - lastReadNanos < last.toNanos();
     }
 
-    /// At every tick. Short answers of a session that is being stopped may still come to their end: it is hung up at
-    /// the second look that finds it no longer allowed.
-    /// @param due something may have changed
-    void look(boolean due) {
+    /// Checks on each tick that access is still allowed. The stream is closed only after two failed checks in a
+    /// row, so that a stopping session can finish short responses.
+    /// @param due whether the permissions may have changed
+    void recheckAccess(boolean due) {
         Lease held = lease;
-        Channel mine = stream;
-        if (held == null || mine == null || !(due || doubted)) return;
-        if (held.stillAllowed()) doubted = false;
-        else if (doubted) mine.eventLoop().execute(mine::close);
-        else doubted = true;
+        Channel channel = stream;
+        if (held == null || channel == null || !(due || lastCheckFailed)) return;
+        if (held.stillAllowed()) lastCheckFailed = false;
+        else if (lastCheckFailed) channel.eventLoop().execute(channel::close);
+        else lastCheckFailed = true;
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         closed = true;
-        if (late != null) late.cancel(false);
-        drop();
-        door.open.remove(this);
+        if (headerTimeout != null) headerTimeout.cancel(false);
+        releaseBuffers();
+        server.open.remove(this);
         Lease held = lease;
         if (held != null) held.close();
         context.fireChannelInactive();

@@ -9,79 +9,83 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.carrel.domain.machine.Endpoint;
-import org.carrel.session.access.Greeted;
+import org.carrel.session.access.ServerGreeting;
 
-/// Waits for the greeting of a workload that speaks first, for one that wants a connection and has a place for it at
-/// the gates.
-final class WorkloadGreeting implements WorkloadDial.Caller {
-    /// a healthy Rserve takes 2 ms; one that takes longer has lost the connection, or stands still
-    static final Duration PATIENCE = Duration.ofSeconds(5);
+/// Waits for a workload's greeting before passing the connection to the caller. The caller must already hold a permit
+/// from `ConnectionLimiters`.
+final class WorkloadGreeting implements WorkloadConnector.Callback {
+    /// A healthy Rserve sends its greeting in 2 ms. After this timeout, it has either dropped the connection or
+    /// hung.
+    static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final ConnectionLimiters connectionLimiters;
     private final Endpoint endpoint;
-    private final Greeted greeted;
-    private final WorkloadDial.Caller caller;
-    private boolean over;
+    private final ServerGreeting greeted;
+    private final WorkloadConnector.Callback callback;
+    private boolean finished;
 
     WorkloadGreeting(
-            ConnectionLimiters connectionLimiters, Endpoint endpoint, Greeted greeted, WorkloadDial.Caller caller) {
+            ConnectionLimiters connectionLimiters,
+            Endpoint endpoint,
+            ServerGreeting greeted,
+            WorkloadConnector.Callback callback) {
         this.connectionLimiters = connectionLimiters;
         this.endpoint = endpoint;
         this.greeted = greeted;
-        this.caller = caller;
+        this.callback = callback;
     }
 
     @Override
-    public void connected(Channel workload, ByteBuf early) {
-        workload.closeFuture().addListener(_ -> connectionLimiters.leave(endpoint));
-        Listening listening = new Listening(workload);
-        workload.pipeline().addLast(listening);
-        workload.eventLoop().schedule(listening::late, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    public void onConnected(Channel workload, ByteBuf initialData) {
+        workload.closeFuture().addListener(_ -> connectionLimiters.release(endpoint));
+        GreetingReader reader = new GreetingReader(workload);
+        workload.pipeline().addLast(reader);
+        workload.eventLoop().schedule(reader::onTimeout, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         workload.config().setAutoRead(true);
     }
 
     @Override
-    public void full() {
-        notConnected();
-        caller.full();
+    public void onFull() {
+        releasePermits();
+        callback.onFull();
     }
 
     @Override
-    public void foreign(String who) {
-        notConnected();
-        caller.foreign(who);
+    public void onWrongOwner(String actualOwner) {
+        releasePermits();
+        callback.onWrongOwner(actualOwner);
     }
 
     @Override
-    public void silent(Throwable cause) {
-        notConnected();
-        caller.silent(cause);
+    public void onFailure(Throwable cause) {
+        releasePermits();
+        callback.onFailure(cause);
     }
 
-    private void notConnected() {
-        connectionLimiters.greeted(endpoint);
-        connectionLimiters.leave(endpoint);
+    private void releasePermits() {
+        connectionLimiters.finishGreeting(endpoint);
+        connectionLimiters.release(endpoint);
     }
 
-    private final class Listening extends ChannelInboundHandlerAdapter {
+    private final class GreetingReader extends ChannelInboundHandlerAdapter {
         private final Channel workload;
-        private ByteBuf heard = Unpooled.EMPTY_BUFFER;
+        private ByteBuf received = Unpooled.EMPTY_BUFFER;
 
-        Listening(Channel workload) {
+        GreetingReader(Channel workload) {
             this.workload = workload;
         }
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
-            heard = Unpooled.wrappedBuffer(heard, (ByteBuf) message);
-            if (over || heard.readableBytes() < greeted.bytes()) return;
-            over = true;
-            connectionLimiters.greeted(endpoint);
+            received = Unpooled.wrappedBuffer(received, (ByteBuf) message);
+            if (finished || received.readableBytes() < greeted.bytes()) return;
+            finished = true;
+            connectionLimiters.finishGreeting(endpoint);
             workload.config().setAutoRead(false);
-            ByteBuf early = heard;
-            heard = Unpooled.EMPTY_BUFFER;
+            ByteBuf initialData = received;
+            received = Unpooled.EMPTY_BUFFER;
             context.pipeline().remove(this);
-            caller.connected(workload, early);
+            callback.onConnected(workload, initialData);
         }
 
         @Override
@@ -94,18 +98,18 @@ final class WorkloadGreeting implements WorkloadDial.Caller {
             fail(cause);
         }
 
-        void late() {
-            fail(new IOException("the session sent no greeting within " + PATIENCE.toSeconds() + " s"));
+        void onTimeout() {
+            fail(new IOException("the session sent no greeting within " + TIMEOUT.toSeconds() + " s"));
         }
 
         private void fail(Throwable cause) {
-            if (over) return;
-            over = true;
-            heard.release();
-            heard = Unpooled.EMPTY_BUFFER;
-            connectionLimiters.greeted(endpoint);
+            if (finished) return;
+            finished = true;
+            received.release();
+            received = Unpooled.EMPTY_BUFFER;
+            connectionLimiters.finishGreeting(endpoint);
             workload.close();
-            caller.silent(cause);
+            callback.onFailure(cause);
         }
     }
 }

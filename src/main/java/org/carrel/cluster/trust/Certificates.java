@@ -30,21 +30,24 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.carrel.domain.machine.NodeId;
 
-/// Makes the certificates of a cluster. Source: RFC 5280.
+/// Creates a cluster's X.509 certificates (RFC 5280).
 ///
-///     cluster   CN=<cluster>, may sign only certificates of nodes (path length 0), 20 years
-///     node      CN=<node id>,O=<cluster>, server and client, 90 days
-///               alternative names: urn:carrel:node:<node id>, urn:carrel:role:<role> for each role, and of a node
-///               that can't sign urn:carrel:invited:<role> for each role its next one may have
+/// The CA certificate has the subject `CN=<cluster>`, can sign only node certificates (path length 0), and is valid for
+/// 20 years.
 ///
-/// Valid from a day before, since the clocks of small machines are wrong until a time server has been asked.
+/// A node certificate has the subject `CN=<node id>,O=<cluster>`, serves for both server and client authentication, and
+/// is valid for 90 days. Its alternative names are `urn:carrel:node:<node id>` and one `urn:carrel:role:<role>` per
+/// role. A node that cannot sign also has one `urn:carrel:invited:<role>` per role that it may request on renewal.
+///
+/// Certificates are backdated by a day, because the clocks of small machines are wrong until they have reached a time
+/// server.
 final class Certificates {
     static final String NODE_NAME = "urn:carrel:node:";
     static final String ROLE_NAME = "urn:carrel:role:";
     static final String INVITED_NAME = "urn:carrel:invited:";
-    static final Duration NODE_LIFE = Duration.ofDays(90);
-    private static final Duration CLUSTER_LIFE = Duration.ofDays(20 * 365);
-    private static final Duration BEFORE = Duration.ofDays(1);
+    static final Duration NODE_VALIDITY = Duration.ofDays(90);
+    private static final Duration CLUSTER_VALIDITY = Duration.ofDays(20 * 365);
+    private static final Duration BACKDATING = Duration.ofDays(1);
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private Certificates() {}
@@ -55,46 +58,46 @@ final class Certificates {
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             return generator.generateKeyPair();
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException(impossible); // every Java has P-256
+            throw new IllegalStateException(impossible); // Every Java runtime supports P-256.
         }
     }
 
     static X509Certificate ofCluster(ClusterName cluster, KeyPair keys, Instant now) throws IOException {
         X500Principal name = new X500Principal("CN=" + cluster);
         var builder = new JcaX509v3CertificateBuilder(
-                name, serial(), at(now.minus(BEFORE)), at(now.plus(CLUSTER_LIFE)), name, keys.getPublic());
+                name, serial(), at(now.minus(BACKDATING)), at(now.plus(CLUSTER_VALIDITY)), name, keys.getPublic());
         builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
         builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
-        return signed(builder, keys.getPrivate());
+        return sign(builder, keys.getPrivate());
     }
 
-    /// Of a node that signs for itself.
-    static X509Certificate ofNode(ClusterKey by, NodeId node, Set<Role> roles, PublicKey key, Instant now)
+    /// Creates the certificate of a node that has the cluster's private key.
+    static X509Certificate ofNode(ClusterKey issuer, NodeId node, Set<Role> roles, PublicKey key, Instant now)
             throws IOException {
-        return ofNode(by, node, roles, key, now.minus(BEFORE), now.plus(NODE_LIFE));
+        return ofNode(issuer, node, roles, key, now.minus(BACKDATING), now.plus(NODE_VALIDITY));
     }
 
-    /// Of a node that can't sign.
-    static X509Certificate ofInvited(ClusterKey by, Peer invited, PublicKey key, Instant now) throws IOException {
+    /// Creates the certificate of a node that joined with a token and cannot sign.
+    static X509Certificate ofInvited(ClusterKey issuer, Peer invited, PublicKey key, Instant now) throws IOException {
         GeneralNames names = names(invited.node(), invited.roles(), invited.invitedFor());
-        return ofNode(by, invited.node(), names, key, now.minus(BEFORE), now.plus(NODE_LIFE));
+        return ofNode(issuer, invited.node(), names, key, now.minus(BACKDATING), now.plus(NODE_VALIDITY));
     }
 
     static X509Certificate ofNode(
-            ClusterKey by, NodeId node, Set<Role> roles, PublicKey key, Instant notBefore, Instant notAfter)
+            ClusterKey issuer, NodeId node, Set<Role> roles, PublicKey key, Instant notBefore, Instant notAfter)
             throws IOException {
-        return ofNode(by, node, names(node, roles, Set.of()), key, notBefore, notAfter);
+        return ofNode(issuer, node, names(node, roles, Set.of()), key, notBefore, notAfter);
     }
 
     private static X509Certificate ofNode(
-            ClusterKey by, NodeId node, GeneralNames names, PublicKey key, Instant notBefore, Instant notAfter)
+            ClusterKey issuer, NodeId node, GeneralNames names, PublicKey key, Instant notBefore, Instant notAfter)
             throws IOException {
         var builder = new JcaX509v3CertificateBuilder(
-                by.certificate().getSubjectX500Principal(),
+                issuer.certificate().getSubjectX500Principal(),
                 serial(),
                 at(notBefore),
                 at(notAfter),
-                new X500Principal("CN=" + node + ",O=" + by.cluster()),
+                new X500Principal("CN=" + node + ",O=" + issuer.cluster()),
                 key);
         builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
         builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
@@ -102,7 +105,7 @@ final class Certificates {
             KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
         }));
         builder.addExtension(Extension.subjectAlternativeName, false, names);
-        return signed(builder, by.key());
+        return sign(builder, issuer.key());
     }
 
     private static GeneralNames names(NodeId node, Set<Role> roles, Set<Role> invitedFor) {
@@ -115,7 +118,7 @@ final class Certificates {
         return new GeneralNames(names.toArray(GeneralName[]::new));
     }
 
-    private static X509Certificate signed(JcaX509v3CertificateBuilder builder, PrivateKey key) throws IOException {
+    private static X509Certificate sign(JcaX509v3CertificateBuilder builder, PrivateKey key) throws IOException {
         try {
             return new JcaX509CertificateConverter()
                     .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(key)));

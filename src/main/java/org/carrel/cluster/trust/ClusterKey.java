@@ -21,26 +21,30 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.carrel.base.file.AtomicFile;
 
-/// The key of a cluster, as a directory that is copied to each of its nodes. Whoever has it can be any node.
+/// A cluster's key, stored as a directory that is copied to each node. Anyone who has the key can impersonate any node.
 ///
-///     ca.crt   certificate of the cluster, PEM; its subject's CN is the cluster's name
-///     ca.key   its private key, PEM, PKCS #8, P-256
-///     secret   32 random bytes in Base64: what all nodes sign for each other with is derived from it
+/// ```
+/// ca.crt     the cluster's certificate (PEM), whose CN is the cluster's name
+/// ca.key     its P-256 private key (PEM, PKCS #8)
+/// secret     32 random bytes in Base64, from which the shared signing keys are derived
+/// ```
 ///
-/// A machine that joined by a token has no `ca.key`: it is a node itself, and makes nobody else one. Instead it has
+/// A node that joined with a token has no `ca.key` and cannot admit other nodes. It has these files instead:
 ///
-///     issuers    `host:port` of doors of nodes that can sign, one a line: whom to ask for the next certificate
-///     callsigns  instead of `secret`, where it was not invited to be a gateway: what callsigns are made with
+/// ```
+/// issuers    the peer addresses of nodes that can renew its certificate, one host:port per line
+/// callsigns  the key for discovery announcements; replaces "secret" if the node cannot be a gateway
+/// ```
 ///
-/// The directory has mode 0700, each file 0600, all of one owner: whoever starts Carrel.
+/// The directory has mode 0700 and the files have mode 0600. All belong to the user who starts Carrel.
 public final class ClusterKey {
-    /// purpose of the key by which nodes know each other's announcements
+    /// The purpose for deriving the key with which nodes recognize each other's announcements.
     public static final String CALLSIGNS = "callsigns";
 
     static final int SECRET_BYTES = 32;
     private static final String SECRET = "secret";
     private static final String ISSUERS = "issuers";
-    private static final int ISSUERS_MOST = 64;
+    private static final int MAX_ISSUERS = 64;
 
     private final ClusterName cluster;
     private final X509Certificate certificate;
@@ -64,9 +68,9 @@ public final class ClusterKey {
         this.issuers = List.copyOf(issuers);
     }
 
-    /// Makes the directory, complete or not at all.
-    /// @throws IOException when there is something already: a key is never written over
-    public static void make(Path directory, ClusterName cluster, Instant now) throws IOException {
+    /// Creates a new key directory atomically.
+    /// @throws IOException if the directory exists, because a key is never overwritten
+    public static void create(Path directory, ClusterName cluster, Instant now) throws IOException {
         if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS))
             throw new IOException(
                     directory + " already exists and was not changed. To create a key for a new cluster, move"
@@ -74,7 +78,7 @@ public final class ClusterKey {
         KeyPair keys = Certificates.newKeys();
         byte[] secret = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(secret);
-        put(
+        writeDirectory(
                 directory,
                 Map.of(
                         "ca.crt", Pem.of(Certificates.ofCluster(cluster, keys, now)),
@@ -82,27 +86,27 @@ public final class ClusterKey {
                         "secret", text(secret)));
     }
 
-    /// Makes the directory of a node that joined, complete or not at all.
-    /// @param whole   whether the secret is the cluster's, or for callsigns only
-    /// @param issuers doors of nodes that can sign
-    /// @throws IOException when there is something already
-    static void makeJoined(
-            Path directory, X509Certificate certificate, byte[] secret, boolean whole, List<String> issuers)
+    /// Atomically creates the key directory of a node that joined with a token.
+    /// @param isClusterSecret true if `secret` is the cluster secret, false if it is only the key for announcements
+    /// @param issuers the peer addresses of nodes that can sign certificates
+    /// @throws IOException if the directory exists
+    static void createJoined(
+            Path directory, X509Certificate certificate, byte[] secret, boolean isClusterSecret, List<String> issuers)
             throws IOException {
         if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) throw new IOException(directory + " already exists");
-        put(
+        writeDirectory(
                 directory,
                 Map.of(
                         "ca.crt",
                         Pem.of(certificate),
-                        whole ? SECRET : CALLSIGNS,
+                        isClusterSecret ? SECRET : CALLSIGNS,
                         text(secret),
                         ISSUERS,
                         (String.join("\n", issuers) + "\n").getBytes(StandardCharsets.US_ASCII)));
     }
 
-    /// Makes the directory from its files, complete or not at all. There must be none.
-    public static void put(Path directory, Map<String, byte[]> files) throws IOException {
+    /// Atomically creates the directory with the given files. The directory must not exist.
+    public static void writeDirectory(Path directory, Map<String, byte[]> files) throws IOException {
         Path fresh = directory.resolveSibling("." + directory.getFileName() + ".new");
         discard(fresh);
         SecretFiles.makeDirectory(fresh);
@@ -115,13 +119,13 @@ public final class ClusterKey {
         return (Base64.getEncoder().encodeToString(secret) + "\n").getBytes(StandardCharsets.US_ASCII);
     }
 
-    /// @throws IOException when anything is missing, damaged or open to others; the message says what to do
+    /// @throws IOException if a file is missing, damaged or accessible to other users; the message says what to do
     public static ClusterKey open(Path directory) throws IOException {
         if (!Files.isDirectory(directory))
             throw new IOException(
                     "the cluster key directory " + directory + " does not exist; copy it from another node, or create a"
                             + " key for a new cluster with: carrel init --key " + directory);
-        SecretFiles.checkOurs(directory, "-R u=rwX,go=");
+        SecretFiles.requirePrivate(directory, "-R u=rwX,go=");
         X509Certificate certificate = certificate(directory.resolve("ca.crt"));
         ClusterName cluster = name(certificate, directory.resolve("ca.crt"));
         if (Files.exists(directory.resolve(ISSUERS), LinkOption.NOFOLLOW_LINKS)) {
@@ -138,16 +142,17 @@ public final class ClusterKey {
         byte[] secret = secret(directory.resolve(SECRET));
         PrivateKey key = key(directory.resolve("ca.key"));
         if (!Pem.matches(key, certificate.getPublicKey()))
-            throw new IOException(again("ca.crt and ca.key in " + directory + " do not match"));
+            throw new IOException(withRecoveryHint("ca.crt and ca.key in " + directory + " do not match"));
         return new ClusterKey(cluster, certificate, Optional.of(key), Optional.of(secret), Optional.empty(), List.of());
     }
 
-    /// Whether this node can make certificates, for itself and others.
+    /// Returns whether this node can issue certificates for itself and other nodes.
     public boolean canSign() {
         return key.isPresent();
     }
 
-    /// doors of nodes that can, `host:port`; empty where this one can itself
+    /// Returns the peer addresses (`host:port`) of nodes that can issue certificates. The list is empty if this
+    /// node can.
     public List<String> issuers() {
         return issuers;
     }
@@ -157,7 +162,7 @@ public final class ClusterKey {
                 .lines()
                 .map(String::strip)
                 .filter(line -> !line.isEmpty())
-                .limit(ISSUERS_MOST)
+                .limit(MAX_ISSUERS)
                 .toList();
         for (String line : lines)
             if (!line.matches("[!-~]{1,253}:\\d{1,5}"))
@@ -169,40 +174,40 @@ public final class ClusterKey {
         return cluster;
     }
 
-    /// The directory's files, for a backup; as secret as they are.
-    /// @return empty where this node can't sign: what it has makes no other node
+    /// Returns the directory's files for a backup. The result must be kept secret.
+    /// @return an empty map if this node cannot sign, because its files cannot be used to set up another node
     public Map<String, byte[]> files() throws IOException {
         return key.isEmpty() || secret.isEmpty()
                 ? Map.of()
                 : Map.of("ca.crt", Pem.of(certificate), "ca.key", Pem.of(key.get()), SECRET, text(secret.get()));
     }
 
-    /// Tells clusters of one name apart; no secret.
-    /// @return 16 hex digits
+    /// Returns 16 hex digits that distinguish clusters with the same name. The fingerprint is not secret.
     public String fingerprint() {
         return fingerprintOf(certificate).substring(0, 16);
     }
 
-    /// SHA-256 of a certificate, in hex
+    /// Returns the SHA-256 digest of a certificate, in hexadecimal.
     static String fingerprintOf(X509Certificate certificate) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
             return HexFormat.of().formatHex(digest);
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException(impossible); // it was read from its encoding
+            throw new IllegalStateException(impossible); // A parsed certificate can always be encoded.
         }
     }
 
-    /// A key that all nodes of the cluster have for one purpose, or all that are or may become gateways.
-    /// @return 32 bytes: HMAC-SHA256 of the purpose; empty where this machine was given nothing for it
-    public Optional<byte[]> derived(String purpose) {
+    /// Derives a shared key for one purpose. Except for `CALLSIGNS`, only nodes that may be gateways can derive
+    /// keys.
+    /// @return the 32-byte HMAC-SHA256 of the purpose, or empty if this node lacks the secret
+    public Optional<byte[]> tryDerive(String purpose) {
         if (secret.isEmpty()) return purpose.equals(CALLSIGNS) ? callsigns : Optional.empty();
         return Optional.of(derive(secret.get(), purpose));
     }
 
-    /// @throws IllegalStateException where this machine was given nothing for it
+    /// @throws IllegalStateException if this node lacks the secret for this purpose
     public byte[] derive(String purpose) {
-        return derived(purpose).orElseThrow(() -> new IllegalStateException("this node has no key for " + purpose));
+        return tryDerive(purpose).orElseThrow(() -> new IllegalStateException("this node has no key for " + purpose));
     }
 
     private static byte[] derive(byte[] secret, String purpose) {
@@ -211,7 +216,7 @@ public final class ClusterKey {
             mac.init(new SecretKeySpec(secret, "HmacSHA256"));
             return mac.doFinal(purpose.getBytes(StandardCharsets.UTF_8));
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException(impossible); // every Java has HmacSHA256
+            throw new IllegalStateException(impossible); // Every Java runtime supports HmacSHA256.
         }
     }
 
@@ -219,13 +224,13 @@ public final class ClusterKey {
         return certificate;
     }
 
-    /// @throws IllegalStateException when it can't sign: see `canSign`
+    /// @throws IllegalStateException if this node lacks the private key; see `canSign`
     PrivateKey key() {
         return key.orElseThrow(() -> new IllegalStateException(
                 "this node cannot create signatures because it does not have the cluster's private key"));
     }
 
-    /// for a node that joins; as secret as the files
+    /// Returns a copy of the cluster secret for a joining node.
     byte[] secret() {
         return secret.orElseThrow(() -> new IllegalStateException("this node does not have the cluster secret"))
                 .clone();
@@ -243,7 +248,7 @@ public final class ClusterKey {
         try {
             return Pem.certificate(SecretFiles.read(file), file);
         } catch (IOException damaged) {
-            throw new IOException(again(String.valueOf(damaged.getMessage())), damaged);
+            throw new IOException(withRecoveryHint(String.valueOf(damaged.getMessage())), damaged);
         }
     }
 
@@ -251,7 +256,7 @@ public final class ClusterKey {
         try {
             return Pem.key(SecretFiles.read(file), file);
         } catch (IOException damaged) {
-            throw new IOException(again(String.valueOf(damaged.getMessage())), damaged);
+            throw new IOException(withRecoveryHint(String.valueOf(damaged.getMessage())), damaged);
         }
     }
 
@@ -263,9 +268,9 @@ public final class ClusterKey {
                 throw new IllegalArgumentException("unexpected length: " + secret.length);
             return secret;
         } catch (IllegalArgumentException damaged) {
-            throw new IOException(again(file + " is damaged (" + damaged.getMessage() + ")"), damaged);
+            throw new IOException(withRecoveryHint(file + " is damaged (" + damaged.getMessage() + ")"), damaged);
         } catch (IOException unread) {
-            throw new IOException(again(String.valueOf(unread.getMessage())), unread);
+            throw new IOException(withRecoveryHint(String.valueOf(unread.getMessage())), unread);
         }
     }
 
@@ -276,11 +281,12 @@ public final class ClusterKey {
                 throw new IllegalArgumentException("unexpected subject: " + subject);
             return new ClusterName(subject.substring("CN=".length()));
         } catch (IllegalArgumentException other) {
-            throw new IOException(again(file + " is not a cluster certificate (" + other.getMessage() + ")"), other);
+            throw new IOException(
+                    withRecoveryHint(file + " is not a cluster certificate (" + other.getMessage() + ")"), other);
         }
     }
 
-    private static String again(String what) {
+    private static String withRecoveryHint(String what) {
         return what
                 + (what.contains("chmod") || what.contains("chown")
                         ? ""

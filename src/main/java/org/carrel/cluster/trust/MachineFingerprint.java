@@ -12,54 +12,55 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// By what a machine is told from another, hashed, since a machine-id is not to be passed around. Source:
-/// machine-id(5).
-/// @param installed by its installed system (`/etc/machine-id`); a copied card brings it along
-/// @param hardware  by its parts: serial number of the board, addresses of real network cards; no card brings them
-/// along
-record MachineFingerprint(Optional<String> installed, Set<String> hardware) {
-    /// beyond that it is no machine but a switch
-    private static final int CARDS_MOST = 64;
+/// The identifiers that distinguish one machine from another. They are hashed, because a machine ID is confidential
+/// (see machine-id(5)).
+/// @param machineId the hash of `/etc/machine-id`, which is copied when a disk is cloned
+/// @param hardware the hashes of the board's serial number and the physical MAC addresses, which cloning does not copy
+record MachineFingerprint(Optional<String> machineId, Set<String> hardware) {
+    /// A safety limit that is far above the number of network cards in a normal machine.
+    private static final int MAX_NETWORK_CARDS = 64;
 
     MachineFingerprint {
         hardware = Set.copyOf(hardware);
     }
 
-    static MachineFingerprint here() {
+    static MachineFingerprint ofThisMachine() {
         return read(Path.of("/"));
     }
 
-    /// @param root where `/etc`, `/sys` and `/proc` lie
+    /// @param root the directory that contains `/etc`, `/sys` and `/proc`
     static MachineFingerprint read(Path root) {
         Set<String> hardware = new TreeSet<>();
         text(root.resolve("proc/device-tree/serial-number")).ifPresent(it -> hardware.add(hash("serial", it)));
         try (DirectoryStream<Path> cards = Files.newDirectoryStream(root.resolve("sys/class/net"))) {
             for (Path card : cards) {
-                // bridges, tunnels and the cards of namespaces have no device behind them, and new addresses each time
-                if (!Files.exists(card.resolve("device")) || hardware.size() >= CARDS_MOST) continue;
+                // Skip virtual interfaces such as bridges and tunnels, which have no device and no stable address.
+                if (!Files.exists(card.resolve("device")) || hardware.size() >= MAX_NETWORK_CARDS) continue;
                 text(card.resolve("address"))
                         .filter(address -> !address.equals("00:00:00:00:00:00"))
                         .ifPresent(it -> hardware.add(hash("card", it)));
             }
         } catch (IOException none) {
-            // a machine without network cards that show
+            // No network cards are visible on this machine.
         }
         return new MachineFingerprint(text(root.resolve("etc/machine-id")).map(it -> hash("machine-id", it)), hardware);
     }
 
-    /// Whether what was seen once and what is seen now may be one machine. A new network card, or a system installed
-    /// anew on the same board, doesn't make another; where there is nothing to compare, it is the same.
-    boolean mayBe(MachineFingerprint before) {
+    /// Returns whether both fingerprints may belong to the same machine. Adding a network card or reinstalling the
+    /// system does not change the machine. If nothing can be compared, the result is true.
+    boolean mayBeSameMachine(MachineFingerprint before) {
         if (!hardware.isEmpty() && !before.hardware.isEmpty())
             return hardware.stream().anyMatch(before.hardware::contains);
-        return installed.isEmpty() || before.installed.isEmpty() || installed.equals(before.installed);
+        return machineId.isEmpty() || before.machineId.isEmpty() || machineId.equals(before.machineId);
     }
 
-    /// Once seen, a part stays known: a card that is pulled out may come back.
-    MachineFingerprint with(MachineFingerprint before) {
+    /// Adds the previously seen identifiers, because a removed network card may be installed again.
+    MachineFingerprint merge(MachineFingerprint before) {
         Set<String> all = new TreeSet<>(hardware);
-        before.hardware.stream().limit(Math.max(0, CARDS_MOST - all.size())).forEach(all::add);
-        return new MachineFingerprint(installed.or(before::installed), all);
+        before.hardware.stream()
+                .limit(Math.max(0, MAX_NETWORK_CARDS - all.size()))
+                .forEach(all::add);
+        return new MachineFingerprint(machineId.or(before::machineId), all);
     }
 
     private static Optional<String> text(Path file) {
@@ -79,7 +80,7 @@ record MachineFingerprint(Optional<String> installed, Set<String> hardware) {
                     .digest(("carrel " + kind + " " + value).getBytes(StandardCharsets.UTF_8));
             return HexFormat.of().formatHex(digest, 0, 8);
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException(impossible); // every Java has SHA-256
+            throw new IllegalStateException(impossible); // Every Java runtime supports SHA-256.
         }
     }
 }

@@ -9,27 +9,29 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.carrel.domain.machine.NodeId;
 import org.carrel.base.file.AtomicFile;
+import org.carrel.domain.machine.NodeId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Who this node is: an id made once and bound to its machine, so that of two machines with one copied disk or card the
-/// copy becomes a node of its own. The file `id`:
+/// This node's ID, which is generated once and bound to the machine. A machine that boots from a cloned disk therefore
+/// gets a new ID. The file `id` has these lines:
 ///
-///     node <16 hex digits>
-///     machine-id <16 hex digits>     at most once
-///     hardware <16 hex digits>       any number of times
+/// ```
+/// node <16 hex digits>
+/// machine-id <16 hex digits>     at most once
+/// hardware <16 hex digits>       any number of times
+/// ```
 ///
-/// @param copiedFrom the id that the disk or card brought from another machine; empty when it is this machine's own
+/// @param copiedFrom the ID found on a disk that was cloned from another machine; otherwise empty
 public record NodeIdentity(NodeId id, Optional<NodeId> copiedFrom) {
     private static final Logger log = LoggerFactory.getLogger(NodeIdentity.class);
     private static final String FILE = "id";
 
-    /// @param directory of this node's own, made when missing
-    /// @throws IOException when the file is damaged or can't be read or written; the message says what to do
+    /// @param directory the node's private state directory, which is created if necessary
+    /// @throws IOException if the file is damaged or cannot be read or written; the message says what to do
     public static NodeIdentity open(Path directory) throws IOException {
-        return open(directory, MachineFingerprint.here());
+        return open(directory, MachineFingerprint.ofThisMachine());
     }
 
     static NodeIdentity open(Path directory, MachineFingerprint here) throws IOException {
@@ -41,42 +43,42 @@ public record NodeIdentity(NodeId id, Optional<NodeId> copiedFrom) {
             log.info("node identity created node_id={}", fresh.id);
             return fresh;
         }
-        Known known = read(file);
-        if (here.mayBe(known.machine)) {
-            MachineFingerprint both = here.with(known.machine);
-            if (!both.equals(known.machine)) write(file, known.id, both);
-            return new NodeIdentity(known.id, Optional.empty());
+        StoredIdentity stored = read(file);
+        if (here.mayBeSameMachine(stored.machine)) {
+            MachineFingerprint both = here.merge(stored.machine);
+            if (!both.equals(stored.machine)) write(file, stored.id, both);
+            return new NodeIdentity(stored.id, Optional.empty());
         }
-        Files.move(file, directory.resolve(FILE + ".of-" + known.id), StandardCopyOption.REPLACE_EXISTING);
-        NodeIdentity own = new NodeIdentity(newId(), Optional.of(known.id));
+        Files.move(file, directory.resolve(FILE + ".of-" + stored.id), StandardCopyOption.REPLACE_EXISTING);
+        NodeIdentity own = new NodeIdentity(newId(), Optional.of(stored.id));
         write(file, own.id, here);
         log.warn(
                 "created a new identity for this node, because its disk was"
                         + " cloned from another machine node_id={} copied_from={}",
                 own.id,
-                known.id);
+                stored.id);
         return own;
     }
 
-    private record Known(NodeId id, MachineFingerprint machine) {}
+    private record StoredIdentity(NodeId id, MachineFingerprint machine) {}
 
-    private static Known read(Path file) throws IOException {
+    private static StoredIdentity read(Path file) throws IOException {
         Optional<NodeId> id = Optional.empty();
         Optional<String> installed = Optional.empty();
         Set<String> hardware = new TreeSet<>();
         for (String line : new String(SecretFiles.read(file), StandardCharsets.ISO_8859_1)
                 .lines()
                 .toList()) {
-            String[] words = line.split(" ", -1);
-            if (words.length != 2 || !words[1].matches("[0-9a-f]{16}")) throw damaged(file);
-            switch (words[0]) {
-                case "node" -> id = Optional.of(new NodeId(words[1]));
-                case "machine-id" -> installed = Optional.of(words[1]);
-                case "hardware" -> hardware.add(words[1]);
+            String[] fields = line.split(" ", -1);
+            if (fields.length != 2 || !fields[1].matches("[0-9a-f]{16}")) throw damaged(file);
+            switch (fields[0]) {
+                case "node" -> id = Optional.of(new NodeId(fields[1]));
+                case "machine-id" -> installed = Optional.of(fields[1]);
+                case "hardware" -> hardware.add(fields[1]);
                 default -> throw damaged(file);
             }
         }
-        return new Known(id.orElseThrow(() -> damaged(file)), new MachineFingerprint(installed, hardware));
+        return new StoredIdentity(id.orElseThrow(() -> damaged(file)), new MachineFingerprint(installed, hardware));
     }
 
     private static IOException damaged(Path file) {
@@ -87,7 +89,7 @@ public record NodeIdentity(NodeId id, Optional<NodeId> copiedFrom) {
 
     private static void write(Path file, NodeId id, MachineFingerprint machine) throws IOException {
         StringBuilder text = new StringBuilder("node " + id + "\n");
-        machine.installed()
+        machine.machineId()
                 .ifPresent(it -> text.append("machine-id ").append(it).append('\n'));
         new TreeSet<>(machine.hardware())
                 .forEach(it -> text.append("hardware ").append(it).append('\n'));

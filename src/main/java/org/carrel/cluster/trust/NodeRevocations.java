@@ -8,21 +8,22 @@ import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.carrel.cluster.trust.RevokedNodeList.RevocationDecision;
 import org.carrel.domain.Require;
-import org.carrel.cluster.trust.ShutOutList.Word;
 
-/// All revocations and re-admissions of one node, in the replicated store. A re-admission names the revocations that
-/// it lifts, so a concurrent revocation stays in force.
-/// @param entries by an ID that their signature covers, so a node without the cluster key cannot add any
+/// All revocations and re-admissions of one node, in the replicated store. A re-admission names the revocations that it
+/// lifts, so a concurrent revocation stays in force.
+/// @param entries the entries by ID; the signature covers the ID, so a node without the cluster key cannot add entries
 public record NodeRevocations(Map<String, Entry> entries) {
     private static final Pattern ID = Pattern.compile("[a-z0-9-]{1,40}");
 
     static final NodeRevocations NONE = new NodeRevocations(Map.of());
 
-    /// @param word      the part that earlier versions understand
-    /// @param lifts     the IDs of the revocations that a re-admission lifts
-    /// @param signature covers the ID, the word and `lifts`; empty if the entry comes from an earlier version
-    public record Entry(Word word, List<String> lifts, Optional<String> signature) {
+    /// @param word the signed decision, which is the part that earlier versions understand
+    /// @param lifts the IDs of the revocations that a re-admission lifts
+    /// @param signature the signature of the ID, the decision and `lifts`; empty if the entry comes from an earlier
+    ///     version
+    public record Entry(RevocationDecision word, List<String> lifts, Optional<String> signature) {
         public Entry {
             lifts = List.copyOf(lifts);
         }
@@ -34,12 +35,12 @@ public record NodeRevocations(Map<String, Entry> entries) {
                 .forEach(each -> Require.matching(ID, each, "a revocation ID")));
     }
 
-    /// The record for a word from an earlier version.
-    public static NodeRevocations unordered(Word word) {
+    /// Creates the record for a decision from an earlier version.
+    public static NodeRevocations unordered(RevocationDecision word) {
         return new NodeRevocations(Map.of(idOfUnordered(word), new Entry(word, List.of(), Optional.empty())));
     }
 
-    static String idOfUnordered(Word word) {
+    static String idOfUnordered(RevocationDecision word) {
         return word.at() + (word.out() ? "-out" : "-in");
     }
 
@@ -52,7 +53,8 @@ public record NodeRevocations(Map<String, Entry> entries) {
                 .toList();
     }
 
-    /// Entries from earlier versions have only a time. They can replace each other, but never an entry of this version.
+    /// Returns whether a revocation has been lifted. Entries from earlier versions are ordered only by time. They
+    /// can replace each other, but never an entry from this version.
     private boolean isLifted(String id, Entry revocation) {
         if (entries.values().stream().anyMatch(other -> other.lifts().contains(id))) return true;
         if (revocation.signature().isPresent()) return false;
@@ -63,7 +65,7 @@ public record NodeRevocations(Map<String, Entry> entries) {
                                 && other.word().at() > revocation.word().at());
     }
 
-    /// Whether an earlier version has merely passed on a word of this version.
+    /// Returns whether an older node has merely forwarded a decision that an upgraded node made.
     private boolean isEcho(Entry unordered) {
         return entries.values().stream()
                 .anyMatch(other -> other.signature().isPresent()
@@ -71,14 +73,14 @@ public record NodeRevocations(Map<String, Entry> entries) {
     }
 
     /// The latest revocation in force, or else the latest re-admission.
-    Optional<Word> current() {
+    Optional<RevocationDecision> current() {
         List<String> inForce = inForce();
         Stream<Entry> candidates = inForce.isEmpty()
                 ? entries.values().stream().filter(entry -> !entry.word().out())
                 : inForce.stream().map(entries::get);
         return candidates
                 .map(Entry::word)
-                .max(Comparator.comparingLong(Word::at).thenComparing(Word::signature));
+                .max(Comparator.comparingLong(RevocationDecision::at).thenComparing(RevocationDecision::signature));
     }
 
     long latestTime() {

@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.machine.NodeId;
 
-/// Who is at the other end of a connection between nodes, as its certificate proves.
-/// @param roles      what it may do
-/// @param invitedFor what roles its next certificate may have, where it can't sign itself
+/// The identity of a node, as stated in its certificate.
+/// @param roles the node's current roles
+/// @param invitedFor the roles that the node may request on renewal, if it cannot sign its own certificate
 public record Peer(NodeId node, Set<Role> roles, Set<Role> invitedFor) {
-    private static final int NAMES_MOST = 16;
+    private static final int MAX_ALTERNATIVE_NAMES = 16;
     private static final int URI = 6;
 
     public Peer {
@@ -21,7 +21,7 @@ public record Peer(NodeId node, Set<Role> roles, Set<Role> invitedFor) {
         invitedFor = Set.copyOf(invitedFor);
     }
 
-    /// with the roles it is invited for, or can give itself
+    /// Creates a peer that may request the same roles on renewal.
     public Peer(NodeId node, Set<Role> roles) {
         this(node, roles, roles);
     }
@@ -30,12 +30,12 @@ public record Peer(NodeId node, Set<Role> roles, Set<Role> invitedFor) {
         return roles.stream().anyMatch(some::contains);
     }
 
-    /// Only what is written in it; whether it is to be believed is another question.
-    /// @return empty when it isn't the certificate of a node
+    /// Reads the identity from a certificate without verifying the certificate.
+    /// @return empty if it is not a node certificate
     static Optional<Peer> of(X509Certificate certificate) {
         try {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-            if (names == null || names.size() > NAMES_MOST) return Optional.empty();
+            if (names == null || names.size() > MAX_ALTERNATIVE_NAMES) return Optional.empty();
             Optional<NodeId> node = Optional.empty();
             Set<Role> roles = EnumSet.noneOf(Role.class);
             Set<Role> invitedFor = EnumSet.noneOf(Role.class);
@@ -45,7 +45,7 @@ public record Peer(NodeId node, Set<Role> roles, Set<Role> invitedFor) {
                     if (node.isPresent()) return Optional.empty();
                     node = Optional.of(new NodeId(uri.substring(Certificates.NODE_NAME.length())));
                 } else {
-                    // a role of a newer program is none here
+                    // Unknown roles from newer versions are ignored.
                     role(uri, Certificates.ROLE_NAME).ifPresent(roles::add);
                     role(uri, Certificates.INVITED_NAME).ifPresent(invitedFor::add);
                 }

@@ -7,39 +7,36 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// How often peers were turned away, by cause. Each cause is logged the first time, the tenth, the hundredth and so on,
-/// so that a stranger who knocks for ever can't fill the log.
+/// Counts rejected peers by cause. Each cause is logged on its 1st, 10th, 100th occurrence and so on, so that repeated
+/// attempts cannot flood the log.
 public final class PeerRefusals {
     private static final Logger log = LoggerFactory.getLogger(PeerRefusals.class);
 
-    /// Why a certificate isn't taken.
+    /// The reason for rejecting a certificate.
     public enum Cause {
-        /// it showed no certificate
         NONE("the peer presented no certificate"),
-        /// signed by another key
         FOREIGN("the peer's certificate is from a different cluster; if the peer should be"
                 + " in this cluster, copy this cluster's key directory to the peer"),
         EXPIRED("the peer's certificate has expired, although nodes normally renew"
                 + " certificates automatically; check the peer's clock and log"),
-        /// begins in the future
         EARLY("the peer's certificate is not valid yet; check the clocks of both nodes"),
-        /// signed by this cluster and still no node's certificate
+        /// The certificate was signed by this cluster, but is not a valid node certificate.
         SHAPE("the peer's certificate is not a node certificate"),
         ROLE("the peer's certificate does not have the required role"),
         SHUT_OUT("the peer has been revoked; to allow it to rejoin the cluster, run: carrel forget NODE --undo");
 
-        private final String sentence;
+        private final String message;
 
-        Cause(String sentence) {
-            this.sentence = sentence;
+        Cause(String message) {
+            this.message = message;
         }
 
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
 
-        public String sentence() {
-            return sentence;
+        public String message() {
+            return message;
         }
     }
 
@@ -54,8 +51,8 @@ public final class PeerRefusals {
         return count == null ? 0 : count.get();
     }
 
-    /// @param who what can be said of the peer, such as its subject; made safe for the log
-    void add(Cause cause, String who) {
+    /// @param subject a description of the peer, such as its certificate subject; it is sanitized before logging
+    void add(Cause cause, String subject) {
         AtomicLong count = counts.get(cause);
         if (count == null) return;
         long times = count.incrementAndGet();
@@ -64,8 +61,8 @@ public final class PeerRefusals {
                     "peer connection refused cause={} times={} peer=\"{}\" why=\"{}\"",
                     cause.word(),
                     times,
-                    shown(who),
-                    cause.sentence());
+                    sanitize(subject),
+                    cause.message());
     }
 
     private static boolean isPowerOfTen(long value) {
@@ -74,8 +71,8 @@ public final class PeerRefusals {
         return power == value;
     }
 
-    private static String shown(String who) {
-        String cut = who.length() > 80 ? who.substring(0, 80) + "…" : who;
+    private static String sanitize(String subject) {
+        String cut = subject.length() > 80 ? subject.substring(0, 80) + "…" : subject;
         return cut.replaceAll("[^ -~]|\"", "?");
     }
 }

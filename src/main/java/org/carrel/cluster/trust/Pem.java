@@ -18,8 +18,8 @@ import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemReader;
 import org.bouncycastle.util.io.pem.PemWriter;
 
-/// The cluster's keys and certificates as text. Source: RFC 7468; keys are PKCS #8 ("PRIVATE KEY"), elliptic curves
-/// only.
+/// Reads and writes the cluster's keys and certificates in PEM format (RFC 7468). Keys must be elliptic curve keys in
+/// PKCS #8 ("PRIVATE KEY").
 final class Pem {
     private static final String KEY = "PRIVATE KEY";
     private static final String CERTIFICATE = "CERTIFICATE";
@@ -38,17 +38,17 @@ final class Pem {
         }
     }
 
-    /// @param file where it was read, for messages
-    /// @throws IOException when there is none, it is cut off, or it is something else
+    /// @param file the source of the data, for error messages
+    /// @throws IOException if the key is missing, truncated or of another type
     static PrivateKey key(byte[] pem, Path file) throws IOException {
         try {
-            return KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(part(pem, KEY, file)));
+            return KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(readBlock(pem, KEY, file)));
         } catch (GeneralSecurityException | RuntimeException damaged) {
             throw new IOException(file + " contains a damaged private key", damaged);
         }
     }
 
-    /// @throws IllegalArgumentException when it is none
+    /// @throws IllegalArgumentException if the data is not a certificate
     static X509Certificate certificate(byte[] der) {
         try {
             return (X509Certificate)
@@ -61,26 +61,26 @@ final class Pem {
     static X509Certificate certificate(byte[] pem, Path file) throws IOException {
         try {
             return (X509Certificate) CertificateFactory.getInstance("X.509")
-                    .generateCertificate(new ByteArrayInputStream(part(pem, CERTIFICATE, file)));
+                    .generateCertificate(new ByteArrayInputStream(readBlock(pem, CERTIFICATE, file)));
         } catch (GeneralSecurityException | RuntimeException damaged) {
             throw new IOException(file + " contains a damaged certificate", damaged);
         }
     }
 
-    /// Whether the two belong together, seen by a signature.
-    static boolean matches(PrivateKey key, PublicKey open) {
+    /// Returns whether the keys form a pair, by creating and verifying a test signature.
+    static boolean matches(PrivateKey key, PublicKey publicKey) {
         try {
             byte[] probe = "probe".getBytes(StandardCharsets.US_ASCII);
             Signature signature = Signature.getInstance(
-                    switch (open.getAlgorithm()) {
+                    switch (publicKey.getAlgorithm()) {
                         case "EC" -> "SHA256withECDSA";
                         case "RSA" -> "SHA256withRSA";
-                        default -> open.getAlgorithm(); // Ed25519 names both
+                        default -> publicKey.getAlgorithm(); // Ed25519 also names the signature algorithm.
                     });
             signature.initSign(key);
             signature.update(probe);
             byte[] signed = signature.sign();
-            signature.initVerify(open);
+            signature.initVerify(publicKey);
             signature.update(probe);
             return signature.verify(signed);
         } catch (GeneralSecurityException | RuntimeException different) {
@@ -96,7 +96,7 @@ final class Pem {
         return text.toString().getBytes(StandardCharsets.US_ASCII);
     }
 
-    private static byte[] part(byte[] pem, String type, Path file) throws IOException {
+    private static byte[] readBlock(byte[] pem, String type, Path file) throws IOException {
         try (PemReader reader = new PemReader(new StringReader(new String(pem, StandardCharsets.US_ASCII)))) {
             for (PemObject found = reader.readPemObject(); found != null; found = reader.readPemObject())
                 if (found.getType().equals(type)) return found.getContent();

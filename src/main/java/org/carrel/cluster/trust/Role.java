@@ -5,11 +5,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// What a node may do in the cluster, as its certificate says.
+/// A node's role in the cluster, as stated in its certificate.
 public enum Role {
-    /// owns sessions: others may reach them through its door
+    /// Runs sessions, which other nodes reach through this node's peer port.
     AGENT,
-    /// carries users' traffic: may ask other nodes' agents, in its users' names
+    /// Forwards users' traffic, and may call other nodes' agents on behalf of users.
     GATEWAY;
 
     public static final Set<Role> ALL = Set.of(values());
@@ -23,8 +23,8 @@ public enum Role {
         return Optional.empty();
     }
 
-    /// for people, by name
-    public static String words(Set<Role> roles) {
+    /// Formats the roles as a sorted list for messages.
+    public static String describe(Set<Role> roles) {
         return roles.isEmpty()
                 ? "none"
                 : roles.stream().map(Role::word).sorted().collect(Collectors.joining(", "));

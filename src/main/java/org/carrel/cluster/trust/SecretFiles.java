@@ -10,10 +10,10 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/// Directories of mode 0700 and files of mode 0600 that belong to whoever runs this program, and to nobody else.
+/// Creates and checks directories (mode 0700) and files (mode 0600) that only the user running Carrel can access.
 final class SecretFiles {
-    /// far more than any of ours
-    private static final long MOST_BYTES = 64 * 1024;
+    /// This limit is far above the size of any key file.
+    private static final long MAX_BYTES = 64 * 1024;
 
     private static final FileAttribute<Set<PosixFilePermission>> DIRECTORY_MODE =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
@@ -26,18 +26,19 @@ final class SecretFiles {
         Files.createDirectory(directory, DIRECTORY_MODE);
     }
 
-    /// @throws IOException when it is missing, too long, or not secret; the message says what to do
+    /// @throws IOException if the file is missing, too large or accessible to other users; the message says what to
+    ///     do
     static byte[] read(Path file) throws IOException {
         if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) throw new IOException("file not found: " + file);
-        checkOurs(file, "600");
-        if (Files.size(file) > MOST_BYTES)
+        requirePrivate(file, "600");
+        if (Files.size(file) > MAX_BYTES)
             throw new IOException(file + " is too large for a key file (" + Files.size(file) + " bytes)");
         return Files.readAllBytes(file);
     }
 
-    /// @param mode what it should be, in the words of chmod
-    /// @throws IOException when others may read or write it, or it belongs to somebody else
-    static void checkOurs(Path path, String mode) throws IOException {
+    /// @param mode the chmod arguments to suggest in the error message
+    /// @throws IOException if another user owns the path or has access to it
+    static void requirePrivate(Path path, String mode) throws IOException {
         PosixFileAttributes found = Files.readAttributes(path, PosixFileAttributes.class);
         int me = (int) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
         int owner = (int) Files.getAttribute(path, "unix:uid");
@@ -45,9 +46,9 @@ final class SecretFiles {
             throw new IOException(path + " is owned by " + found.owner().getName() + ", but Carrel runs as "
                     + System.getProperty("user.name") + "; run: chown -R " + System.getProperty("user.name") + " "
                     + path);
-        boolean alone =
+        boolean ownerOnly =
                 found.permissions().stream().allMatch(right -> right.name().startsWith("OWNER_"));
-        if (!alone)
+        if (!ownerOnly)
             throw new IOException(path + " is accessible to other users ("
                     + PosixFilePermissions.toString(found.permissions()) + "); run: chmod " + mode + " " + path
                     + ". If the key may have been exposed, create a new key for all nodes with `carrel init`");

@@ -20,13 +20,13 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.carrel.base.file.Reader;
+import org.carrel.base.file.FileAccessProbe;
 
-/// What proves to browsers who we are: a certificate with those above it, and its private key; known to fit together.
-/// @param chain the server's own certificate first
+/// The TLS certificate chain that Carrel presents to browsers, and its matching private key.
+/// @param chain the certificates, starting with the server's own
 public record ServerKey(PrivateKey key, List<X509Certificate> chain) {
-    /// a chain of ten with long keys is a fifth of it
-    private static final long FILE_MOST = 256 << 10;
+    /// About five times the size of a chain of ten certificates with long keys.
+    private static final long MAX_FILE_BYTES = 256 << 10;
 
     private static final Pattern PEM_KEY =
             Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
@@ -35,46 +35,46 @@ public record ServerKey(PrivateKey key, List<X509Certificate> chain) {
         chain = List.copyOf(chain);
     }
 
-    /// Why a pair of files can't be used: a sentence that names the file and the next step.
+    /// Signals that the certificate or key file is unusable. The message names the file and says what to do.
     public static final class UnusableException extends IOException {
         private final Path file;
-        private final String why;
+        private final String reason;
 
-        UnusableException(Path file, String why) {
-            super(file + " " + why);
+        UnusableException(Path file, String reason) {
+            super(file + " " + reason);
             this.file = file;
-            this.why = why;
+            this.reason = reason;
         }
 
         public Path file() {
             return file;
         }
 
-        /// without the file
-        public String why() {
-            return why;
+        /// Returns the message without the file name.
+        public String reason() {
+            return reason;
         }
     }
 
-    /// @param certificate PEM, the server's own first, then those above it
-    /// @param key         PEM, PKCS #8, without a password; RSA, EC or Ed25519
+    /// @param certificate a PEM file with the server's certificate, followed by its issuers
+    /// @param key a PEM file with an unencrypted RSA, EC or Ed25519 key in PKCS #8
     public static ServerKey read(Path certificate, Path key) throws UnusableException {
         List<X509Certificate> chain = certificates(certificate);
-        PublicKey proved = chain.getFirst().getPublicKey();
-        PrivateKey secret = secret(key, proved.getAlgorithm());
-        if (!Pem.matches(secret, proved))
+        PublicKey publicKey = chain.getFirst().getPublicKey();
+        PrivateKey privateKey = readPrivateKey(key, publicKey.getAlgorithm());
+        if (!Pem.matches(privateKey, publicKey))
             throw new UnusableException(key, "does not match the certificate in " + certificate);
-        return new ServerKey(secret, chain);
+        return new ServerKey(privateKey, chain);
     }
 
-    /// the first moment at which browsers refuse it
-    public Instant ends() {
+    /// Returns the certificate's expiry time.
+    public Instant expiresAt() {
         return chain.getFirst().getNotAfter().toInstant();
     }
 
-    /// Those of a PEM file, at least one.
+    /// Reads the certificates in a PEM file, which must contain at least one.
     public static List<X509Certificate> certificates(Path file) throws UnusableException {
-        bytes(file); // for its words on what is wrong with the file
+        bytes(file); // This call gives a clear error if the file is unreadable.
         try (InputStream in = Files.newInputStream(file)) {
             List<X509Certificate> chain = CertificateFactory.getInstance("X.509").generateCertificates(in).stream()
                     .map(X509Certificate.class::cast)
@@ -87,10 +87,10 @@ public record ServerKey(PrivateKey key, List<X509Certificate> chain) {
                 file, "does not contain a certificate; the file should start with -----BEGIN CERTIFICATE-----");
     }
 
-    private static PrivateKey secret(Path file, String algorithm) throws UnusableException {
+    private static PrivateKey readPrivateKey(Path file, String algorithm) throws UnusableException {
         String text = new String(bytes(file), StandardCharsets.ISO_8859_1);
         Matcher found = PEM_KEY.matcher(text);
-        if (!found.find()) throw new UnusableException(file, otherKey(text, file));
+        if (!found.find()) throw new UnusableException(file, describeUnsupportedKey(text, file));
         try {
             byte[] der = Base64.getMimeDecoder().decode(found.group(1));
             return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(der));
@@ -100,7 +100,7 @@ public record ServerKey(PrivateKey key, List<X509Certificate> chain) {
         }
     }
 
-    private static String otherKey(String text, Path file) {
+    private static String describeUnsupportedKey(String text, Path file) {
         if (text.contains("BEGIN ENCRYPTED PRIVATE KEY"))
             return "is protected by a password; remove the password with: openssl pkcs8 -in " + file + " -out NEW";
         if (text.contains("BEGIN RSA PRIVATE KEY") || text.contains("BEGIN EC PRIVATE KEY"))
@@ -111,14 +111,14 @@ public record ServerKey(PrivateKey key, List<X509Certificate> chain) {
 
     private static byte[] bytes(Path file) throws UnusableException {
         try {
-            if (Files.size(file) > FILE_MOST) throw new UnusableException(file, "is too large for a PEM file");
+            if (Files.size(file) > MAX_FILE_BYTES) throw new UnusableException(file, "is too large for a PEM file");
             return Files.readAllBytes(file);
-        } catch (UnusableException told) {
-            throw told;
+        } catch (UnusableException unusable) {
+            throw unusable;
         } catch (NoSuchFileException none) {
             throw new UnusableException(file, "does not exist");
         } catch (AccessDeniedException denied) {
-            throw new UnusableException(file, Reader.refused(file));
+            throw new UnusableException(file, FileAccessProbe.explainDenial(file));
         } catch (IOException broken) {
             throw new UnusableException(file, "cannot be read: " + broken.getMessage());
         }

@@ -13,17 +13,17 @@ import org.bouncycastle.pkcs.PKCSException;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 
-/// A public key that asks to be signed, with the proof that whoever asks has the private one. Nothing else in it
-/// counts: whose certificate it becomes, with which roles, is decided by the one who signs. Source: RFC 2986.
+/// Creates and verifies certificate signing requests (RFC 2986). Only the public key and the proof of possession are
+/// used. The issuer decides the certificate's subject and roles.
 final class SigningRequest {
-    /// one of P-256 takes about 200 bytes
-    private static final int BYTES_MOST = 1024;
+    /// A request for a P-256 key has about 200 bytes.
+    private static final int MAX_BYTES = 1024;
 
     private static final int FIELD_BITS = 256;
 
     private SigningRequest() {}
 
-    /// @return DER
+    /// Creates a DER-encoded request.
     static byte[] of(KeyPair keys) throws IOException {
         try {
             return new JcaPKCS10CertificationRequestBuilder(new X500Principal("CN=node"), keys.getPublic())
@@ -34,9 +34,9 @@ final class SigningRequest {
         }
     }
 
-    /// @throws IllegalArgumentException when it is no request, of no P-256 key, or not signed by it
+    /// @throws IllegalArgumentException if the request is malformed, has no P-256 key or has an invalid signature
     static PublicKey read(byte[] der) {
-        if (der.length > BYTES_MOST) throw new IllegalArgumentException("the certificate signing request is too large");
+        if (der.length > MAX_BYTES) throw new IllegalArgumentException("the certificate signing request is too large");
         try {
             JcaPKCS10CertificationRequest request = new JcaPKCS10CertificationRequest(der);
             PublicKey key = request.getPublicKey();
@@ -46,8 +46,8 @@ final class SigningRequest {
             if (!request.isSignatureValid(new JcaContentVerifierProviderBuilder().build(key)))
                 throw new IllegalArgumentException("the certificate signing request has an invalid signature");
             return key;
-        } catch (IOException | GeneralSecurityException | OperatorCreationException | PKCSException senseless) {
-            throw new IllegalArgumentException("invalid certificate signing request", senseless);
+        } catch (IOException | GeneralSecurityException | OperatorCreationException | PKCSException invalid) {
+            throw new IllegalArgumentException("invalid certificate signing request", invalid);
         }
     }
 }

@@ -9,35 +9,35 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 
-/// The JDK's TLS engines as nodes use them among themselves: TLS 1.3 and nothing older. Not by Netty's `SslContext`,
-/// which tries out keys and key stores when it is first used: a third of a second of each start.
+/// Configures the JDK's TLS engines for connections between nodes, which use only TLS 1.3. Netty's `SslContext` is
+/// avoided, because it probes keys and key stores on first use, which adds a third of a second to every startup.
 final class SslEngines {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
-    /// the lighter one first: both are out of reach for longer than a cluster lives
+    /// The faster cipher comes first, because both are secure for longer than a cluster's lifetime.
     private static final String[] CIPHERS = {"TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384"};
 
     private SslEngines() {}
 
-    static SSLContext context(KeyManager shown, TrustManager... checks) {
+    static SSLContext context(KeyManager keyManager, TrustManager... trustManagers) {
         try {
             SSLContext context = SSLContext.getInstance(PROTOCOLS[0]);
-            context.init(new KeyManager[] {shown}, checks, new SecureRandom());
+            context.init(new KeyManager[] {keyManager}, trustManagers, new SecureRandom());
             return context;
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException(impossible); // every Java since 11 has TLS 1.3
+            throw new IllegalStateException(impossible); // Java has supported TLS 1.3 since version 11.
         }
     }
 
-    /// @param mutual whether a server hangs up on clients that show no certificate
-    /// @param spoken what this side speaks inside (ALPN, RFC 7301), the most liked first; empty: isn't said
-    static SSLEngine prepared(SSLEngine engine, boolean client, boolean mutual, List<String> spoken) {
+    /// @param mutual whether a server requires a client certificate
+    /// @param protocols the ALPN protocols (RFC 7301) in order of preference, or an empty list to disable ALPN
+    static SSLEngine configure(SSLEngine engine, boolean client, boolean mutual, List<String> protocols) {
         engine.setUseClientMode(client);
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setProtocols(PROTOCOLS);
         parameters.setCipherSuites(CIPHERS);
         parameters.setUseCipherSuitesOrder(true);
         if (!client) parameters.setNeedClientAuth(mutual);
-        parameters.setApplicationProtocols(spoken.toArray(String[]::new));
+        parameters.setApplicationProtocols(protocols.toArray(String[]::new));
         engine.setSSLParameters(parameters);
         return engine;
     }

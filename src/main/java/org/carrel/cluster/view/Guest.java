@@ -3,12 +3,13 @@ package org.carrel.cluster.view;
 import java.time.Instant;
 import java.util.Optional;
 
-/// Somebody's program that runs on a node beside our sessions, begun by its user in a server that we attach to.
-/// @param account    of the machine, whose it is
-/// @param cpuPercent of one core over all it has begun, since the look before
-/// @param memoryBytes proportional set size, likewise
-/// @param working    it says that it computes
-/// @param project    a directory, where it says so
+/// A process that a user started directly in an attached server, and that runs on a node in addition to Carrel's
+/// sessions.
+/// @param account the system account that owns the process
+/// @param cpuPercent the CPU usage of the process tree since the previous sample, as a percentage of one core
+/// @param memoryBytes the proportional set size of the process tree
+/// @param working whether the process reports that it is computing
+/// @param project the project directory, if the process reports one
 public record Guest(
         String account,
         double cpuPercent,

@@ -7,13 +7,13 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.Metadata;
 
-/// What a node says of itself.
-/// @param committed reserved, starting and running together, and what guests take
-/// @param cpuPercent of the whole machine, 0 to 100
-/// @param memoryUsedBytes of the whole machine
-/// @param isolation a sentence on what keeps users apart here
-/// @param metadata what it was told to remember
-/// @param guests who works there beside its sessions
+/// The status that a node reports about itself.
+/// @param committed the resources of all reserved, starting and running sessions, plus those that guests use
+/// @param cpuPercent the CPU usage of the whole machine, from 0 to 100
+/// @param memoryUsedBytes the memory usage of the whole machine
+/// @param isolation a sentence that describes how the node isolates users
+/// @param metadata the node's stored metadata
+/// @param guests the users who work directly in an attached server on the node
 public record NodeFacts(
         NodeName name,
         String version,

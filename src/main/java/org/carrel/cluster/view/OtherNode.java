@@ -14,65 +14,66 @@ import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 
-/// Another node of the cluster, as this one sees it.
-/// @param address of its membership, host:port
-/// @param phi     empty where this node doesn't watch that one; each is watched by nine others at most
-/// @param hint    what it last said of itself; empty when nothing has come yet
+/// Another node of the cluster, as this node sees it.
+/// @param address the host and port of the node's membership protocol
+/// @param phi the failure detector's value, or empty if this node does not monitor that node; each node is monitored by
+///     at most nine others
+/// @param hint the node's latest report about itself, or empty if none has arrived
 public record OtherNode(NodeId id, NodeName name, String address, State state, Optional<Phi> phi, Optional<Hint> hint) {
 
     public enum State {
-        /// heard of, and not yet known to all
+        /// The node is joining, and not all members know it yet.
         JOINING,
         UP,
-        /// up, and wants no new sessions
+        /// The node is up but accepts no new sessions.
         DRAINING,
-        /// some say that it is silent; nothing new is placed there
+        /// Some nodes report that the node is not responding. No new sessions are placed on it.
         SUSPECT,
-        /// silent for all who watch it. It stays in the list until it is back or is forgotten: its
-        /// sessions may live
+        /// All nodes that monitor the node report that it is not responding. It stays listed until it returns
+        /// or is removed, because its sessions may still be running.
         UNREACHABLE,
-        /// about to go, by its own wanted
+        /// The node is leaving the cluster voluntarily.
         LEAVING;
 
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
 
-        /// whether something new may be placed there
-        public boolean takesSessions() {
+        /// Returns whether new sessions may be placed on a node in this state.
+        public boolean acceptsSessions() {
             return this == UP;
         }
     }
 
-    /// The same in another state.
-    public OtherNode in(State other) {
+    public OtherNode withState(State other) {
         return new OtherNode(id, name, address, other, phi, hint);
     }
 
-    /// When it last said something of itself, by this node's clock, once it is out of reach; empty while it answers.
-    /// Of one that never said anything nobody knows.
-    public Optional<Instant> silentSince() {
-        return state == State.UNREACHABLE ? hint.map(Hint::heard) : Optional.empty();
+    /// Returns when an unreachable node's last report arrived, by this node's clock. Returns empty if the node is
+    /// reachable or has never reported.
+    public Optional<Instant> unreachableSince() {
+        return state == State.UNREACHABLE ? hint.map(Hint::receivedAt) : Optional.empty();
     }
 
-    /// How surprising its silence is. Source: Hayashibara et al., "The phi accrual failure detector",
-    /// SRDS 2004.
-    /// @param value   at most 100
-    /// @param silence since its last heartbeat
+    /// The failure detector's suspicion level for a node. Source: Hayashibara et al., "The phi accrual failure
+    /// detector", SRDS 2004.
+    /// @param value the level, at most 100
+    /// @param silence the time since the node's last heartbeat
     public record Phi(double value, double threshold, Duration silence) {}
 
-    /// What a node said of itself, some time ago. Never the truth of the moment: only its agent decides.
-    /// @param door            where its agent and its sessions are reached
-    /// @param apps            it can run
-    /// @param sessions        live ones
-    /// @param watches         phi of those it watches
-    /// @param sessionsLeftOut there are so many more than it could say
-    /// @param roles           words
-    /// @param homes           digest of the users' homes it knows of
-    /// @param heard           by this node's clock
+    /// A node's latest report about itself. The report may be out of date, so only the node's own agent makes
+    /// binding decisions.
+    /// @param peerAddress the peer address at which the node's agent and sessions are reached
+    /// @param apps the apps that the node can run
+    /// @param sessions the node's live sessions
+    /// @param watches the phi values of the nodes that it monitors
+    /// @param sessionsLeftOut the number of sessions that did not fit into the report
+    /// @param roles the names of the node's roles
+    /// @param homes a digest of the home locations that the node knows
+    /// @param receivedAt when the report arrived, by this node's clock
     public record Hint(
             NodeFacts facts,
-            Candidate door,
+            Candidate peerAddress,
             Map<String, String> labels,
             Set<AppId> apps,
             List<SessionHint> sessions,
@@ -80,7 +81,7 @@ public record OtherNode(NodeId id, NodeName name, String address, State state, O
             Map<NodeId, Double> watches,
             Set<String> roles,
             String homes,
-            Instant heard) {
+            Instant receivedAt) {
         public Hint {
             labels = Map.copyOf(labels);
             apps = Set.copyOf(apps);
@@ -89,12 +90,11 @@ public record OtherNode(NodeId id, NodeName name, String address, State state, O
             roles = Set.copyOf(roles);
         }
 
-        /// The same, heard at another time.
-        public Hint heardAt(Instant time) {
-            return new Hint(facts, door, labels, apps, sessions, sessionsLeftOut, watches, roles, homes, time);
+        public Hint withReceivedAt(Instant time) {
+            return new Hint(facts, peerAddress, labels, apps, sessions, sessionsLeftOut, watches, roles, homes, time);
         }
     }
 
-    /// @param state one word, as in the API; the list may grow
+    /// @param state the state's name as in the API; later versions may add states
     public record SessionHint(SessionId id, SessionKey key, String state, Instant since) {}
 }

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.idle.IdleVerdict;
 
-/// What was last observed of a running session.
-/// @param cpuPercent of one core over the whole process tree, since the sample before
-/// @param memoryBytes proportional set size over the whole tree
-/// @param cpuHistory newest last, at most 60, one for each sample
-/// @param memoryHistory like it, bytes
-/// @param lastInput when the user last did something
-/// @param project what is being worked on, where the workload says so: a directory
+/// The latest measurements of a running session.
+/// @param cpuPercent the CPU usage of the process tree since the previous sample, as a percentage of one core
+/// @param memoryBytes the proportional set size of the process tree
+/// @param cpuHistory the CPU usage of at most 60 samples, newest last
+/// @param memoryHistory the memory usage of the same samples, in bytes
+/// @param lastInput the time of the user's last activity
+/// @param project the current project directory, if the app reports one
 public record Sample(
         double cpuPercent,
         long memoryBytes,

@@ -13,8 +13,8 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 import org.jspecify.annotations.Nullable;
 
-/// The sessions of a view: by id, and found by owner and by key without reading the others. Immutable; a table is made
-/// from the one before at the cost of what changes, and tells what that was at the same cost.
+/// An immutable map of a view's sessions by ID, with indexes by owner and by key. The cost of updating a table, or of
+/// comparing it with an earlier version, depends only on the number of changes.
 public final class SessionTable extends AbstractMap<SessionId, Session> {
     public static final SessionTable EMPTY =
             new SessionTable(HashTrie.empty(), new Index<>(), new Index<>(), HashTrie.empty());
@@ -55,17 +55,17 @@ public final class SessionTable extends AbstractMap<SessionId, Session> {
         this.warm = warm;
     }
 
-    /// @return the same, where it is a table
+    /// Returns a table with the given sessions, or the argument itself if it is already a table.
     public static SessionTable of(Map<SessionId, Session> sessions) {
         if (sessions instanceof SessionTable table) return table;
         return sessions.isEmpty() ? EMPTY : EMPTY.withOnly(sessions.values());
     }
 
-    /// @return this very table when it has an equal session already
+    /// @return the updated table, or this instance if it already contains an equal session
     public SessionTable with(Session session) {
         Session before = all.get(session.id());
         if (before == session || session.equals(before)) return this;
-        // a warm session gets another key when it is claimed
+        // A warm session gets a new key when it is claimed, so its old index entries must be removed.
         SessionTable rest = before == null || before.key().equals(session.key()) ? this : without(session.id());
         return new SessionTable(
                 rest.all.with(session.id(), session),
@@ -84,8 +84,8 @@ public final class SessionTable extends AbstractMap<SessionId, Session> {
                 warm.without(id));
     }
 
-    /// @param sessions each id once
-    /// @return this very table when it has just these
+    /// Returns a table with exactly these sessions, or this instance if nothing changes.
+    /// @param sessions sessions with distinct IDs
     public SessionTable withOnly(Collection<Session> sessions) {
         SessionTable next = this;
         for (Session session : sessions) next = next.with(session);
@@ -100,19 +100,19 @@ public final class SessionTable extends AbstractMap<SessionId, Session> {
         return byOwner.of(owner);
     }
 
-    /// live ones and those that ended lately
+    /// Returns the live and recently ended sessions with the key.
     public Stream<Session> ofKey(SessionKey key) {
         return byKey.of(key).values().stream();
     }
 
-    /// Those that nobody has claimed.
+    /// Returns the warm sessions that have not been claimed.
     public Stream<Session> warm() {
         return warm.values().stream();
     }
 
-    /// Those that are new, gone, or other than they were.
+    /// Returns the IDs of the sessions that were added, removed or changed.
     public Set<SessionId> changedSince(SessionTable before) {
-        return HashTrie.differing(before.all, all);
+        return HashTrie.differingKeys(before.all, all);
     }
 
     @Override

@@ -14,13 +14,14 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 
-/// An immutable snapshot of what this node knows. Replaced as a whole, never changed.
-/// @param version rises with every change of nodes or sessions, not with samples
-/// @param sessions live ones, and those that ended lately
-/// @param samples what was last observed of each; a new sample makes a new view of the same version
-/// @param nodes this one, as its own agent says
-/// @param others the other nodes of the cluster; all that is said of them is a hint
-/// @param absent former members that this node has not seen since it started; lists and reports lack their part
+/// An immutable snapshot of what this node knows about the cluster.
+/// @param version increases with every change of nodes or sessions, but not with new samples
+/// @param sessions the live and recently ended sessions
+/// @param samples the latest measurements of each session; a new sample creates a new view with the same version
+/// @param nodes this node, as its own agent reports it
+/// @param others the other nodes of the cluster, whose information may be out of date
+/// @param absent former members that this node has not seen since it started, and whose data is missing from lists and
+///     reports
 public record View(
         long version,
         Map<SessionId, Session> sessions,
@@ -34,7 +35,7 @@ public record View(
         sessions = SessionTable.of(sessions);
     }
 
-    /// Of a node that has seen all members.
+    /// Creates a view without absent members.
     public View(
             long version,
             Map<SessionId, Session> sessions,
@@ -44,7 +45,7 @@ public record View(
         this(version, sessions, samples, nodes, others, Set.of());
     }
 
-    /// Of a node that is alone.
+    /// Creates the view of a standalone node.
     public View(long version, Map<SessionId, Session> sessions, Map<SessionId, Sample> samples, List<NodeFacts> nodes) {
         this(version, sessions, samples, nodes, Map.of());
     }
@@ -53,20 +54,20 @@ public record View(
         return absent.stream().map(NodeName::value).sorted().toList();
     }
 
-    /// The sessions, by owner and key too.
+    /// Returns the sessions with indexes by owner and by key.
     public SessionTable table() {
         return SessionTable.of(sessions);
     }
 
-    /// Sessions that are new, gone, other than they were, or sampled anew.
+    /// Returns the IDs of the sessions that were added, removed or changed, or that have a new sample.
     public Set<SessionId> changedSince(View before) {
         Set<SessionId> changed = new HashSet<>(table().changedSince(before.table()));
-        changed.addAll(HashTrie.differing(before.samples, samples));
+        changed.addAll(HashTrie.differingKeys(before.samples, samples));
         return changed;
     }
 
-    /// Whether the same machines are there, each in the state it was in. Their figures may be others.
-    public boolean hasMachinesAs(View before) {
+    /// Returns whether both views have the same nodes in the same states. Load figures are ignored.
+    public boolean hasSameNodeStates(View before) {
         if (nodes.size() != before.nodes.size() || others.size() != before.others.size()) return false;
         for (int i = 0; i < nodes.size(); i++)
             if (!nodes.get(i).name().equals(before.nodes.get(i).name())
@@ -75,7 +76,7 @@ public record View(
             OtherNode then = before.others.get(now.name());
             if (then == null
                     || then.state() != now.state()
-                    || !then.silentSince().equals(now.silentSince())) return false;
+                    || !then.unreachableSince().equals(now.unreachableSince())) return false;
         }
         return true;
     }
@@ -84,32 +85,33 @@ public record View(
         return Optional.ofNullable(sessions.get(id));
     }
 
-    /// Since when the machine of a session is out of everybody's reach; empty while it answers. What is known of the
-    /// session is as old, and nothing that is asked of it gets an answer.
-    public Optional<Instant> silentSince(Session session) {
+    /// Returns since when the session's node has been unreachable, or empty if the node responds. The information
+    /// about such a session dates from that time, and requests to the session fail.
+    public Optional<Instant> unreachableSince(Session session) {
         return isHere(session.node())
                 ? Optional.empty()
-                : Optional.ofNullable(others.get(session.node())).flatMap(OtherNode::silentSince);
+                : Optional.ofNullable(others.get(session.node())).flatMap(OtherNode::unreachableSince);
     }
 
-    /// Sessions whose machines answer.
-    public Stream<Session> withinReach() {
-        return sessions.values().stream().filter(session -> silentSince(session).isEmpty());
+    /// Returns the sessions whose nodes are reachable.
+    public Stream<Session> reachableSessions() {
+        return sessions.values().stream()
+                .filter(session -> unreachableSince(session).isEmpty());
     }
 
-    /// The live session of a key. There may be a second one: its machine fell silent, and its user began another
-    /// elsewhere. Then it is the one that answers, and when both do, the newer.
+    /// Returns the key's live session. There can be two, if the user started another session while the first one's
+    /// node was unreachable. A reachable session is preferred, and then the newer one.
     public Optional<Session> live(SessionKey key) {
         return table().ofKey(key)
                 .filter(session -> session.state().isLive())
                 .max(Comparator.comparing(
-                                (Session session) -> silentSince(session).isEmpty())
+                                (Session session) -> unreachableSince(session).isEmpty())
                         .thenComparing(Session::since)
                         .thenComparing(Session::id));
     }
 
-    /// Whether a machine of this cluster has that name.
-    public boolean knows(NodeName name) {
+    /// Returns whether the cluster has a node with this name.
+    public boolean hasNode(NodeName name) {
         return others.containsKey(name) || isHere(name);
     }
 

@@ -4,20 +4,21 @@ import java.time.Duration;
 import java.util.Optional;
 import org.carrel.base.http.Feed;
 
-/// Hands views to one reader as they change, the present one first, on a virtual thread of its own.
+/// Passes the current view and each later view to one reader, on a dedicated virtual thread.
 public final class ViewFollower implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration POLL_TIMEOUT = Duration.ofMinutes(1);
 
     private final Feed<View> views;
     private final Thread thread;
 
-    /// @param thread its name
+    /// @param thread the name of the thread
     public ViewFollower(String thread, Views views, Reader reader) {
         this.views = views.follow();
         this.thread = Thread.ofVirtual().name(thread).start(() -> follow(reader));
     }
 
-    /// For a reader that goes through all sessions or nodes, because views can change many times a second.
+    /// Delivers at most one view per second. Use this for a reader that scans all sessions or nodes, because views
+    /// can change many times a second.
     public static ViewFollower atMostEverySecond(String thread, Views views, Reader reader) {
         return new ViewFollower(thread, views, view -> {
             reader.read(view);
@@ -33,7 +34,7 @@ public final class ViewFollower implements AutoCloseable {
     private void follow(Reader reader) {
         try {
             while (!views.ended()) {
-                Optional<View> next = views.next(PATIENCE);
+                Optional<View> next = views.next(POLL_TIMEOUT);
                 if (next.isPresent()) reader.read(next.get());
             }
         } catch (InterruptedException closed) {

@@ -1,17 +1,18 @@
 package org.carrel.cluster.view;
 
-import org.carrel.domain.user.Owner;
 import org.carrel.base.http.Feed;
+import org.carrel.domain.user.Owner;
 
-/// Where the present view is found. Reading it is one volatile read: event loops may.
+/// Provides the current view. Getting it is a single volatile read, so event loops may do so.
 public interface Views {
     View current();
 
-    /// Views as they change, the present one first. A slow reader skips to the newest.
+    /// Returns a feed of the current view and all later views. A slow reader skips to the newest view.
     Feed<View> follow();
 
-    /// For a page that shows one owner's sessions. It is woken when these change or are sampled, and when a machine
-    /// changes its state; of all else it may learn only when its patience is over.
+    /// Returns a feed for a page that shows one owner's sessions. The reader is woken when those sessions change or
+    /// are sampled, and when a node changes state. Other changes may be delivered only when the reader's timeout
+    /// expires.
     default Feed<View> follow(Owner owner) {
         return follow();
     }

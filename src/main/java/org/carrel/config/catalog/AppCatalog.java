@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.LogReaders;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.app.Published;
-import org.carrel.domain.app.LogReaders;
 import org.carrel.domain.app.SessionVersion;
 import org.carrel.domain.quota.Allowance;
 import org.carrel.domain.quota.GroupRules;
@@ -20,11 +20,12 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 
-/// The apps of the moment, and what users may have of them; changes without restart.
+/// Provides the current apps and the users' limits for them. The content can change without a restart.
 public interface AppCatalog {
     List<Entry> entries();
 
-    /// Of all entries. Asked in every step of every placement, so it should look for no obstacles.
+    /// Returns the IDs of all entries. Every placement step calls this method, so implementations should not check
+    /// whether the apps can start.
     default Set<AppId> ids() {
         return entries().stream().map(entry -> entry.app().id()).collect(Collectors.toSet());
     }
@@ -39,19 +40,20 @@ public interface AppCatalog {
         return find(id).map(Entry::app);
     }
 
-    /// What this very session would begin with on this machine: of a published app its name may mean another version.
+    /// Returns the app as this particular session would run it on this node. For a published app, the session's
+    /// name can select another version.
     default Optional<Entry> find(SessionKey key) {
         return find(key.app());
     }
 
-    /// Whether a published app's files are on this machine, after a wait for them.
-    /// @throws IOException when they can't be had, or don't run here
+    /// Waits for a published app's files, and returns whether they are on this node.
+    /// @throws IOException if the files cannot be fetched or cannot run on this node
     default boolean awaitFiles(Published published, Duration wait) throws IOException, InterruptedException {
         throw new IOException("publishing is not available on this node");
     }
 
-    /// Of a session of a published app, also of a deleted one.
-    /// @return empty for others: their log is their user's
+    /// Returns who may read the log of a published app's session, even if the app was deleted.
+    /// @return empty for other sessions, whose log belongs to their user
     default Optional<LogReaders> logReaders(Session session) {
         return Optional.empty();
     }
@@ -61,41 +63,43 @@ public interface AppCatalog {
         return Optional.empty();
     }
 
-    /// Apps that no node starts: see `MachineApp`.
+    /// Returns the apps that give each user a pool machine; see `MachineApp`.
     default List<MachineApp> machines() {
         return List.of();
     }
 
-    /// @return empty when there is no such app, or not for this asker: the same answer
-    default Optional<MachineApp> machine(String id, Principal asker) {
+    /// @return empty if the app does not exist or the user may not use it; the two cases are deliberately
+    ///     indistinguishable
+    default Optional<MachineApp> machine(String id, Principal principal) {
         return machines().stream()
-                .filter(app -> app.id().value().equals(id) && app.audience().includes(asker))
+                .filter(app -> app.id().value().equals(id) && app.audience().includes(principal))
                 .findFirst();
     }
 
-    /// What this user may have of the app, by the rules of the app and of the user's groups.
+    /// Returns the user's limits for the app, which combine the rules of the app and of the user's groups.
     default Allowance allowance(App app, Owner user) {
         return GroupRules.NONE.of(app, user, Set.of());
     }
 
-    /// The group in which this user's sessions are counted, where its members have a limit together.
-    default Optional<String> countedWith(Owner user) {
+    /// Returns the group whose shared limit this user's sessions count toward, if any.
+    default Optional<String> quotaGroup(Owner user) {
         return Optional.empty();
     }
 
-    /// The picture that an administrator gave an app.
+    /// Returns the logo that an administrator provided for the app.
     default Optional<Logo> logo(AppId id) {
         return Optional.empty();
     }
 
-    /// @param file small enough to be read whole
-    /// @param type of its content, such as `image/png`
+    /// @param file an image file that is small enough to read into memory
+    /// @param type the media type, such as `image/png`
     record Logo(Path file, String type) {}
 
-    /// @param obstacle why it can't be started here, with the next step; empty when it can
-    record Entry(App app, Optional<String> obstacle) {}
+    /// @param problem the reason why the app cannot start on this node and how to fix it, or empty if the app can
+    ///     start
+    record Entry(App app, Optional<String> problem) {}
 
-    /// The owner of the lasting directory that a session with this key uses.
+    /// Returns the owner of the persistent storage directory that a session with this key uses.
     default Optional<Owner> storageOf(SessionKey key) {
         return definition(key.app()).flatMap(App::storage);
     }

@@ -13,8 +13,8 @@ public interface FrameworkLauncher {
 
     sealed interface Result {}
 
-    /// @param command with placeholders, as `App.command`
-    /// @param scripts their text by file name
+    /// @param command the command, with the same placeholders as `App.command`
+    /// @param scripts the contents of the scripts, by file name
     record Ready(List<String> command, Map<String, String> environment, Map<String, String> scripts)
             implements Result {}
 

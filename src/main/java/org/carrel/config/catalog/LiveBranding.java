@@ -1,15 +1,15 @@
 package org.carrel.config.catalog;
 
 import java.util.Optional;
-import org.carrel.domain.portal.Branding;
 import org.carrel.config.catalog.AppCatalog.Logo;
+import org.carrel.domain.portal.Branding;
 
-/// The house whose portal it is, as the settings have it now.
+/// Provides the portal's branding from the current settings.
 public interface LiveBranding {
     Branding branding();
 
-    /// Its picture, where there is one that can be read.
-    default Optional<Logo> houseLogo() {
+    /// Returns the organization's logo, if one is configured and readable.
+    default Optional<Logo> portalLogo() {
         return Optional.empty();
     }
 }

@@ -14,39 +14,40 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// What a directory holds for Shiny, by the names of its files, in any case as Shiny takes them (shiny,
-/// `R/shinyapp.R`: `file.path.ci`; rmarkdown, `R/shiny.R`). A document counts when its header names a Shiny runtime:
-/// most documents are only somebody's notes.
-/// @param kind  how it is run
-/// @param files that decide about it, the main one first; empty where there is nothing to run
+/// Detects the type of Shiny app in a directory from its file names. Names are case-insensitive, as in Shiny
+/// (`file.path.ci` in shiny's `R/shinyapp.R`; rmarkdown's `R/shiny.R`). A document counts only if its header names a
+/// Shiny runtime, because most documents are not apps.
+/// @param kind how the app is run
+/// @param files the files that determine the kind, main file first, or empty if there is no app
 public record ShinyFiles(Kind kind, List<Path> files) {
     public enum Kind {
-        /// `app.R`, or `server.R` with `ui.R` or `www/index.html`
+        /// An `app.R` file, or `server.R` with either `ui.R` or `www/index.html`.
         CODE,
-        /// R Markdown, flexdashboards too
+        /// An R Markdown document, including a flexdashboard.
         DOCUMENT,
-        /// which only its own program can serve
+        /// A Quarto document, which only Quarto itself can serve.
         QUARTO,
         NONE
     }
 
-    /// what is wanted, for messages
-    public static final String WANTED =
+    /// Describes the expected files, for use in error messages.
+    public static final String EXPECTED_FILES =
             "app.R, nor ui.R and server.R, nor an R Markdown document with `runtime: shiny` in its header";
 
-    /// names among which documents and unusual spellings are looked for; the usual names are found beside any number
-    private static final int LOOKED_AT_MOST = 10_000;
-    /// of a document; its header is at its beginning
-    private static final int HEADER_BYTES_MOST = 16 << 10;
+    /// The maximum number of directory entries searched for documents and unusual capitalizations. Files with
+    /// standard names are found in a directory of any size.
+    private static final int MAX_ENTRIES = 10_000;
+    /// The number of bytes at the start of a document that are searched for its header.
+    private static final int MAX_HEADER_BYTES = 16 << 10;
 
     private static final Pattern CODE = Pattern.compile("(?i)(app|server|ui)\\.r|www");
-    /// as rmarkdown::run looks for them
+    /// Matches the file names that `rmarkdown::run` looks for.
     private static final Pattern MARKDOWN = Pattern.compile("(?i)[^_.].*\\.rmd");
     private static final Pattern QUARTO = Pattern.compile("(?i)[^_.].*\\.qmd");
 
-    /// blank lines may come first (rmarkdown, `partition_yaml_front_matter`)
+    /// Matches the YAML header, which may follow blank lines (`partition_yaml_front_matter` in rmarkdown).
     private static final Pattern HEADER = Pattern.compile("(?ms)\\A\\uFEFF?\\s*^---\\s*$(.*?)^(---|\\.\\.\\.)\\s*$");
-    /// `runtime: shiny`, `shinyrmd` or `shiny_prerendered`, `server: shiny`, or the type of a server
+    /// Matches a `runtime`, `server` or server `type` whose value is `shiny`, `shinyrmd` or `shiny_prerendered`.
     private static final Pattern SHINY = Pattern.compile(
             "(?m)^(runtime:|server:([\\s{]+type:)?)[ \\t]*[\"']?shiny(rmd|_prerendered)?[\"']?[ \\t}]*(#.*)?$");
 
@@ -54,47 +55,48 @@ public record ShinyFiles(Kind kind, List<Path> files) {
         files = List.copyOf(files);
     }
 
-    /// @return `NONE` too when it can't be read
+    /// Examines a directory. An unreadable directory has the kind `NONE`.
     public static ShinyFiles in(Path directory) {
-        List<Path> files = deciding(directory);
+        List<Path> files = relevantFiles(directory);
         if (files.stream().anyMatch(file -> isNamed(file, CODE))) return new ShinyFiles(Kind.CODE, files);
-        List<Path> shiny = files.stream().filter(ShinyFiles::namesShiny).toList();
+        List<Path> shiny = files.stream().filter(ShinyFiles::hasShinyRuntime).toList();
         List<Path> markdown =
                 shiny.stream().filter(file -> isNamed(file, MARKDOWN)).toList();
         if (!markdown.isEmpty()) return new ShinyFiles(Kind.DOCUMENT, markdown);
         return new ShinyFiles(shiny.isEmpty() ? Kind.NONE : Kind.QUARTO, shiny);
     }
 
-    /// The files by which `in` decides, none of them opened: a few looks where the usual names are there.
-    public static List<Path> deciding(Path directory) {
-        List<Path> usual = code(name -> Stream.of(name, name.toLowerCase(Locale.ROOT))
+    /// Returns the files that `in` examines, without opening them. If the files have the standard names, the
+    /// directory is not listed.
+    public static List<Path> relevantFiles(Path directory) {
+        List<Path> standard = code(name -> Stream.of(name, name.toLowerCase(Locale.ROOT))
                 .map(directory::resolve)
                 .filter(Files::exists)
                 .findFirst());
-        if (!usual.isEmpty()) return usual;
+        if (!standard.isEmpty()) return standard;
         List<Path> all = list(directory);
-        List<Path> unusual = code(name -> all.stream()
+        List<Path> otherCase = code(name -> all.stream()
                 .filter(file -> file.getFileName().toString().equalsIgnoreCase(name))
                 .findFirst());
-        return unusual.isEmpty()
+        return otherCase.isEmpty()
                 ? all.stream().filter(file -> !isNamed(file, CODE)).toList()
-                : unusual;
+                : otherCase;
     }
 
-    /// @param find a file of this name
+    /// @param find looks up a file by name
     private static List<Path> code(Function<String, Optional<Path>> find) {
         Optional<Path> server = find.apply("server.R");
-        Optional<Path> face = server.flatMap(_ -> find.apply("ui.R")
+        Optional<Path> ui = server.flatMap(_ -> find.apply("ui.R")
                 .or(() ->
                         find.apply("www").map(www -> www.resolve("index.html")).filter(Files::isRegularFile)));
-        if (face.isPresent()) return List.of(server.get(), face.get());
+        if (ui.isPresent()) return List.of(server.get(), ui.get());
         return find.apply("app.R").map(List::of).orElse(List.of());
     }
 
-    /// What may matter, by name.
+    /// Lists the files that could belong to a Shiny app, sorted by name.
     private static List<Path> list(Path directory) {
         try (Stream<Path> all = Files.list(directory)) {
-            return all.limit(LOOKED_AT_MOST)
+            return all.limit(MAX_ENTRIES)
                     .filter(file -> isNamed(file, CODE) || isNamed(file, MARKDOWN) || isNamed(file, QUARTO))
                     .sorted()
                     .toList();
@@ -107,9 +109,9 @@ public record ShinyFiles(Kind kind, List<Path> files) {
         return pattern.matcher(file.getFileName().toString()).matches();
     }
 
-    private static boolean namesShiny(Path document) {
+    private static boolean hasShinyRuntime(Path document) {
         try (InputStream bytes = Files.newInputStream(document)) {
-            Matcher header = HEADER.matcher(new String(bytes.readNBytes(HEADER_BYTES_MOST), StandardCharsets.UTF_8));
+            Matcher header = HEADER.matcher(new String(bytes.readNBytes(MAX_HEADER_BYTES), StandardCharsets.UTF_8));
             return header.find() && SHINY.matcher(header.group(1)).find();
         } catch (IOException unreadable) {
             return false;

@@ -17,38 +17,40 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The files of a directory that are sent, at most `MOST`, and those that are left out. Paths are relative, with `/`.
+/// Lists which files in an app's directory are uploaded and which are excluded. At most `MAX_ENTRIES` files are
+/// allowed. Paths are relative and use `/` as the separator.
 ///
-/// A link is sent as what it leads to. One that leads out of the directory is refused unless the publisher allows it:
-/// in a checkout of somebody else's it could lead to the publisher's keys.
+/// A symbolic link is replaced by its target. A link that points outside the directory is refused unless the publisher
+/// allows it, because a link in another person's repository could point to the publisher's keys.
 final class AppFiles {
-    /// of files and directories; a server takes no more
-    static final int MOST = 100_000;
+    /// The maximum number of files and directories that a server accepts.
+    static final int MAX_ENTRIES = 100_000;
 
-    /// of a file, when it is asked what the file is
-    private static final int BEGINNING_BYTES = 256 << 10;
+    /// The number of bytes that are read from the start of a file to detect its type.
+    private static final int HEAD_BYTES = 256 << 10;
 
     private final Path root;
-    private final boolean leavesByLinks;
+    private final boolean allowsExternalLinks;
     private final NavigableSet<String> listed;
     private final SortedMap<String, Long> sizes = new TreeMap<>();
-    private final SortedMap<String, String> leftOut = new TreeMap<>();
-    /// the real directories from the top to where the walk is
-    private final Set<Path> entered = new HashSet<>();
+    private final SortedMap<String, String> excluded = new TreeMap<>();
+    /// The real paths of the current directory and its ancestors, which are used to detect link cycles.
+    private final Set<Path> ancestors = new HashSet<>();
 
     private int entries;
 
-    private AppFiles(Path root, NavigableSet<String> listed, boolean leavesByLinks) {
+    private AppFiles(Path root, NavigableSet<String> listed, boolean allowsExternalLinks) {
         this.root = root;
         this.listed = listed;
-        this.leavesByLinks = leavesByLinks;
+        this.allowsExternalLinks = allowsExternalLinks;
     }
 
-    /// @param listed by a manifest: these and no others; empty: all but the `Exclusions`
-    static AppFiles of(Path directory, NavigableSet<String> listed, boolean leavesByLinks)
+    /// @param listed the exact files to include, as listed in a manifest. If the set is empty, all files except the
+    ///     `BundleExclusions` are included
+    static AppFiles of(Path directory, NavigableSet<String> listed, boolean allowsExternalLinks)
             throws IOException, UnpublishableException {
-        AppFiles files = new AppFiles(directory.toRealPath(), listed, leavesByLinks);
-        files.walk(files.root, "", Exclusions.USUAL);
+        AppFiles files = new AppFiles(directory.toRealPath(), listed, allowsExternalLinks);
+        files.walk(files.root, "", BundleExclusions.DEFAULT);
         for (String path : listed)
             if (!files.has(path))
                 throw new UnpublishableException(Manifest.FILE + " lists the file \"" + path
@@ -56,21 +58,21 @@ final class AppFiles {
         return files;
     }
 
-    /// Only these files, for detecting the kind of an app without walking its whole directory.
+    /// Lists only the given files, so that the kind of an app can be detected without walking its whole directory.
     static AppFiles only(Path directory, List<Path> selected) throws IOException {
         AppFiles files = new AppFiles(directory, Collections.emptyNavigableSet(), true);
         for (Path file : selected) files.sizes.put(directory.relativize(file).toString(), Files.size(file));
         return files;
     }
 
-    /// bytes by path
+    /// Returns the size in bytes of each included file, keyed by path.
     SortedMap<String, Long> sizes() {
         return Collections.unmodifiableSortedMap(sizes);
     }
 
-    /// why, by path; that of a directory ends in `/`
-    SortedMap<String, String> leftOut() {
-        return Collections.unmodifiableSortedMap(leftOut);
+    /// Returns the reason for each exclusion, keyed by path. The path of a directory ends with `/`.
+    SortedMap<String, String> excluded() {
+        return Collections.unmodifiableSortedMap(excluded);
     }
 
     boolean has(String path) {
@@ -81,40 +83,42 @@ final class AppFiles {
         return root.resolve(path);
     }
 
-    /// The files at the top whose name matches, in whatever case.
-    List<String> atTop(String pattern) {
+    /// Returns the top-level files whose names match the pattern, ignoring case.
+    List<String> topLevelFiles(String pattern) {
         return sizes.keySet().stream()
                 .filter(path -> !path.contains("/") && path.matches("(?i)" + pattern))
                 .toList();
     }
 
-    String beginningOf(String path) throws IOException {
+    String readHead(String path) throws IOException {
         try (InputStream in = Files.newInputStream(file(path))) {
-            return new String(in.readNBytes(BEGINNING_BYTES), StandardCharsets.UTF_8).replace("\uFEFF", "");
+            return new String(in.readNBytes(HEAD_BYTES), StandardCharsets.UTF_8).replace("\uFEFF", "");
         }
     }
 
-    private void walk(Path directory, String prefix, Exclusions above) throws IOException, UnpublishableException {
+    private void walk(Path directory, String prefix, BundleExclusions inherited)
+            throws IOException, UnpublishableException {
         Path real = directory.toRealPath();
-        if (!entered.add(real))
+        if (!ancestors.add(real))
             throw new UnpublishableException(prefix + " is a symbolic link to one of its own parent"
                     + " directories. Remove the link, or add it to .rscignore.");
-        Exclusions exclusions = above.within(directory, prefix);
+        BundleExclusions exclusions = inherited.withIgnoreFile(directory, prefix);
         for (Path file : children(directory)) {
             String path = prefix + file.getFileName();
             if (path.equals(Manifest.FILE)) continue;
-            Optional<String> why = listed.isEmpty() ? exclusions.against(file, path) : unlisted(path);
-            if (why.isPresent()) leftOut.put(Files.isDirectory(file) ? path + "/" : path, why.get());
-            else take(file, path, exclusions);
+            Optional<String> reason = listed.isEmpty() ? exclusions.reasonToExclude(file, path) : unlisted(path);
+            if (reason.isPresent()) excluded.put(Files.isDirectory(file) ? path + "/" : path, reason.get());
+            else include(file, path, exclusions);
         }
-        entered.remove(real);
+        ancestors.remove(real);
     }
 
-    private void take(Path file, String path, Exclusions exclusions) throws IOException, UnpublishableException {
-        if (++entries > MOST) throw tooMany();
+    private void include(Path file, String path, BundleExclusions exclusions)
+            throws IOException, UnpublishableException {
+        if (++entries > MAX_ENTRIES) throw tooMany();
         if (Files.isSymbolicLink(file)) requireFollowable(file, path);
         if (Files.isDirectory(file)) walk(file, path + "/", exclusions);
-        else if (!Files.isRegularFile(file)) leftOut.put(path, "not a regular file or directory");
+        else if (!Files.isRegularFile(file)) excluded.put(path, "not a regular file or directory");
         else if (!Files.isReadable(file)) throw new AccessDeniedException(file.toString());
         else sizes.put(path, Files.size(file));
     }
@@ -123,7 +127,7 @@ final class AppFiles {
         if (!Files.exists(link))
             throw new UnpublishableException(path + " is a symbolic link to " + Files.readSymbolicLink(link)
                     + ", which does not exist. Remove the link, or add it to .rscignore.");
-        if (!leavesByLinks && !link.toRealPath().startsWith(root))
+        if (!allowsExternalLinks && !link.toRealPath().startsWith(root))
             throw new UnpublishableException(path + " is a symbolic link to " + link.toRealPath()
                     + ", which is outside the app's directory. Use --follow-links"
                     + " to upload the target, or add the link to .rscignore.");
@@ -139,7 +143,7 @@ final class AppFiles {
         List<Path> children = new ArrayList<>();
         try (DirectoryStream<Path> all = Files.newDirectoryStream(directory)) {
             for (Path child : all) {
-                if (children.size() == MOST) throw tooMany();
+                if (children.size() == MAX_ENTRIES) throw tooMany();
                 children.add(child);
             }
         }

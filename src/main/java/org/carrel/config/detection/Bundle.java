@@ -15,7 +15,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.carrel.base.json.Json;
 
-/// A directory that is ready to be sent. It is packed on the way, so it takes neither memory nor disk.
+/// An app directory that is ready for upload. The archive is streamed, so it is never stored in memory or on disk.
 public final class Bundle {
     private static final int BUFFER_BYTES = 64 << 10;
 
@@ -23,16 +23,17 @@ public final class Bundle {
     private final Manifest manifest;
     private final Contents contents;
 
-    /// What the publisher said about the directory.
-    /// @param kind         a word of `BundleKind`
-    /// @param entrypoint   a file, or `module:object`
-    /// @param followsLinks also those that lead out of the directory
+    /// The options that the publisher specified.
+    /// @param kind the name of a `BundleKind`
+    /// @param entrypoint a file, or `module:object`
+    /// @param followsLinks whether to follow links that point outside the directory
     public record Hints(Optional<String> kind, Optional<String> entrypoint, boolean followsLinks) {}
 
-    /// @param kind     a word of `BundleKind`, or what else a manifest says
-    /// @param files    bytes by path
-    /// @param leftOut  why, by path
-    /// @param packages in words
+    /// A summary of the bundle for the publisher.
+    /// @param kind the name of a `BundleKind`, or an unrecognized app mode from the manifest
+    /// @param files the size in bytes of each file, keyed by path
+    /// @param leftOut the reason for each exclusion, keyed by path
+    /// @param packages human-readable descriptions of the app's dependencies
     public record Contents(
             String kind,
             Optional<String> entrypoint,
@@ -48,10 +49,10 @@ public final class Bundle {
         this.files = files;
         this.manifest = manifest;
         this.contents = new Contents(
-                BundleKind.wordFor(manifest.mode()),
+                BundleKind.optionNameFor(manifest.mode()),
                 manifest.entrypoint(),
                 files.sizes(),
-                files.leftOut(),
+                files.excluded(),
                 manifest.packages(files));
     }
 
@@ -60,17 +61,18 @@ public final class Bundle {
         if (!Files.isDirectory(directory))
             throw new UnpublishableException(directory + " is a file, not a directory. Specify the app's"
                     + " directory, and select the main file with --entrypoint.");
-        Path written = directory.resolve(Manifest.FILE);
-        if (Files.exists(written)) {
-            Manifest manifest = Manifest.read(written);
+        Path manifestFile = directory.resolve(Manifest.FILE);
+        if (Files.exists(manifestFile)) {
+            Manifest manifest = Manifest.read(manifestFile);
             if (hints.kind().isPresent() || hints.entrypoint().isPresent())
-                throw new UnpublishableException(written + " already defines the app's kind and main file. Omit"
+                throw new UnpublishableException(manifestFile + " already defines the app's kind and main file. Omit"
                         + " --kind and --entrypoint, or remove the manifest.");
-            return new Bundle(AppFiles.of(directory, manifest.listed(), hints.followsLinks()), manifest);
+            return new Bundle(AppFiles.of(directory, manifest.listedFiles(), hints.followsLinks()), manifest);
         }
-        Optional<BundleKind> kind = hints.kind().flatMap(BundleKind::named);
+        Optional<BundleKind> kind = hints.kind().flatMap(BundleKind::fromName);
         if (hints.kind().isPresent() && kind.isEmpty())
-            throw new UnpublishableException("--kind must be one of: " + String.join(", ", new BundleKind.Words()));
+            throw new UnpublishableException(
+                    "--kind must be one of: " + String.join(", ", new BundleKind.OptionNames()));
         AppFiles files = AppFiles.of(directory, Collections.emptyNavigableSet(), hints.followsLinks());
         return new Bundle(files, Manifest.of(files, Entrypoint.of(files, kind, hints.entrypoint())));
     }
@@ -79,15 +81,15 @@ public final class Bundle {
         return contents;
     }
 
-    /// Writes the `tar.gz`, and leaves `out` open. After an exception it is no whole archive.
-    /// @param packed is told how many more bytes of the files were read
-    public void writeTo(OutputStream out, LongConsumer packed) throws IOException {
+    /// Writes the `tar.gz` archive, and leaves `out` open. If an exception is thrown, the archive is incomplete.
+    /// @param progress receives the number of file bytes that were read since its previous call
+    public void writeTo(OutputStream out, LongConsumer progress) throws IOException {
         GZIPOutputStream gzip = new GZIPOutputStream(out, BUFFER_BYTES);
         TarArchiveOutputStream tar = new TarArchiveOutputStream(gzip, "UTF-8");
         tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
         tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
         add(tar, Manifest.FILE, Json.bytes(manifest.json()));
-        for (var one : files.sizes().entrySet()) add(tar, one.getKey(), one.getValue(), packed);
+        for (var one : files.sizes().entrySet()) add(tar, one.getKey(), one.getValue(), progress);
         tar.finish();
         gzip.finish();
     }
@@ -100,12 +102,12 @@ public final class Bundle {
         tar.closeArchiveEntry();
     }
 
-    private void add(TarArchiveOutputStream tar, String path, long bytes, LongConsumer packed) throws IOException {
+    private void add(TarArchiveOutputStream tar, String path, long bytes, LongConsumer progress) throws IOException {
         Path file = files.file(path);
         TarArchiveEntry entry = new TarArchiveEntry(path);
         entry.setSize(bytes);
         entry.setMode(Files.isExecutable(file) ? 0100755 : 0100644);
-        // whole seconds: a fraction costs each file a second header
+        // Use whole seconds, because a fraction would add an extended header to every file.
         entry.setModTime(Files.getLastModifiedTime(file).toMillis() / 1000 * 1000);
         tar.putArchiveEntry(entry);
         try (InputStream in = Files.newInputStream(file)) {
@@ -114,7 +116,7 @@ public final class Bundle {
                 byte[] piece = in.readNBytes((int) Math.min(left, BUFFER_BYTES));
                 if (piece.length == 0) break;
                 tar.write(piece);
-                packed.accept(piece.length);
+                progress.accept(piece.length);
                 left -= piece.length;
             }
             if (left > 0 || in.read() >= 0)

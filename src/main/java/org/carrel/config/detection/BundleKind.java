@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Optional;
 
-/// The kinds of apps that can be published, by the word of `--kind` and by that of a manifest.
+/// The kinds of apps that can be published. Each kind has a name for the `--kind` option and an app mode for manifests.
 public enum BundleKind {
     SHINY("shiny", "shiny", Language.R),
     PLUMBER("plumber", "api", Language.R),
@@ -32,42 +32,43 @@ public enum BundleKind {
         NONE
     }
 
-    private final String word;
-    private final String inManifest;
+    private final String optionName;
+    private final String appMode;
     private final Language language;
 
-    BundleKind(String word, String inManifest, Language language) {
-        this.word = word;
-        this.inManifest = inManifest;
+    BundleKind(String optionName, String appMode, Language language) {
+        this.optionName = optionName;
+        this.appMode = appMode;
         this.language = language;
     }
 
-    /// for the help
-    public static final class Words implements Iterable<String> {
+    /// Lists the values of `--kind` for the command's help text.
+    public static final class OptionNames implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return Arrays.stream(values()).map(BundleKind::word).iterator();
+            return Arrays.stream(values()).map(BundleKind::optionName).iterator();
         }
     }
 
-    /// @param word of `--kind`, or of a manifest
-    public static Optional<BundleKind> named(String word) {
+    /// Returns the kind that has this `--kind` name or manifest app mode.
+    public static Optional<BundleKind> fromName(String name) {
         return Arrays.stream(values())
-                .filter(mode -> mode.word.equals(word) || mode.inManifest.equals(word))
+                .filter(mode -> mode.optionName.equals(name) || mode.appMode.equals(name))
                 .findFirst();
     }
 
-    /// The word of `--kind` for that of a manifest; one that only a newer server knows stays as it is.
-    public static String wordFor(String inManifest) {
-        return named(inManifest).map(BundleKind::word).orElse(inManifest);
+    /// Converts a manifest's app mode to its `--kind` name. An unknown mode is returned unchanged, because a newer
+    /// server may support it.
+    public static String optionNameFor(String appMode) {
+        return fromName(appMode).map(BundleKind::optionName).orElse(appMode);
     }
 
-    String word() {
-        return word;
+    String optionName() {
+        return optionName;
     }
 
-    String inManifest() {
-        return inManifest;
+    String appMode() {
+        return appMode;
     }
 
     boolean mayUseR() {

@@ -12,19 +12,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.base.json.Json;
 
-/// The manifest that `carrel publish` would send, for a directory that is already on the server.
+/// Builds the manifest that `carrel publish` would send, for a directory that is already on the server.
 public final class DirectoryManifest {
     private static final int MAX_LISTED_FILES = 10_000;
     private static final int MAX_READ_FILES = 200;
     private static final Pattern RELEVANT =
             Pattern.compile("(?i)[^.].*\\.(r|py|[rq]md|ipynb|html?)|_quarto\\.ya?ml|manifest\\.json");
-    /// Directories of shared code or data often contain such files, and must not become visible to all users.
+    /// Matches files that are not enough to make a directory an app. Directories of shared code or data often
+    /// contain such files, and must not become visible to all users.
     private static final Pattern NOT_AN_APP =
             Pattern.compile("(?i)readme\\..*|_.*md|server\\.r|(?!index\\.).*\\.html?");
 
     private DirectoryManifest() {}
 
-    /// Whether the directory is meant as an app, even if its main file is ambiguous. False if it cannot be read.
+    /// Returns whether the directory appears to be an app, even if its main file is ambiguous. Returns false if the
+    /// directory cannot be read.
     public static boolean isApp(Path directory) {
         try {
             return existing(directory).isPresent()
@@ -36,7 +38,8 @@ public final class DirectoryManifest {
         }
     }
 
-    /// @param framework  a word of `BundleKind`
+    /// Returns the manifest as JSON.
+    /// @param framework the name of a `BundleKind`
     /// @param entrypoint a file, or `module:object`
     public static byte[] of(Path directory, Optional<String> framework, Optional<String> entrypoint)
             throws IOException, UnpublishableException {
@@ -51,8 +54,9 @@ public final class DirectoryManifest {
                 .forEach(selected::add);
         AppFiles files = AppFiles.only(directory, selected);
         try {
-            return Json.bytes(Manifest.of(files, Entrypoint.of(files, framework.flatMap(BundleKind::named), entrypoint))
-                    .json());
+            return Json.bytes(
+                    Manifest.of(files, Entrypoint.of(files, framework.flatMap(BundleKind::fromName), entrypoint))
+                            .json());
         } catch (UnpublishableException unclear) {
             // On the server, settings take the place of the options of `carrel publish`.
             throw new UnpublishableException(String.valueOf(unclear.getMessage())
@@ -61,7 +65,7 @@ public final class DirectoryManifest {
         }
     }
 
-    /// The files that detection may read. None of them is opened here.
+    /// Lists the files that app detection may read, without opening them.
     public static List<Path> relevantFiles(Path directory) {
         try (Stream<Path> top = Files.list(directory)) {
             return Stream.concat(
@@ -69,8 +73,8 @@ public final class DirectoryManifest {
                             Entrypoint.NESTED_MAIN_FILES.stream().map(directory::resolve))
                     .filter(file ->
                             RELEVANT.matcher(file.getFileName().toString()).matches())
-                    .sorted(Comparator.comparing((Path file) ->
-                                    !Entrypoint.hasUsualName(file.getFileName().toString()))
+                    .sorted(Comparator.comparing((Path file) -> !Entrypoint.hasConventionalName(
+                                    file.getFileName().toString()))
                             .thenComparing(Comparator.naturalOrder()))
                     .distinct()
                     .filter(Files::isRegularFile)

@@ -14,21 +14,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.carrel.base.json.Json;
 import org.carrel.base.file.TextFile;
+import org.carrel.base.json.Json;
 
-/// The `manifest.json` of a bundle: one that a client has written, or one made from the files.
+/// The `manifest.json` of a bundle, either written by a publishing client or generated from the app's files.
 record Manifest(JsonNode json) {
     static final String FILE = "manifest.json";
 
     private static final String R_LOCK = "renv.lock";
     private static final String REQUIREMENTS = "requirements.txt";
     private static final String PYPROJECT = "pyproject.toml";
-    /// of a manifest or lock file; a server reads no more
-    private static final int FILE_MOST = 8 << 20;
+    /// The maximum size of a manifest or lock file that a server reads.
+    private static final int MAX_FILE_BYTES = 8 << 20;
 
     static Manifest read(Path file) throws IOException, UnpublishableException {
-        Manifest manifest = new Manifest(tree(file));
+        Manifest manifest = new Manifest(readJson(file));
         if (manifest.mode().isEmpty())
             throw new UnpublishableException(
                     file + " is not a publishing manifest, because it has no metadata.appmode field. Rename the"
@@ -36,21 +36,21 @@ record Manifest(JsonNode json) {
         return manifest;
     }
 
-    static Manifest of(AppFiles files, Entrypoint start) throws IOException, UnpublishableException {
-        BundleKind mode = start.mode();
+    static Manifest of(AppFiles files, Entrypoint entrypoint) throws IOException, UnpublishableException {
+        BundleKind mode = entrypoint.mode();
         ObjectNode json = JsonNodeFactory.instance.objectNode().put("version", 1);
-        ObjectNode metadata = json.putObject("metadata").put("appmode", mode.inManifest());
+        ObjectNode metadata = json.putObject("metadata").put("appmode", mode.appMode());
         switch (mode) {
-            case STATIC -> metadata.put("primary_html", start.file());
-            case RMD, RMD_SHINY, QUARTO, QUARTO_SHINY -> metadata.put("primary_rmd", start.file());
-            case SHINY, PLUMBER, NOTEBOOK, VOILA -> metadata.put("entrypoint", start.file());
+            case STATIC -> metadata.put("primary_html", entrypoint.file());
+            case RMD, RMD_SHINY, QUARTO, QUARTO_SHINY -> metadata.put("primary_rmd", entrypoint.file());
+            case SHINY, PLUMBER, NOTEBOOK, VOILA -> metadata.put("entrypoint", entrypoint.file());
             case PYTHON_SHINY, STREAMLIT, DASH, FASTAPI, FLASK, GRADIO, PANEL, BOKEH, MARIMO ->
-                metadata.put("entrypoint", new PythonSource(files.beginningOf(start.file())).entrypoint(start));
+                metadata.put("entrypoint", new PythonSource(files.readHead(entrypoint.file())).entrypoint(entrypoint));
         }
         if (mode == BundleKind.QUARTO || mode == BundleKind.QUARTO_SHINY)
             engines(files).forEach(json.putObject("quarto").putArray("engines")::add);
         if (mode.mayUseR() && files.has(R_LOCK)) {
-            JsonNode version = tree(files.file(R_LOCK)).at("/R/Version");
+            JsonNode version = readJson(files.file(R_LOCK)).at("/R/Version");
             if (version.isTextual()) json.set("platform", version);
         }
         if (mode.mayUsePython() && files.has(REQUIREMENTS))
@@ -61,16 +61,16 @@ record Manifest(JsonNode json) {
         return new Manifest(json);
     }
 
-    /// By these a server knows whether Quarto needs R or Python.
+    /// Returns the Quarto engines that the files use. The server uses them to decide whether R or Python is needed.
     private static Set<String> engines(AppFiles files) throws IOException {
         Set<String> engines = new TreeSet<>();
         for (String path : files.sizes().keySet()) {
             if (path.endsWith(".ipynb")) engines.add("jupyter");
             // Quarto also renders scripts that start with a header in comments.
-            if (path.matches("(?i).*\\.r") && files.beginningOf(path).startsWith("#' ---")) engines.add("knitr");
-            if (path.endsWith(".py") && files.beginningOf(path).startsWith("# %% [")) engines.add("jupyter");
+            if (path.matches("(?i).*\\.r") && files.readHead(path).startsWith("#' ---")) engines.add("knitr");
+            if (path.endsWith(".py") && files.readHead(path).startsWith("# %% [")) engines.add("jupyter");
             if (!path.matches("(?i).*\\.[rq]md")) continue;
-            String text = files.beginningOf(path);
+            String text = files.readHead(path);
             if (text.contains("```{r")) engines.add("knitr");
             else if (text.contains("```{python")) engines.add("jupyter");
         }
@@ -89,41 +89,44 @@ record Manifest(JsonNode json) {
                 .findFirst();
     }
 
-    /// but for itself
-    NavigableSet<String> listed() {
+    /// Returns the files that the manifest lists, excluding the manifest itself.
+    NavigableSet<String> listedFiles() {
         NavigableSet<String> paths = new TreeSet<>();
         json.path("files").fieldNames().forEachRemaining(path -> paths.add(path.replaceAll("^\\./", "")));
         paths.remove(FILE);
         return paths;
     }
 
-    /// Which packages the app gets, in words; none for plain files.
+    /// Returns human-readable descriptions of the packages that the app will get. The list is empty for static
+    /// content.
     List<String> packages(AppFiles files) throws IOException, UnpublishableException {
-        Optional<BundleKind> mode = BundleKind.named(mode());
-        List<String> said = new ArrayList<>();
-        if (!json.path("packages").isEmpty()) said.add(json.path("packages").size() + " for R, from " + FILE);
+        Optional<BundleKind> mode = BundleKind.fromName(mode());
+        List<String> descriptions = new ArrayList<>();
+        if (!json.path("packages").isEmpty())
+            descriptions.add(json.path("packages").size() + " for R, from " + FILE);
         else if (files.has(R_LOCK) && mode.filter(BundleKind::mayUseR).isPresent())
-            said.add(tree(files.file(R_LOCK)).path("Packages").size() + " for R, from " + R_LOCK);
+            descriptions.add(readJson(files.file(R_LOCK)).path("Packages").size() + " for R, from " + R_LOCK);
         String requirements = json.at("/python/package_manager/package_file").asText("");
-        if (files.has(requirements)) said.add(lines(files.file(requirements)) + " for Python, from " + requirements);
+        if (files.has(requirements))
+            descriptions.add(countRequirements(files.file(requirements)) + " for Python, from " + requirements);
         else if (files.has(PYPROJECT) && mode.filter(BundleKind::mayUsePython).isPresent())
-            said.add("the Python dependencies in " + PYPROJECT);
-        if (said.isEmpty() && mode.filter(it -> it != BundleKind.STATIC).isPresent())
-            said.add("only the packages installed on the server, because the app has no "
+            descriptions.add("the Python dependencies in " + PYPROJECT);
+        if (descriptions.isEmpty() && mode.filter(it -> it != BundleKind.STATIC).isPresent())
+            descriptions.add("only the packages installed on the server, because the app has no "
                     + (mode.get().needsPython() ? REQUIREMENTS + " or " + PYPROJECT : R_LOCK));
-        return said;
+        return descriptions;
     }
 
-    private static long lines(Path requirements) throws IOException {
-        return TextFile.readPlain(requirements, FILE_MOST)
+    private static long countRequirements(Path requirements) throws IOException {
+        return TextFile.readLeniently(requirements, MAX_FILE_BYTES)
                 .lines()
                 .filter(line -> line.matches("\\s*[^\\s#-].*"))
                 .count();
     }
 
-    private static JsonNode tree(Path file) throws IOException, UnpublishableException {
+    private static JsonNode readJson(Path file) throws IOException, UnpublishableException {
         try {
-            return Json.readTree(TextFile.read(file, FILE_MOST).getBytes(StandardCharsets.UTF_8));
+            return Json.readTree(TextFile.read(file, MAX_FILE_BYTES).getBytes(StandardCharsets.UTF_8));
         } catch (JsonProcessingException malformed) {
             String where = malformed.getLocation() == null
                     ? ""

@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// What the text of a Python file tells without running it.
+/// Detects the framework and the entrypoint of a Python file from its source text, without running it.
 record PythonSource(String text) {
-    /// by the module that is imported; those that are built on others stand before them
+    /// Maps imported modules to frameworks. Each framework is listed before the frameworks that it is built on.
     private static final List<Map.Entry<String, BundleKind>> FRAMEWORKS = List.of(
             Map.entry("shiny", BundleKind.PYTHON_SHINY),
             Map.entry("streamlit", BundleKind.STREAMLIT),
@@ -22,8 +22,9 @@ record PythonSource(String text) {
             + "(?:App|Dash|FastAPI|Starlette|Quart|Litestar|Flask|Bottle)\\(");
 
     Optional<BundleKind> framework() {
-        // These calls say more than the imports: a notebook can import any framework, and Gradio apps import FastAPI.
-        if (finds("^app\\h*=\\h*marimo\\.App\\(")) return Optional.of(BundleKind.MARIMO);
+        // These calls are more reliable than imports, because a notebook can import any framework and Gradio apps
+        // import FastAPI.
+        if (containsPattern("^app\\h*=\\h*marimo\\.App\\(")) return Optional.of(BundleKind.MARIMO);
         if (imports("gradio") && text.contains(".launch(") && application().isEmpty())
             return Optional.of(BundleKind.GRADIO);
         return FRAMEWORKS.stream()
@@ -32,20 +33,22 @@ record PythonSource(String text) {
                 .findFirst();
     }
 
-    /// What a manifest says a server is to run, as rsconnect-python writes it.
-    String entrypoint(Entrypoint start) {
-        String module = start.file().replaceAll("(/__init__)?\\.py$", "").replace('/', '.');
+    /// Returns the entrypoint for the manifest, in the format that rsconnect-python uses.
+    String entrypoint(Entrypoint entrypoint) {
+        String module = entrypoint.file().replaceAll("(/__init__)?\\.py$", "").replace('/', '.');
         if (List.of(BundleKind.STREAMLIT, BundleKind.PANEL, BundleKind.BOKEH, BundleKind.MARIMO)
-                .contains(start.mode())) return start.file();
-        if (start.mode() == BundleKind.PYTHON_SHINY && start.object().isEmpty() && isShinyExpress())
-            return "shiny.express.app:" + asIdentifier(start.file());
-        return start.object()
+                .contains(entrypoint.mode())) return entrypoint.file();
+        if (entrypoint.mode() == BundleKind.PYTHON_SHINY && entrypoint.object().isEmpty() && isShinyExpress())
+            return "shiny.express.app:" + asIdentifier(entrypoint.file());
+        return entrypoint
+                .object()
                 .or(this::application)
                 .map(object -> module + ":" + object)
                 .orElse(module);
     }
 
-    /// The last one that is made: it has the others mounted in it.
+    /// Returns the name of the last application object that the file creates, because earlier objects are mounted
+    /// in the last one.
     private Optional<String> application() {
         return APPLICATION.matcher(text).results().map(it -> it.group(1)).reduce((_, later) -> later);
     }
@@ -55,18 +58,18 @@ record PythonSource(String text) {
     }
 
     private boolean isShinyExpress() {
-        return imports("shiny\\.express") || finds("^from\\h+shiny\\h+import\\h.*\\bexpress\\b");
+        return imports("shiny\\.express") || containsPattern("^from\\h+shiny\\h+import\\h.*\\bexpress\\b");
     }
 
     private boolean imports(String modules) {
-        return finds("^\\h*(?:from|import)\\h+(?:[\\w.]+\\h*,\\h*){0,9}(?:" + modules + ")\\b");
+        return containsPattern("^\\h*(?:from|import)\\h+(?:[\\w.]+\\h*,\\h*){0,9}(?:" + modules + ")\\b");
     }
 
-    private boolean finds(String pattern) {
+    private boolean containsPattern(String pattern) {
         return Pattern.compile(pattern, Pattern.MULTILINE).matcher(text).find();
     }
 
-    /// `app.py` is `app_2e_py` to Shiny Express.
+    /// Escapes a file name as Shiny Express does. For example, `app.py` becomes `app_2e_py`.
     private static String asIdentifier(String file) {
         return Pattern.compile("^[0-9]|[^A-Za-z0-9]")
                 .matcher(file)

@@ -1,8 +1,8 @@
 package org.carrel.config.detection;
 
-/// The directory can't be published as it is. The message says what to change.
+/// Thrown if a directory cannot be published. The message tells the publisher what to change.
 public final class UnpublishableException extends Exception {
-    UnpublishableException(String sentence) {
-        super(sentence);
+    UnpublishableException(String message) {
+        super(message);
     }
 }

@@ -15,7 +15,7 @@ import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
 
-/// The access decision. Each method lists the cases that are allowed; everything else is denied.
+/// Makes all access decisions. Each method lists the cases that are allowed, and everything else is denied.
 public final class AccessPolicy {
     private static final Optional<Denial> ALLOWED = Optional.empty();
     private static final Optional<Denial> UNAUTHENTICATED = Optional.of(new Denial.Unauthenticated());
@@ -71,17 +71,17 @@ public final class AccessPolicy {
     private static Optional<Denial> needs(Requester requester, Scope scope, Scope... alternatives) {
         if (requester.principal().isEmpty()) return UNAUTHENTICATED;
         Principal principal = requester.principal().get();
-        if (principal.may(scope)) return ALLOWED;
-        for (Scope alternative : alternatives) if (principal.may(alternative)) return ALLOWED;
+        if (principal.hasScope(scope)) return ALLOWED;
+        for (Scope alternative : alternatives) if (principal.hasScope(alternative)) return ALLOWED;
         return Optional.of(new Denial.MissingScope(scope));
     }
 
-    /// The rule `SESSION`, for callers that have only a principal.
+    /// Applies the rule `SESSION` for callers that have only a principal.
     public static boolean opensSessions(Principal who) {
-        return who.may(Scope.USE) || who.user() instanceof Visitor;
+        return who.hasScope(Scope.USE) || who.user() instanceof Visitor;
     }
 
-    /// Users do not start services; administrators launch them.
+    /// Returns whether the user may start the app. Services are excluded, because only administrators launch them.
     public static boolean mayStart(Principal who, App app) {
         return app.service().isEmpty() && app.audience().includes(who);
     }
@@ -92,7 +92,8 @@ public final class AccessPolicy {
         return opensSessions(who) && current(who, users).filter(audience::names).isPresent();
     }
 
-    /// Decides whether traffic may flow between the requester and a session. Open connections ask again.
+    /// Decides whether traffic may flow between the requester and a session. The check is repeated for open
+    /// connections.
     /// @param app empty if the app is no longer in the catalog; its running sessions then stay open to their users
     public static boolean admits(Principal who, Session session, Optional<App> app, UserStatus.Lookup users) {
         if (session.owner().is(Role.SERVICE)) return admitsToService(who, session, app, users);
@@ -138,7 +139,8 @@ public final class AccessPolicy {
         return includes(audienceOfLinks(app), user, users.of(user, Optional.empty()));
     }
 
-    /// The owners of a published app decide who sees it. In other apps, the session's owner chooses the guests.
+    /// Returns the users whom a sharing link may admit. The owners of a published app decide who sees it. In other
+    /// apps, the session's owner chooses the guests.
     private static Audience audienceOfLinks(Optional<App> app) {
         return app.filter(it -> it.launching().published().isPresent())
                 .map(App::audience)
@@ -155,7 +157,8 @@ public final class AccessPolicy {
         };
     }
 
-    /// The requester with the groups that they have now, which a long-lived connection does not know.
+    /// Returns the principal with the user's current groups, which may have changed since a long-lived connection
+    /// was opened.
     private static Optional<Principal> current(Principal who, UserStatus.Lookup users) {
         if (!(who.user() instanceof UserId user)) return Optional.empty();
         return switch (users.of(user, Optional.empty())) {
@@ -175,7 +178,8 @@ public final class AccessPolicy {
         return who.isAdmin() || owns(who.user(), session, users);
     }
 
-    /// Whether the session has an owner or a guest of this name who is not the user that has the name now.
+    /// Returns whether the session's owner or guest with this name is a former account, and not the name's current
+    /// holder.
     public static boolean isOfFormerAccount(Owner user, Session session, UserStatus.Lookup users) {
         Optional<AccountId> account = session.owner().equals(user)
                 ? session.account()

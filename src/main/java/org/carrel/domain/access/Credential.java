@@ -4,12 +4,12 @@ package org.carrel.domain.access;
 public enum Credential {
     /// The request has no valid credential.
     NONE,
-    /// A browser's sign-in. Any website can make the browser send it.
+    /// A browser's sign-in cookie. Any website can make the browser send it.
     COOKIE,
     /// A bearer token, or the signature of a publishing client.
     TOKEN,
     /// A password that was sent with this request, or confirmed a few minutes ago on the page that sent it.
     PASSWORD,
-    /// The node's local socket. Whoever may open it could also change the node's files.
+    /// The node's local socket. Any account that can open the socket could also change the node's files.
     LOCAL_SOCKET
 }

@@ -2,7 +2,7 @@ package org.carrel.domain.access;
 
 import org.carrel.domain.user.Scope;
 
-/// Why a requester does not meet an `AccessRule`. Each API words the denial in its own format.
+/// The reason why a requester does not meet an `AccessRule`. Each API reports a denial in its own format.
 public sealed interface Denial {
     /// The request has no valid credential of a kind that the rule accepts.
     record Unauthenticated() implements Denial {}

@@ -5,7 +5,7 @@ import java.util.Set;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
 
-/// What a node currently knows about the user that a session or a share was recorded for.
+/// The current status of a session's owner or participant, as far as this node knows.
 public sealed interface UserStatus {
     record Active(Set<String> groups) implements UserStatus {
         public Active {

@@ -13,24 +13,27 @@ import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.user.Owner;
 
-/// A catalogue entry users may start.
-/// @param title        shown to users, 1 to 80 characters
-/// @param description  one sentence for the catalogue, may be empty
-/// @param directory    absolute path of the app's files, for kinds that have them
-/// @param command      program and arguments, for kinds that run a command; may hold `{port}`, `{socket}`, `{prefix}`
-/// @param environment  variables for the session; no secrets belong here (they would be readable in /proc)
-/// @param demand       what one session is counted with; see `limits`
-/// @param startTimeout from launch to the first true answer, 1 s to 1 h
-/// @param resumeWindow how long a page that lost its connection may come back to where it was, 5 s to 1 h; empty: its
-///                     loss is its end. Only for kinds whose pages can (Shiny)
-/// @param where        which machines may take it
-/// @param service      no user starts it; see `Service`
-/// @param attachment   its sessions are those of a server that runs already; see `Attachment`
-/// @param launching    how its sessions come to run
-/// @param quota        how much of it one user may have
-/// @param source       where each machine gets the app's files; `directory` is known there, once it has them
-/// @param category     the heading it stands under on the portal, 1 to 40 characters; empty: after all that have one
-/// @param choices      what users may choose, and what was chosen
+/// An app in the catalog.
+/// @param title the name shown to users, 1 to 80 characters
+/// @param description one sentence for the catalog, which may be empty
+/// @param directory the absolute path of the app's files, for kinds that have files
+/// @param command the program and its arguments, for kinds that run a command; may contain `{port}`, `{socket}` and
+///     `{prefix}`
+/// @param environment the session's environment variables, which must not hold secrets because they are readable in
+///     /proc
+/// @param demand the resources reserved for one session; see also `limits`
+/// @param startTimeout the maximum time from launch to the first valid response, from 1 second to 1 hour
+/// @param resumeWindow how long a disconnected page can reconnect and keep its state, from 5 seconds to 1 hour, or
+///     empty to disable reconnecting; applies only to kinds that support it (Shiny)
+/// @param where the constraints on which nodes may run the app
+/// @param service present if the app runs as a `Service`, which users do not start
+/// @param attachment present if the sessions belong to a server that is already running; see `Attachment`
+/// @param launching how the app's sessions are launched
+/// @param quota the app's usage limits
+/// @param source the location from which each node fetches the app's files; a node sets `directory` after fetching them
+/// @param category the heading under which the portal lists the app, 1 to 40 characters; apps without a category are
+///     listed last
+/// @param choices the choices offered to users, and the selected options
 public record App(
         AppId id,
         KindId kind,
@@ -53,8 +56,8 @@ public record App(
         Optional<String> category,
         Choices choices) {
 
-    /// @param needs labels that its machine must have, with these values
-    /// @param files whether its users keep files with it, so that their home matters; empty: as its kind does
+    /// @param needs the labels and values that a node must have to run the app
+    /// @param files whether the app uses its users' home directories, or empty for the default of its kind
     public record Where(Map<String, String> needs, Optional<Boolean> files) {
         public static final Where ANY = new Where(Map.of(), Optional.empty());
 
@@ -63,31 +66,31 @@ public record App(
         }
     }
 
-    public static final int CATEGORY_MOST = 40;
+    public static final int MAX_CATEGORY_LENGTH = 40;
     public static final Duration DEFAULT_START_TIMEOUT = Duration.ofSeconds(60);
-    public static final Duration LEAST_RESUME_WINDOW = Duration.ofSeconds(5);
-    public static final Duration MOST_RESUME_WINDOW = Duration.ofHours(1);
+    public static final Duration MIN_RESUME_WINDOW = Duration.ofSeconds(5);
+    public static final Duration MAX_RESUME_WINDOW = Duration.ofHours(1);
     public static final Optional<Duration> DEFAULT_RESUME_WINDOW = Optional.of(Duration.ofMinutes(5));
 
     public App {
         require(!title.isBlank() && title.length() <= 80, "the title of app " + id + " must have 1 to 80 characters");
         require(
                 category.isEmpty() || isCategory(category.get()),
-                "the category of app " + id + " must have 1 to " + CATEGORY_MOST + " characters");
+                "the category of app " + id + " must have 1 to " + MAX_CATEGORY_LENGTH + " characters");
         require(
                 startTimeout.compareTo(Duration.ofSeconds(1)) >= 0 && startTimeout.compareTo(Duration.ofHours(1)) <= 0,
                 "the setting `start-timeout` of app " + id + " must be between 1 s and 1 h, not " + startTimeout);
         require(
                 resumeWindow.isEmpty()
-                        || resumeWindow.get().compareTo(LEAST_RESUME_WINDOW) >= 0
-                                && resumeWindow.get().compareTo(MOST_RESUME_WINDOW) <= 0,
+                        || resumeWindow.get().compareTo(MIN_RESUME_WINDOW) >= 0
+                                && resumeWindow.get().compareTo(MAX_RESUME_WINDOW) <= 0,
                 "the setting `resume-window` of app " + id + " must be `none` or between 5 s and 1 h, not "
                         + resumeWindow);
         command = List.copyOf(command);
         environment = Map.copyOf(environment);
     }
 
-    /// For users, with the usual window, on any machine.
+    /// Creates an app that users start, that can run on any node, and that has the default resume window.
     public App(
             AppId id,
             KindId kind,
@@ -124,14 +127,14 @@ public record App(
     }
 
     public static boolean isCategory(String text) {
-        return !text.isBlank() && text.length() <= CATEGORY_MOST;
+        return !text.isBlank() && text.length() <= MAX_CATEGORY_LENGTH;
     }
 
     public Map<String, String> needs() {
         return where.needs();
     }
 
-    /// What one session may take. Never less than it is counted with.
+    /// Returns the resource limits of one session. A limit is never lower than the reservation.
     public ResourceLimits limits() {
         long memory = launching.memoryLimit().orElse(demand.memoryBytes());
         int cpu = launching.cpuLimit();
@@ -145,7 +148,7 @@ public record App(
         return with(directory, other, idle, resumeWindow, where, service, attachment, launching, quota, source);
     }
 
-    public App needing(Map<String, String> labels) {
+    public App withNeeds(Map<String, String> labels) {
         return with(
                 directory,
                 command,
@@ -163,8 +166,8 @@ public record App(
         return with(directory, command, idle, other, where, service, attachment, launching, quota, source);
     }
 
-    /// Nobody's, and never idle.
-    public App as(Service other) {
+    /// Returns a copy that runs as a service, which belongs to no user and has no idle timeout.
+    public App asService(Service other) {
         return with(
                 directory,
                 command,
@@ -187,31 +190,31 @@ public record App(
         return launching.start();
     }
 
-    public App starting(StartMode other) {
-        return launched(launching.by(other));
+    public App withStartMode(StartMode other) {
+        return withLaunching(launching.withStartMode(other));
     }
 
-    /// The owner of the app's lasting directory. A published app's name can pass to another publisher, but its GUID
-    /// cannot.
+    /// Returns the owner of the app's persistent storage directory. A published app is identified by its GUID,
+    /// because its name can pass to another publisher.
     public Optional<Owner> storage() {
         if (!launching.hosting().storage()) return Optional.empty();
         return Optional.of(
                 Owner.Role.STORAGE.of(launching.published().map(Published::guid).orElse(id.value())));
     }
 
-    public boolean isContained() {
+    public boolean runsInContainer() {
         return launching.container().isPresent();
     }
 
-    public App launched(Launching other) {
+    public App withLaunching(Launching other) {
         return with(directory, command, idle, resumeWindow, where, service, attachment, other, quota, source);
     }
 
-    public App limitedTo(Quota other) {
+    public App withQuota(Quota other) {
         return with(directory, command, idle, resumeWindow, where, service, attachment, launching, other, source);
     }
 
-    public App from(Source other) {
+    public App withSource(Source other) {
         return with(
                 directory,
                 command,
@@ -225,13 +228,13 @@ public record App(
                 Optional.of(other));
     }
 
-    /// where a machine has what came from its source
-    public App in(String files) {
+    /// Returns a copy whose directory is the one into which this node fetched the app's source.
+    public App withDirectory(String files) {
         return with(
                 Optional.of(files), command, idle, resumeWindow, where, service, attachment, launching, quota, source);
     }
 
-    /// What is nobody's to use is never idle.
+    /// Returns a copy without an idle timeout, for sessions that belong to no user.
     public App neverIdle() {
         return with(
                 directory,
@@ -280,27 +283,31 @@ public record App(
                 choices);
     }
 
-    /// As a session of it begins.
-    /// @throws IllegalArgumentException when it doesn't offer that, with what it does
-    public App chosen(Selection wanted) {
-        return choices.applied(this, wanted);
+    /// Returns the app with the selected options applied, as a session starts with it.
+    /// @throws IllegalArgumentException if an option is not offered; the message lists the valid options
+    public App withSelection(Selection wanted) {
+        return choices.apply(this, wanted);
     }
 
-    public App offering(Choices other) {
+    public App withChoices(Choices other) {
         return with(environment, demand, other);
     }
 
-    public App counting(Resources other) {
+    public App withDemand(Resources other) {
         return with(environment, other, choices);
     }
 
-    /// Counted with a part of its memory and cores, whatever is chosen. What a session may take stays.
+    /// Returns a copy that reserves only a percentage of its memory and CPU, for every option. The session limits
+    /// do not change.
     public App reserving(int percent) {
-        return launched(launching.withMemoryLimit(limits().memoryBytes()))
-                .with(environment, demand.part(percent), choices.changing(changes -> changes.reserving(percent, this)));
+        return withLaunching(launching.withMemoryLimit(limits().memoryBytes()))
+                .with(
+                        environment,
+                        demand.scaleToPercent(percent),
+                        choices.mapChanges(changes -> changes.reserving(percent, this)));
     }
 
-    /// with more variables
+    /// Returns a copy with additional environment variables.
     public App with(Map<String, String> more) {
         Map<String, String> all = new HashMap<>(environment);
         all.putAll(more);

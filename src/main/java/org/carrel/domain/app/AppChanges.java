@@ -5,12 +5,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.machine.Resources;
 
-/// What of an app is different for a session that begins with an option; what is empty stays as the app has it.
-/// @param memoryLimit as in `Launching`
-/// @param cpuLimit    likewise
-/// @param image       of an app in a container
-/// @param needs       more labels that its machine must have
-/// @param environment more variables
+/// The app settings that an option overrides. An empty value keeps the app's own setting.
+/// @param memoryLimit the memory limit, as in `Launching`
+/// @param cpuLimit the CPU limit, as in `Launching`
+/// @param image the image, for a container app
+/// @param needs additional labels that the node must have
+/// @param environment additional environment variables
 public record AppChanges(
         Optional<Integer> cpuMillis,
         Optional<Long> memoryBytes,
@@ -35,10 +35,10 @@ public record AppChanges(
         environment = Map.copyOf(environment);
     }
 
-    /// As `App.reserving`.
+    /// Reduces the option's reservations to a percentage, as `App.reserving` does for the app.
     AppChanges reserving(int percent, App app) {
-        App whole = of(app);
-        Resources part = whole.demand().part(percent);
+        App whole = applyTo(app);
+        Resources part = whole.demand().scaleToPercent(percent);
         return new AppChanges(
                 cpuMillis.map(_ -> part.cpuMillis()),
                 memoryBytes.map(_ -> part.memoryBytes()),
@@ -50,21 +50,21 @@ public record AppChanges(
                 environment);
     }
 
-    App of(App app) {
+    App applyTo(App app) {
         Resources before = app.demand();
         Launching launching = app.launching();
         if (cpuLimit.isPresent()) launching = launching.withCpuLimit(cpuLimit.get());
         if (memoryLimit.isPresent()) launching = launching.withMemoryLimit(memoryLimit.get());
         if (image.isPresent() && launching.container().isPresent())
-            launching = launching.in(launching.container().get().of(image.get()));
+            launching = launching.withContainer(launching.container().get().of(image.get()));
         Map<String, String> labels = new HashMap<>(app.needs());
         labels.putAll(needs);
-        return app.counting(new Resources(
+        return app.withDemand(new Resources(
                         cpuMillis.orElse(before.cpuMillis()),
                         memoryBytes.orElse(before.memoryBytes()),
                         gpus.orElse(before.gpus())))
-                .launched(launching)
-                .needing(labels)
+                .withLaunching(launching)
+                .withNeeds(labels)
                 .with(environment);
     }
 }

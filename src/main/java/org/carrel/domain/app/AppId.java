@@ -7,17 +7,17 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.carrel.domain.Require;
 
-/// The key of an app in the catalogue; part of addresses.
-/// @param value 1 to 40 of `a-z 0-9 _ -`, first a letter or digit
+/// The identifier of an app in the catalog and in URLs.
+/// @param value 1 to 40 characters from `a-z 0-9 _ -`, starting with a letter or digit
 public record AppId(String value) implements Comparable<AppId> {
-    private static final Pattern SHAPE = Pattern.compile("[a-z0-9][a-z0-9_-]{0,39}");
+    private static final Pattern PATTERN = Pattern.compile("[a-z0-9][a-z0-9_-]{0,39}");
 
     public AppId {
-        Require.matching(SHAPE, value, "an app name");
+        Require.matching(PATTERN, value, "an app name");
     }
 
     public static boolean isWellFormed(String text) {
-        return SHAPE.matcher(text).matches();
+        return PATTERN.matcher(text).matches();
     }
 
     @Override
@@ -30,8 +30,9 @@ public record AppId(String value) implements Comparable<AppId> {
         return value;
     }
 
-    /// What an app of another system is called here: `Sales.Report` is `sales-report`, `Übung 1` is `uebung-1`.
-    /// @return empty where nothing of the name is left
+    /// Converts an arbitrary name to an app ID. For example, `Sales.Report` becomes `sales-report`, and `Übung 1`
+    /// becomes `uebung-1`.
+    /// @return the ID, or empty if the name has no usable characters
     public static Optional<AppId> nearest(String name) {
         String german = Normalizer.normalize(name, Normalizer.Form.NFC)
                 .toLowerCase(Locale.ROOT)
@@ -46,8 +47,8 @@ public record AppId(String value) implements Comparable<AppId> {
         return id.isEmpty() ? Optional.empty() : Optional.of(new AppId(id.substring(0, Math.min(id.length(), 40))));
     }
 
-    /// This one, or with the first number behind it that none of the others has.
-    public AppId unlike(Set<AppId> others) {
+    /// Returns this ID, with the lowest free numeric suffix appended if the ID is already taken.
+    public AppId uniqueAmong(Set<AppId> others) {
         AppId id = this;
         for (int next = 2; others.contains(id); next++) {
             String end = "-" + next;

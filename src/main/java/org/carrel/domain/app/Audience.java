@@ -8,10 +8,10 @@ import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
 
-/// Who may start an app. With no user and no group named: everybody who is signed in.
-/// @param visitors whoever comes, without an account; empty: nobody does
-/// @param sharing  whom a session's user may let in
-/// @param managers names of users and groups that see who uses the app, and how its sessions ended
+/// Defines who may start an app. If no users and no groups are listed, all signed-in users may start it.
+/// @param visitors the limit for anonymous visitors, or empty if they are not allowed
+/// @param sharing the rules for admitting other users to a session
+/// @param managers the users and groups that can see who uses the app and how its sessions ended
 public record Audience(
         Set<UserId> users,
         Set<String> groups,
@@ -19,15 +19,16 @@ public record Audience(
         SharingRules sharing,
         Set<String> managers,
         Embedding embedding) {
-    /// the group whose members administer Carrel
+    /// The group whose members administer Carrel.
     public static final String ADMINISTRATORS = "admin";
 
     public static final Audience EVERYBODY = new Audience(Set.of(), Set.of());
 
-    /// before a name among the managers; no group's has a line break
-    private static final String ONLY_USER = "user\n";
+    /// The prefix that marks a manager's name as a user name. It cannot match a group, because group names contain
+    /// no line breaks.
+    private static final String USER_PREFIX = "user\n";
 
-    /// has no members, because a real group's name cannot contain a line break
+    /// A group that has no members, because a real group's name cannot contain a line break.
     private static final String EMPTY_GROUP = "nobody\n";
 
     public Audience {
@@ -36,17 +37,18 @@ public record Audience(
         managers = Set.copyOf(managers);
     }
 
-    /// with the usual rules for who comes into others' sessions
+    /// Creates an audience with the default sharing rules.
     public Audience(Set<UserId> users, Set<String> groups, Optional<Visitors> visitors) {
-        this(users, groups, visitors, SharingRules.USUAL, Set.of(), Embedding.NOWHERE);
+        this(users, groups, visitors, SharingRules.DEFAULT, Set.of(), Embedding.NOWHERE);
     }
 
-    /// without visitors
+    /// Creates an audience that excludes anonymous visitors.
     public Audience(Set<UserId> users, Set<String> groups) {
         this(users, groups, Optional.empty());
     }
 
-    /// Exactly these users and groups. Unlike with the constructor, two empty sets mean nobody.
+    /// Returns an audience of exactly these users and groups. Two empty sets mean nobody, whereas in the
+    /// constructor they mean everybody.
     public static Audience only(Set<UserId> users, Set<String> groups) {
         return new Audience(users, users.isEmpty() && groups.isEmpty() ? Set.of(EMPTY_GROUP) : groups);
     }
@@ -59,9 +61,9 @@ public record Audience(
         return new Audience(users, groups, visitors, sharing, names, embedding);
     }
 
-    /// By these, and by no group of the same name.
-    public Audience managedByUsers(Set<UserId> those) {
-        return managedBy(those.stream().map(user -> ONLY_USER + user).collect(Collectors.toSet()));
+    /// Returns a copy whose managers are the given users, but not groups that have the same names.
+    public Audience managedByUsers(Set<UserId> managerUsers) {
+        return managedBy(managerUsers.stream().map(user -> USER_PREFIX + user).collect(Collectors.toSet()));
     }
 
     public Audience embeddedIn(List<String> sites) {
@@ -70,13 +72,13 @@ public record Audience(
 
     /// Whether this user is listed by name, as a user or as a manager.
     public boolean lists(UserId user) {
-        return users.contains(user) || managers.contains(user.value()) || managers.contains(ONLY_USER + user);
+        return users.contains(user) || managers.contains(user.value()) || managers.contains(USER_PREFIX + user);
     }
 
     public boolean isManagedBy(Principal principal) {
         return principal.isAdmin()
                 || principal.user() instanceof UserId user
-                        && (managers.contains(user.value()) || managers.contains(ONLY_USER + user))
+                        && (managers.contains(user.value()) || managers.contains(USER_PREFIX + user))
                 || principal.groups().stream().anyMatch(managers::contains);
     }
 
@@ -85,7 +87,8 @@ public record Audience(
         return users.isEmpty() && groups.isEmpty() || names(principal);
     }
 
-    /// For what isn't opened to everybody by saying nothing.
+    /// Returns whether the user or one of the user's groups is listed explicitly. Unlike in `includes`, empty lists
+    /// match nobody.
     public boolean names(Principal principal) {
         if (principal.user() instanceof UserId user && users.contains(user)) return true;
         return principal.groups().stream().anyMatch(groups::contains);

@@ -10,20 +10,21 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.carrel.domain.user.Principal;
 
-/// Something that users choose when a session begins: its size, a version of R, a data set.
-/// @param name    part of links, and of the variable that tells the app; 1 to 30 of `a-z 0-9 -`, first a letter
-/// @param title   shown to users, 1 to 80 characters
-/// @param options each once, 1 to `OPTIONS_MOST`; the first is everybody's, and counts where nobody chooses
+/// A setting that users select when they start a session, such as the memory size, the R version or a data set.
+/// @param name the name used in links and in the app's environment variable: 1 to 30 characters from `a-z 0-9 -`,
+///     starting with a letter
+/// @param title the label shown to users, 1 to 80 characters
+/// @param options 1 to `MAX_OPTIONS` distinct options; the first is the default and must be available to all users
 public record Choice(String name, String title, List<Option> options) {
-    public static final int OPTIONS_MOST = 100;
+    public static final int MAX_OPTIONS = 100;
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,29}");
     private static final Pattern OPTION = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,59}");
-    /// parameters of links that mean something else
-    private static final Set<String> OF_LINKS = Set.of("to", "on", "ticket");
+    /// The query parameters that already have another meaning in links.
+    private static final Set<String> RESERVED_NAMES = Set.of("to", "on", "ticket");
 
-    /// @param name     part of links, and what the app is told
-    /// @param title    shown to users, 1 to 80 characters
-    /// @param audience who may take it, of those who may use the app
+    /// @param name the name that is used in links and passed to the app
+    /// @param title the label shown to users, 1 to 80 characters
+    /// @param audience the users of the app who may select this option
     public record Option(String name, String title, Audience audience, AppChanges changes) {
         public Option {
             require(isOption(name), "invalid option name: " + name);
@@ -33,10 +34,10 @@ public record Choice(String name, String title, List<Option> options) {
         }
 
         public boolean isFor(Principal who) {
-            return isEverybodys() || audience.names(who);
+            return isUnrestricted() || audience.names(who);
         }
 
-        boolean isEverybodys() {
+        boolean isUnrestricted() {
             return audience.equals(Audience.EVERYBODY);
         }
     }
@@ -48,18 +49,18 @@ public record Choice(String name, String title, List<Option> options) {
                 !title.isBlank() && title.length() <= 80,
                 "the title of choice " + name + " must have 1 to 80 characters");
         require(
-                !options.isEmpty() && options.size() <= OPTIONS_MOST,
-                name + " must have 1 to " + OPTIONS_MOST + " options");
+                !options.isEmpty() && options.size() <= MAX_OPTIONS,
+                name + " must have 1 to " + MAX_OPTIONS + " options");
         require(
                 options.stream().map(Option::name).distinct().count() == options.size(),
                 name + " has two options with the same name");
         require(
-                options.getFirst().isEverybodys(),
+                options.getFirst().isUnrestricted(),
                 "the first option of " + name + " is the default, so it must be available to all users");
     }
 
     public static boolean isName(String text) {
-        return NAME.matcher(text).matches() && !OF_LINKS.contains(text);
+        return NAME.matcher(text).matches() && !RESERVED_NAMES.contains(text);
     }
 
     public static boolean isOption(String text) {
@@ -70,21 +71,21 @@ public record Choice(String name, String title, List<Option> options) {
         return options.stream().filter(option -> option.name().equals(name)).findFirst();
     }
 
-    /// By which the app learns what was chosen.
+    /// Returns the name of the environment variable that passes the selected option to the app.
     String variable() {
         return "CARREL_CHOICE_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
-    Choice changing(UnaryOperator<AppChanges> how) {
+    Choice mapChanges(UnaryOperator<AppChanges> mapper) {
         return new Choice(
                 name,
                 title,
                 options.stream()
-                        .map(it -> new Option(it.name(), it.title(), it.audience(), how.apply(it.changes())))
+                        .map(it -> new Option(it.name(), it.title(), it.audience(), mapper.apply(it.changes())))
                         .toList());
     }
 
-    Choice of(Principal who) {
+    Choice availableTo(Principal who) {
         return new Choice(
                 name,
                 title,

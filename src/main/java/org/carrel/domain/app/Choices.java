@@ -10,29 +10,31 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.carrel.domain.user.Principal;
 
-/// What users may choose of an app, and what was chosen.
-/// @param offered each once, at most `MOST`
-/// @param made    of an app that a session begins with: an option of each; else none
+/// The choices that an app offers, and the selected options.
+/// @param offered at most `MAX_CHOICES` choices with distinct names
+/// @param made one option for each choice after a selection has been applied to the app, otherwise no options
 public record Choices(List<Choice> offered, Selection made) {
-    public static final int MOST = 10;
+    public static final int MAX_CHOICES = 10;
     public static final Choices NONE = new Choices(List.of(), Selection.NONE);
-    private static final int NAMED_MOST = 10;
+    private static final int MAX_LISTED_NAMES = 10;
 
     public Choices {
         offered = List.copyOf(offered);
-        require(offered.size() <= MOST, "an app can have at most " + MOST + " choices");
+        require(offered.size() <= MAX_CHOICES, "an app can have at most " + MAX_CHOICES + " choices");
         require(
                 offered.stream().map(Choice::name).distinct().count() == offered.size(),
                 "an app cannot have two choices with the same name");
     }
 
-    /// With those options alone that this one may take.
-    public Choices of(Principal who) {
-        return new Choices(offered.stream().map(choice -> choice.of(who)).toList(), made);
+    /// Returns a copy that contains only the options that the user may select.
+    public Choices availableTo(Principal who) {
+        return new Choices(
+                offered.stream().map(choice -> choice.availableTo(who)).toList(), made);
     }
 
-    /// @return why this can't be chosen, as a sentence with what can; empty when it can
-    public Optional<String> objection(Selection wanted) {
+    /// Returns a message that explains why the selection is invalid and lists the alternatives, or empty if the
+    /// selection is valid.
+    public Optional<String> validationError(Selection wanted) {
         for (Map.Entry<String, String> one : wanted.options().entrySet()) {
             Optional<Choice> choice = choice(one.getKey());
             if (choice.isEmpty())
@@ -52,8 +54,8 @@ public record Choices(List<Choice> offered, Selection made) {
         return Optional.empty();
     }
 
-    /// What of this is offered and isn't what counts where nobody chooses.
-    public Selection unusual(Selection chosen) {
+    /// Returns the selected options that are offered and differ from the defaults.
+    public Selection withoutDefaults(Selection chosen) {
         Map<String, String> options = new HashMap<>();
         for (Choice choice : offered)
             choice.options().stream()
@@ -64,24 +66,26 @@ public record Choices(List<Choice> offered, Selection made) {
         return new Selection(options);
     }
 
-    /// What a link's parameters name of these; all others are the app's own.
-    /// @throws IllegalArgumentException when that isn't offered, with what is
-    public Selection named(Map<String, String> parameters) {
+    /// Extracts a selection from a link's query parameters. Parameters that name no choice belong to the app and
+    /// are ignored.
+    /// @throws IllegalArgumentException if an option is not offered; the message lists the valid options
+    public Selection selectionFrom(Map<String, String> parameters) {
         Map<String, String> options = new HashMap<>();
         for (Choice choice : offered)
             Optional.ofNullable(parameters.get(choice.name())).ifPresent(option -> options.put(choice.name(), option));
         Selection selection = new Selection(options);
-        objection(selection).ifPresent(no -> require(false, no));
+        validationError(selection).ifPresent(problem -> require(false, problem));
         return selection;
     }
 
-    Choices changing(UnaryOperator<AppChanges> how) {
-        return new Choices(offered.stream().map(choice -> choice.changing(how)).toList(), made);
+    Choices mapChanges(UnaryOperator<AppChanges> mapper) {
+        return new Choices(
+                offered.stream().map(choice -> choice.mapChanges(mapper)).toList(), made);
     }
 
-    /// The app as a session begins with it.
-    App applied(App app, Selection wanted) {
-        objection(wanted).ifPresent(no -> require(false, no));
+    /// Returns the app with the selected options applied.
+    App apply(App app, Selection wanted) {
+        validationError(wanted).ifPresent(problem -> require(false, problem));
         App chosen = app;
         Map<String, String> made = new HashMap<>();
         Map<String, String> variables = new HashMap<>();
@@ -89,11 +93,11 @@ public record Choices(List<Choice> offered, Selection made) {
             Choice.Option option = Optional.ofNullable(wanted.options().get(choice.name()))
                     .flatMap(choice::option)
                     .orElse(choice.options().getFirst());
-            chosen = option.changes().of(chosen);
+            chosen = option.changes().applyTo(chosen);
             made.put(choice.name(), option.name());
             variables.put(choice.variable(), option.name());
         }
-        return chosen.with(variables).offering(new Choices(offered, new Selection(made)));
+        return chosen.with(variables).withChoices(new Choices(offered, new Selection(made)));
     }
 
     private Optional<Choice> choice(String name) {
@@ -101,7 +105,7 @@ public record Choices(List<Choice> offered, Selection made) {
     }
 
     private static String names(List<String> all) {
-        return all.stream().limit(NAMED_MOST).collect(Collectors.joining(", "))
-                + (all.size() > NAMED_MOST ? " and others" : "");
+        return all.stream().limit(MAX_LISTED_NAMES).collect(Collectors.joining(", "))
+                + (all.size() > MAX_LISTED_NAMES ? " and others" : "");
     }
 }

@@ -11,31 +11,32 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.carrel.domain.user.Owner;
 
-/// What a session's program comes in, where it isn't installed on the machine (docs/adr/0033).
-/// @param image   its name, as the container engine knows it, with a tag or digest or without
-/// @param pull    when it is fetched from its registry
-/// @param port    where a program that can't listen on a unix socket listens inside
-/// @param network the engine's name of it, such as `bridge` or `none`; empty: the usual one for programs that listen on
-///                a socket, none for those that listen on a port, which others on a network would reach
-/// @param volumes directories of the machine that it sees, at most 32
-/// @param labels  for tools beside the engine, at most 16, none in Carrel's own name; sorted, since the text of this
-///                record tells whether warm sessions are as they should be
+/// The container in which an app's sessions run (docs/adr/0033).
+/// @param image the image name, optionally with a tag or digest
+/// @param pull when the image is pulled from its registry
+/// @param port the port inside the container, for a program that cannot listen on a Unix socket
+/// @param network the engine's network, such as `bridge` or `none`. If empty, a program that listens on a socket gets
+///     the default network. A program that listens on a port gets no network, so that other containers cannot reach it
+/// @param volumes the host directories to mount, at most 32
+/// @param labels at most 16 labels for external tools, none with Carrel's prefix. They are sorted, because this
+///     record's string form is used to detect outdated warm sessions
 public record Container(
         String image, Pull pull, int port, Optional<String> network, List<Volume> volumes, Map<String, String> labels) {
-    /// as ShinyProxy's, and that of Shiny's own images
+    /// The default port of ShinyProxy apps and of the standard Shiny images.
     public static final int DEFAULT_PORT = 3838;
 
-    public static final int VOLUMES_MOST = 32;
-    public static final int LABELS_MOST = 16;
-    /// names by which Carrel knows its containers begin so
-    public static final String OUR_LABELS = "org.carrel.";
+    public static final int MAX_VOLUMES = 32;
+    public static final int MAX_LABELS = 16;
+    /// The prefix of the labels by which Carrel recognizes its containers.
+    public static final String RESERVED_LABEL_PREFIX = "org.carrel.";
 
-    /// name[:tag][@digest]. Source: distribution/reference, "Grammar", a little wider
+    /// Matches `name[:tag][@digest]`. The pattern is slightly more permissive than its source:
+    /// distribution/reference, "Grammar".
     private static final Pattern IMAGE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_./:@-]{0,254}");
 
     private static final Pattern NETWORK = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}");
 
-    /// What `docker run --label` can say: Docker itself asks for no more than a name.
+    /// Matches the label names that `docker run --label` can express. Docker itself only requires a non-empty name.
     private static final Pattern LABEL = Pattern.compile("[^\\s\\p{Cntrl}=]{1,255}");
 
     private static final Pattern LABEL_VALUE = Pattern.compile("\\P{Cntrl}{0,1024}");
@@ -45,8 +46,8 @@ public record Container(
         require(port >= 1 && port <= 65_535, "invalid port: " + port);
         network.ifPresent(name -> require(isNetwork(name), "invalid or reserved network name: " + name));
         volumes = List.copyOf(volumes);
-        require(volumes.size() <= VOLUMES_MOST, "a container can mount at most " + VOLUMES_MOST + " volumes");
-        require(labels.size() <= LABELS_MOST, "a container can have at most " + LABELS_MOST + " labels");
+        require(volumes.size() <= MAX_VOLUMES, "a container can mount at most " + MAX_VOLUMES + " volumes");
+        require(labels.size() <= MAX_LABELS, "a container can have at most " + MAX_LABELS + " labels");
         labels.forEach((name, value) -> require(isLabel(name, value), "invalid or reserved container label: " + name));
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
@@ -55,7 +56,7 @@ public record Container(
         this(image, Pull.MISSING, DEFAULT_PORT, Optional.empty(), List.of(), Map.of());
     }
 
-    /// From another image.
+    /// Returns a copy with a different image.
     public Container of(String other) {
         return new Container(other, pull, port, network, volumes, labels);
     }
@@ -64,23 +65,24 @@ public record Container(
         return IMAGE.matcher(name).matches();
     }
 
-    /// The machine's own and another container's are no networks of an app's own: what listens there is reached.
+    /// Returns whether an app may use the network. The network of the host or of another container is rejected,
+    /// because the app could reach everything that listens there.
     public static boolean isNetwork(String name) {
         return NETWORK.matcher(name).matches() && !name.equals("host");
     }
 
     public static boolean isLabel(String name, String value) {
         return LABEL.matcher(name).matches()
-                && !name.startsWith(OUR_LABELS)
+                && !name.startsWith(RESERVED_LABEL_PREFIX)
                 && LABEL_VALUE.matcher(value).matches();
     }
 
     public enum Pull {
-        /// when the engine doesn't have it
+        /// Pulls the image only if the engine does not have it.
         MISSING,
-        /// before each start, in case its name means a newer one by now
+        /// Pulls the image before each start, in case its tag now refers to a newer image.
         ALWAYS,
-        /// by an administrator alone
+        /// Never pulls the image, so an administrator must provide it.
         NEVER;
 
         public String word() {
@@ -88,9 +90,9 @@ public record Container(
         }
     }
 
-    /// @param source   absolute path on the machine; `{user}` in it is the session's user
-    /// @param target   absolute path inside
-    /// @param readOnly whatever the modes of its files allow
+    /// @param source the absolute path on the host, in which `{user}` stands for the session's user
+    /// @param target the absolute path in the container
+    /// @param readOnly whether writing is prevented regardless of file permissions
     public record Volume(String source, String target, boolean readOnly) {
         private static final String USER = "{user}";
 
@@ -105,7 +107,7 @@ public record Container(
             require(!target.equals("/"), "a volume cannot be mounted at `/`, the root of the container");
         }
 
-        /// `/srv/data`, `/srv/data:/data`, `/srv/data:/data:ro`
+        /// Parses a volume such as `/srv/data`, `/srv/data:/data` or `/srv/data:/data:ro`.
         public static Volume of(String text) {
             String[] parts = text.split(":", -1);
             boolean modeIsKnown = parts.length < 3 || parts[2].equals("ro") || parts[2].equals("rw");
@@ -117,7 +119,7 @@ public record Container(
                     parts[0], parts.length > 1 ? parts[1] : parts[0], parts.length > 2 && parts[2].equals("ro"));
         }
 
-        /// Whether each user has another one.
+        /// Returns whether the volume's paths depend on the user.
         public boolean isPersonal() {
             return source.contains(USER) || target.contains(USER);
         }

@@ -5,16 +5,16 @@ import static org.carrel.domain.Require.require;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Whose pages may show an app in a frame.
-/// @param sites scheme, host and port of each, such as `https://www.example.org`; at most `SITES_MOST`
+/// The websites that may embed an app in a frame.
+/// @param sites at most `MAX_SITES` origins, such as `https://www.example.org`
 public record Embedding(List<String> sites) {
-    public static final int SITES_MOST = 50;
+    public static final int MAX_SITES = 50;
     private static final Pattern SITE =
             Pattern.compile("https?://(\\*\\.)?[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?(:[0-9]{1,5})?");
     public static final Embedding NOWHERE = new Embedding(List.of());
 
     public Embedding {
-        require(sites.size() <= SITES_MOST, "at most " + SITES_MOST + " sites can embed an app");
+        require(sites.size() <= MAX_SITES, "at most " + MAX_SITES + " sites can embed an app");
         sites = List.copyOf(sites);
         sites.forEach(site -> require(isSite(site), "invalid site address: " + site));
     }
@@ -27,7 +27,7 @@ public record Embedding(List<String> sites) {
         return !sites.isEmpty();
     }
 
-    /// Whether a page that shows the other app, whichever it is, may show this one too.
+    /// Returns whether the other app can be embedded, and every site that may embed it may also embed this app.
     public boolean covers(Embedding other) {
         return other.isAllowed() && sites.containsAll(other.sites);
     }

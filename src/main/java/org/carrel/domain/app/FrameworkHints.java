@@ -4,8 +4,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// The settings that override the detection of a web app without a command. They are stored in the app's environment.
-/// @param framework  as the option `--kind` of `carrel publish`
+/// The settings that override framework detection for a web app that has no command. They are stored in the app's
+/// environment.
+/// @param framework the framework, with the same values as `carrel publish --kind`
 /// @param entrypoint a file, or `module:object`
 public record FrameworkHints(Optional<String> framework, Optional<String> entrypoint) {
     private static final String FRAMEWORK = "CARREL_FRAMEWORK";

@@ -7,27 +7,28 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.machine.AddressRange;
 
-/// A front: a TCP port of every gateway behind which the copies of a service are reached, each connection on one of
-/// them.
-/// @param port        1 to 65535
-/// @param allow       networks from which whoever connects is let in, such as `10.0.0.0/8`; loopback always
-/// @param connections to one copy at once, 1 to 10,000
-/// @param perClient   of one address at once at one gateway, served or in the queue, 1 to 10,000
-/// @param waiting     who wait for a free one at one gateway, 0 to 10,000
-/// @param patience    how long they wait at most
-/// @param idle        how long a connection may be open with nothing asked on it; empty: for ever
-/// @param maxLife     how long it may be open at all; empty: for ever
-/// @param stall       how long a client may take not one byte of what waits for it
-/// @param grace       how long a copy may go on computing for a client that is gone; empty: to its end
-/// @param encrypted   where anybody else may come, with a proof
-/// @param idleWhenFull a connection that has been idle this long is closed to make room for a queued client
+/// The settings of a front, which is a TCP port on every gateway that forwards each connection to one replica of a
+/// service.
+/// @param port the port, from 1 to 65535
+/// @param allow the networks that may connect without authentication, such as `10.0.0.0/8`; loopback is always allowed
+/// @param connections the maximum number of concurrent connections to one replica, from 1 to 10,000
+/// @param perClient the maximum number of active and queued connections from one address to one gateway, from 1 to
+///     10,000
+/// @param waiting the maximum number of queued clients at one gateway, from 0 to 10,000
+/// @param queueTimeout the maximum time that a client waits in the queue
+/// @param idle how long a connection may stay open without a request, or empty for no limit
+/// @param maxLife the maximum lifetime of a connection, or empty for no limit
+/// @param stall how long a client may go without reading any of its pending data
+/// @param grace how long a replica may keep computing after its client disconnects, or empty to let it finish
+/// @param encrypted the TLS port for other clients, which must present a credential
+/// @param idleWhenFull the idle time after which a connection is closed to make room for a queued client
 public record FrontRules(
         int port,
         List<AddressRange> allow,
         int connections,
         int perClient,
         int waiting,
-        Duration patience,
+        Duration queueTimeout,
         Optional<Duration> idle,
         Optional<Duration> maxLife,
         Duration stall,
@@ -35,9 +36,10 @@ public record FrontRules(
         Optional<Encrypted> encrypted,
         Optional<Duration> idleWhenFull) {
 
-    /// A port that speaks TLS, from any address.
-    /// @param port    1 to 65535
-    /// @param clients absolute path of certificates (PEM) by which those of clients are believed; empty: none is
+    /// A TLS port that accepts connections from any address.
+    /// @param port the port, from 1 to 65535
+    /// @param clients the absolute path of a PEM file with the CAs of client certificates, or empty to trust no
+    ///     client certificate
     public record Encrypted(int port, Optional<String> clients) {
         public Encrypted {
             require(port >= 1 && port <= 65_535, "the port must be between 1 and 65535, not " + port);
@@ -48,48 +50,51 @@ public record FrontRules(
     public static final int DEFAULT_CONNECTIONS = 100;
     public static final int DEFAULT_PER_CLIENT = 1000;
     public static final int DEFAULT_WAITING = 500;
-    public static final int MOST = 10_000;
-    public static final Duration DEFAULT_PATIENCE = Duration.ofSeconds(30);
+    public static final int MAX_CONNECTIONS = 10_000;
+    public static final Duration DEFAULT_QUEUE_TIMEOUT = Duration.ofSeconds(30);
     public static final Optional<Duration> DEFAULT_IDLE = Optional.of(Duration.ofHours(1));
     public static final Optional<Duration> DEFAULT_MAX_LIFE = Optional.of(Duration.ofHours(24));
     public static final Duration DEFAULT_STALL = Duration.ofMinutes(1);
-    public static final Duration LEAST_GRACE = Duration.ofSeconds(1);
-    public static final Duration MOST_GRACE = Duration.ofHours(24);
+    public static final Duration MIN_GRACE = Duration.ofSeconds(1);
+    public static final Duration MAX_GRACE = Duration.ofHours(24);
     public static final Optional<Duration> DEFAULT_GRACE = Optional.of(Duration.ofSeconds(10));
 
     public FrontRules {
         require(port >= 1 && port <= 65_535, "the port must be between 1 and 65535, not " + port);
-        require(connections >= 1 && connections <= MOST, "`connections` must be between 1 and " + MOST);
-        require(perClient >= 1 && perClient <= MOST, "`per-client` must be between 1 and " + MOST);
-        require(waiting >= 0 && waiting <= MOST, "`waiting` must be between 0 and " + MOST);
+        require(
+                connections >= 1 && connections <= MAX_CONNECTIONS,
+                "`connections` must be between 1 and " + MAX_CONNECTIONS);
+        require(
+                perClient >= 1 && perClient <= MAX_CONNECTIONS,
+                "`per-client` must be between 1 and " + MAX_CONNECTIONS);
+        require(waiting >= 0 && waiting <= MAX_CONNECTIONS, "`waiting` must be between 0 and " + MAX_CONNECTIONS);
         require(stall.isPositive(), "the stall timeout must be greater than 0");
         require(
                 grace.isEmpty()
-                        || grace.get().compareTo(LEAST_GRACE) >= 0
-                                && grace.get().compareTo(MOST_GRACE) <= 0,
+                        || grace.get().compareTo(MIN_GRACE) >= 0 && grace.get().compareTo(MAX_GRACE) <= 0,
                 "the grace period must be between 1 s and 24 h, or `unlimited`");
         allow = List.copyOf(allow);
     }
 
-    /// for programs on the gateway's own machine, with the usual bounds
+    /// Returns rules with the default limits that allow only clients on the gateway's own machine.
     public static FrontRules at(int port) {
         return new FrontRules(
                 port,
                 List.of(),
                 DEFAULT_CONNECTIONS,
                 DEFAULT_WAITING,
-                DEFAULT_PATIENCE,
+                DEFAULT_QUEUE_TIMEOUT,
                 DEFAULT_IDLE,
                 DEFAULT_MAX_LIFE);
     }
 
-    /// with the usual bounds of one client
+    /// Creates rules with the default per-client limits.
     public FrontRules(
             int port,
             List<AddressRange> allow,
             int connections,
             int waiting,
-            Duration patience,
+            Duration queueTimeout,
             Optional<Duration> idle,
             Optional<Duration> maxLife) {
         this(
@@ -98,7 +103,7 @@ public record FrontRules(
                 connections,
                 DEFAULT_PER_CLIENT,
                 waiting,
-                patience,
+                queueTimeout,
                 idle,
                 maxLife,
                 DEFAULT_STALL,
@@ -107,24 +112,24 @@ public record FrontRules(
                 Optional.empty());
     }
 
-    public FrontRules of(int mostOfOneClient, Duration mostStalled) {
+    public FrontRules withClientLimits(int maxPerClient, Duration stallTimeout) {
         return new FrontRules(
                 port,
                 allow,
                 connections,
-                mostOfOneClient,
+                maxPerClient,
                 waiting,
-                patience,
+                queueTimeout,
                 idle,
                 maxLife,
-                mostStalled,
+                stallTimeout,
                 grace,
                 encrypted,
                 idleWhenFull);
     }
 
-    public FrontRules withGrace(Optional<Duration> most) {
-        return with(most, encrypted, idleWhenFull);
+    public FrontRules withGrace(Optional<Duration> gracePeriod) {
+        return with(gracePeriod, encrypted, idleWhenFull);
     }
 
     public FrontRules withIdleWhenFull(Duration timeout) {
@@ -142,7 +147,7 @@ public record FrontRules(
                 connections,
                 perClient,
                 waiting,
-                patience,
+                queueTimeout,
                 idle,
                 maxLife,
                 stall,

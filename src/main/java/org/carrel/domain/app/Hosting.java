@@ -4,16 +4,16 @@ import java.util.HashMap;
 import java.util.Map;
 
 /// The settings that both an administrator and a publisher can give an app (docs/adr/0062).
-/// @param storage     the app has a lasting directory that all its sessions share
-/// @param workingCopy each session runs in a private copy of the app's directory
-/// @param wholeQuery  the parameter `to` of a link belongs to the app
+/// @param storage whether the app has a persistent directory that all its sessions share
+/// @param workingCopy whether each session runs in a private copy of the app's directory
+/// @param wholeQuery whether a link's `to` parameter is passed to the app instead of being interpreted by Carrel
 public record Hosting(boolean storage, boolean workingCopy, boolean wholeQuery) {
     public static final Hosting DEFAULT = new Hosting(false, true, false);
 
-    /// The environment variable with the path of the lasting directory.
+    /// The environment variable that holds the path of the persistent directory.
     public static final String DATA_DIRECTORY = "CARREL_DATA_DIR";
 
-    /// @param runtime as in `Release`
+    /// @param runtime the runtime properties of a `Release`
     public static Hosting of(Map<String, String> runtime) {
         return new Hosting(
                 "true".equals(runtime.get("storage")),
@@ -21,7 +21,8 @@ public record Hosting(boolean storage, boolean workingCopy, boolean wholeQuery) 
                 "true".equals(runtime.get("whole-query")));
     }
 
-    /// The inverse of [#of]. Defaults are left out.
+    /// Returns the runtime properties with these settings added, in the form that [#of] reads. Default values are
+    /// omitted.
     public Map<String, String> addedTo(Map<String, String> runtime) {
         Map<String, String> all = new HashMap<>(runtime);
         if (storage) all.put("storage", "true");

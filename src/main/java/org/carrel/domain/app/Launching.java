@@ -4,14 +4,15 @@ import static org.carrel.domain.Require.require;
 
 import java.util.Optional;
 
-/// How an app's sessions come to run.
-/// @param start       of each by itself, or by fork
-/// @param warm        those that wait for users; empty: none
-/// @param seats       users who share one, 1 to 1000 (docs/adr/0040)
-/// @param container   what they run in; empty: processes of the machine
-/// @param memoryLimit bytes at which one is ended; 0: none; empty: what it is counted with
-/// @param cpuLimit    thousandths of a core that one never gets more of; 0: all that are idle
-/// @param published   where the app is a user's
+/// The settings that control how an app's sessions are launched.
+/// @param start whether each session starts as a new process or is forked
+/// @param warm the settings for warm sessions, or empty for none
+/// @param seats the number of users who share one process, from 1 to 1000 (docs/adr/0040)
+/// @param container the container in which sessions run, or empty to run them directly on the node
+/// @param memoryLimit the memory use in bytes at which a session is stopped, 0 for no limit, or empty to use the
+///     reserved memory
+/// @param cpuLimit the CPU limit in thousandths of a core, or 0 to let a session use all idle cores
+/// @param published present if a user published the app
 public record Launching(
         StartMode start,
         Optional<Warm> warm,
@@ -21,7 +22,7 @@ public record Launching(
         int cpuLimit,
         Optional<Published> published,
         Hosting hosting) {
-    public static final int SEATS_MOST = 1000;
+    public static final int MAX_SEATS = 1000;
     public static final Launching ORDINARY = new Launching(
             StartMode.ORDINARY,
             Optional.empty(),
@@ -34,12 +35,12 @@ public record Launching(
 
     public Launching {
         require(
-                seats >= 1 && seats <= SEATS_MOST,
+                seats >= 1 && seats <= MAX_SEATS,
                 "the number of users who share one session (`seats`) must be between 1 and 1000, not " + seats);
         require(memoryLimit.orElse(0L) >= 0 && cpuLimit >= 0, "memory and CPU limits cannot be negative");
     }
 
-    public Launching by(StartMode other) {
+    public Launching withStartMode(StartMode other) {
         return new Launching(other, warm, seats, container, memoryLimit, cpuLimit, published, hosting);
     }
 
@@ -51,7 +52,7 @@ public record Launching(
         return new Launching(start, warm, other, container, memoryLimit, cpuLimit, published, hosting);
     }
 
-    public Launching in(Container other) {
+    public Launching withContainer(Container other) {
         return new Launching(start, warm, seats, Optional.of(other), memoryLimit, cpuLimit, published, hosting);
     }
 
@@ -63,7 +64,7 @@ public record Launching(
         return new Launching(start, warm, seats, container, memoryLimit, millis, published, hosting);
     }
 
-    public Launching of(Published other) {
+    public Launching withPublished(Published other) {
         return new Launching(start, warm, seats, container, memoryLimit, cpuLimit, Optional.of(other), hosting);
     }
 

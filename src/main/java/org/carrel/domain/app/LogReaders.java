@@ -7,9 +7,9 @@ import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.PublishedApp;
 
-/// Who may read the log of a published app's session. The log can contain the app's secrets, so it is open to
-/// administrators and the app's owners, and not to the session's user.
-/// @param owners empty if the app was deleted or is unknown
+/// The users who may read the log of a published app's session. The log can contain the app's secrets, so only
+/// administrators and the app's owners may read it, not the session's user.
+/// @param owners the app's owners, or an empty set if the app was deleted or is unknown
 public record LogReaders(Set<UserId> owners) {
     public LogReaders {
         owners = Set.copyOf(owners);
@@ -17,8 +17,9 @@ public record LogReaders(Set<UserId> owners) {
 
     public static final LogReaders NO_OWNERS = new LogReaders(Set.of());
 
-    /// @param app the app with the session's GUID. If an earlier version started the session, it has no GUID; pass the
-    ///            app at its address then. Such a session counts only if the app was deployed before it started.
+    /// @param app the app with the session's GUID. A session from an earlier Carrel version has no GUID, so pass
+    ///     the app that now has the session's app ID. Such a session matches only if the app was deployed before
+    ///     the session started
     public static LogReaders of(PublishedApp app, Session session) {
         boolean isItsOwn = session.publishedApp()
                 .map(app.guid()::equals)
@@ -27,11 +28,11 @@ public record LogReaders(Set<UserId> owners) {
         return isItsOwn && !app.deleted() ? new LogReaders(app.owners()) : NO_OWNERS;
     }
 
-    public boolean include(Principal who) {
-        return who.isAdmin() || owners.contains(who.user());
+    public boolean include(Principal principal) {
+        return principal.isAdmin() || owners.contains(principal.user());
     }
 
-    /// sorted
+    /// Returns the owners' names in alphabetical order.
     public List<String> names() {
         return owners.stream().map(UserId::value).sorted().toList();
     }

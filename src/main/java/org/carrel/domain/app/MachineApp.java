@@ -4,15 +4,13 @@ import static org.carrel.domain.Require.require;
 
 import java.util.Optional;
 
-/// An app by which each user gets a machine of a pool. No node starts it, so it is no `App`: whoever places, limits
-/// or watches sessions never sees one.
-/// @param pool        its name; another node may manage it
-/// @param title       as of an `App`
-/// @param description as of an `App`
-/// @param category    as of an `App`
+/// An app that gives each user a machine from a pool. No node runs such an app, so it is not an `App`, and the code
+/// that places, limits and monitors sessions never sees it. The title, description and category have the same meaning
+/// as in an `App`.
+/// @param pool the name of the pool, which another node may manage
 public record MachineApp(
         AppId id, String pool, String title, String description, Audience audience, Optional<String> category) {
-    /// where other apps have their kind
+    /// The value that is reported in place of an app kind.
     public static final String KIND = "machine";
 
     public MachineApp {

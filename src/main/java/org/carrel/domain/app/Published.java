@@ -2,10 +2,11 @@ package org.carrel.domain.app;
 
 import java.util.Map;
 
-/// Of an app whose code is a user's, not an administrator's: its sessions get nothing of who uses them (docs/adr/0054).
-/// @param guid    of the published app
-/// @param release names the files and packages that its sessions begin with
-/// @param secrets variables that only its sessions' own system users may read
+/// Marks an app whose code comes from a user and not from an administrator. Its sessions get no access to anything that
+/// belongs to the people who use them (docs/adr/0054).
+/// @param guid the GUID of the published app
+/// @param release identifies the files and packages with which sessions start
+/// @param secrets the environment variables that only the sessions' own system users may read
 public record Published(String guid, String release, Map<String, SecretValue> secrets) {
     public Published {
         secrets = Map.copyOf(secrets);

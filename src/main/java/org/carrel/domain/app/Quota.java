@@ -6,17 +6,17 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-/// How much may be had: of an app, by its users; or by the members of a group, of all apps. Empty: nothing is said of
-/// it.
-/// @param perUser  sessions of one user at once, at least 1; `ANY_NUMBER`: as many as there is room for
-/// @param sessions of all users together at once, likewise
-/// @param weekly   time of one user's sessions in a calendar week; `ALWAYS`: any
+/// The usage limits of an app, or of a group's members across all apps. An empty component means that the limit is not
+/// set.
+/// @param perUser the maximum number of concurrent sessions of one user, at least 1, or `UNLIMITED_SESSIONS`
+/// @param sessions the maximum number of concurrent sessions of all users together, at least 1, or `UNLIMITED_SESSIONS`
+/// @param weekly the maximum session time of one user in a calendar week, or `UNLIMITED_TIME`
 public record Quota(Optional<Integer> perUser, Optional<Integer> sessions, Optional<Duration> weekly) {
     public static final Quota NONE = new Quota(Optional.empty(), Optional.empty(), Optional.empty());
-    /// "unlimited", said in so many words
-    public static final int ANY_NUMBER = Integer.MAX_VALUE;
-    /// "unlimited" and "never" of a time
-    public static final Duration ALWAYS = ChronoUnit.FOREVER.getDuration();
+    /// Represents a number that is explicitly set to "unlimited".
+    public static final int UNLIMITED_SESSIONS = Integer.MAX_VALUE;
+    /// Represents a duration that is explicitly set to "unlimited" or "never".
+    public static final Duration UNLIMITED_TIME = ChronoUnit.FOREVER.getDuration();
 
     public Quota {
         require(perUser.orElse(1) >= 1 && sessions.orElse(1) >= 1, "a session quota must be at least 1");

@@ -1,6 +1,6 @@
 package org.carrel.domain.app;
 
-/// What a variable of a published app holds. Never in a log, whatever is printed around it.
+/// The value of a published app's environment variable. `toString` hides the value, so that it never appears in a log.
 public record SecretValue(String value) {
     @Override
     public String toString() {

@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// What a user has chosen of an app; of a choice that isn't named, its first option.
-/// @param options by the name of the choice, at most `Choices.MOST`; sorted, since they are shown
+/// The options that a user selected for an app. A choice that is not listed uses its first option.
+/// @param options at most `Choices.MAX_CHOICES` options, keyed by the name of the choice and sorted for display
 public record Selection(Map<String, String> options) {
     public static final Selection NONE = new Selection(Map.of());
 
     public Selection {
-        require(options.size() <= Choices.MOST, "at most " + Choices.MOST + " options can be selected");
+        require(options.size() <= Choices.MAX_CHOICES, "at most " + Choices.MAX_CHOICES + " options can be selected");
         options.forEach((choice, option) -> require(
                 Choice.isName(choice) && Choice.isOption(option),
                 "choice and option names can contain only letters,"
@@ -21,8 +21,8 @@ public record Selection(Map<String, String> options) {
         options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
     }
 
-    /// What `toString` says.
-    /// @throws IllegalArgumentException for anything else
+    /// Parses the format that `toString` produces.
+    /// @throws IllegalArgumentException if the text has any other format
     public static Selection parse(String text) {
         Map<String, String> options = new TreeMap<>();
         if (!text.isEmpty())
@@ -38,7 +38,7 @@ public record Selection(Map<String, String> options) {
         return options.isEmpty();
     }
 
-    /// `r=4.5,size=large`
+    /// Returns the selection in the form `r=4.5,size=large`.
     @Override
     public String toString() {
         return options.entrySet().stream()

@@ -5,15 +5,16 @@ import static org.carrel.domain.Require.require;
 import java.util.List;
 import java.util.Optional;
 
-/// What makes an app a service: it has no owner. Either there are as many copies as an administrator wants, at most one
-/// on a node, or every node that can run it has as many as the settings say.
-/// @param install   a command that is run once on a node before the first start there; empty: none
-/// @param anonymous whoever isn't signed in may use it too
-/// @param hosts     names that are its own, lower case, the first one first; empty: below `/service/<app>/` on the
-///                  portal's host
-/// @param trusted   without a host: its pages may act as the portal's own
-/// @param perNode   copies on each node that can run it, 0 to 64; 0: an administrator launches them
-/// @param front     where it is reached when it doesn't speak HTTP
+/// The settings that make an app a service, which runs permanently and has no owner. Either an administrator sets the
+/// number of replicas, with at most one per node, or every node that can run the service runs `perNode` replicas.
+/// @param install a command that runs once on each node before the first start, or empty for no command
+/// @param anonymous whether the service can be used without signing in
+/// @param hosts the service's own host names in lower case, with the primary name first. If the list is empty, the
+///     service is served under `/service/<app>/` on the portal's host
+/// @param trusted whether the pages of a service without its own host may act as the portal's pages
+/// @param perNode the number of replicas on each node that can run the service, 0 to 64. With 0, an administrator
+///     launches the replicas
+/// @param front the TCP front through which clients reach a non-HTTP service
 public record Service(
         List<String> install,
         boolean anonymous,
@@ -21,22 +22,22 @@ public record Service(
         boolean trusted,
         int perNode,
         Optional<FrontRules> front) {
-    public static final int PER_NODE_MOST = 64;
+    public static final int MAX_PER_NODE = 64;
 
     public Service {
         require(
-                perNode >= 0 && perNode <= PER_NODE_MOST,
-                "the number of replicas per node must be between 0 and " + PER_NODE_MOST);
+                perNode >= 0 && perNode <= MAX_PER_NODE,
+                "the number of replicas per node must be between 0 and " + MAX_PER_NODE);
         install = List.copyOf(install);
         hosts = List.copyOf(hosts);
     }
 
-    /// as many as are launched
+    /// Creates a service whose replicas are launched by an administrator.
     public Service(List<String> install, boolean anonymous, List<String> hosts, boolean trusted) {
         this(install, anonymous, hosts, trusted, 0, Optional.empty());
     }
 
-    /// without a host, not trusted
+    /// Creates an untrusted service without its own host name.
     public Service(List<String> install, boolean anonymous) {
         this(install, anonymous, List.of(), false);
     }

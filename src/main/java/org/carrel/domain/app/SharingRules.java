@@ -1,8 +1,8 @@
 package org.carrel.domain.app;
 
-/// Who may come into a session beside its user.
-/// @param links          its user may invite others by a link
-/// @param administrators they may come in without asking its user; else they ask
+/// Specifies who may join a session besides its owner.
+/// @param links whether the owner may invite other users with a sharing link
+/// @param administrators whether administrators may join without the owner's approval
 public record SharingRules(boolean links, boolean administrators) {
-    public static final SharingRules USUAL = new SharingRules(true, false);
+    public static final SharingRules DEFAULT = new SharingRules(true, false);
 }

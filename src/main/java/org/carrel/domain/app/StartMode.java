@@ -1,13 +1,13 @@
 package org.carrel.domain.app;
 
-/// How an app's sessions come to run (docs/adr/0030).
+/// Specifies how an app's sessions are started (docs/adr/0030).
 public enum StartMode {
-    /// each loads the app by itself
+    /// Each session loads the app separately.
     ORDINARY,
-    /// by fork where that changes nothing about who is kept apart from whom
+    /// Sessions are forked only if forking does not change the isolation between users.
     AUTO,
-    /// forked from a warm parent that has loaded the app; where users are kept apart, all of them run as the app's own
-    /// system user
+    /// Sessions are forked from a parent process that has already loaded the app. If user isolation is enabled, all
+    /// sessions run as the app's system user.
     FORK;
 
     public String word() {

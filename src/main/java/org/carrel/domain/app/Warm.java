@@ -7,30 +7,30 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Sessions that are started before anybody asks for them.
-/// @param minFree  wait for users, in the whole cluster, 0 to `max`
-/// @param max      of this app's sessions, used and waiting, in the whole cluster, up to 1000; beyond it none is
-///                 started in advance
-/// @param ttl      after which one that nobody took is replaced, a minute to 7 days
-/// @param calendar when more users come than usual
+/// The settings for an app's warm sessions, which are started before any user requests them.
+/// @param minFree the number of unclaimed warm sessions to keep in the cluster, 0 to `max`
+/// @param max the total number of the app's sessions in the cluster, claimed or not, beyond which no warm session is
+///     started. The limit is at most 1000
+/// @param ttl the time after which an unclaimed warm session is replaced, from 1 minute to 7 days
+/// @param calendar the periods in which additional users are expected
 public record Warm(int minFree, int max, Duration ttl, List<ExpectedUsers> calendar) {
-    public static final int MOST = 1000;
-    public static final Duration LEAST_TTL = Duration.ofMinutes(1);
-    public static final Duration MOST_TTL = Duration.ofDays(7);
+    public static final int MAX_SESSIONS = 1000;
+    public static final Duration MIN_TTL = Duration.ofMinutes(1);
+    public static final Duration MAX_TTL = Duration.ofDays(7);
     public static final Duration DEFAULT_TTL = Duration.ofHours(12);
-    /// so long before a class begins its sessions do
-    public static final Duration LEAD = Duration.ofMinutes(10);
+    /// How long before a class its warm sessions are started.
+    public static final Duration LEAD_TIME = Duration.ofMinutes(10);
 
     public Warm {
         calendar = List.copyOf(calendar);
-        require(max >= 1 && max <= MOST, "warm.max must be between 1 and " + MOST + ", not " + max);
+        require(max >= 1 && max <= MAX_SESSIONS, "warm.max must be between 1 and " + MAX_SESSIONS + ", not " + max);
         require(minFree >= 0 && minFree <= max, "warm.min-free must be between 0 and " + max + ", not " + minFree);
         require(
-                ttl.compareTo(LEAST_TTL) >= 0 && ttl.compareTo(MOST_TTL) <= 0,
+                ttl.compareTo(MIN_TTL) >= 0 && ttl.compareTo(MAX_TTL) <= 0,
                 "warm.ttl must be between 1 min and 7 days, not " + ttl);
     }
 
-    /// Without a calendar.
+    /// Creates settings with an empty calendar.
     public Warm(int minFree, int max, Duration ttl) {
         this(minFree, max, ttl, List.of());
     }
@@ -43,11 +43,12 @@ public record Warm(int minFree, int max, Duration ttl, List<ExpectedUsers> calen
                 Stream.concat(calendar.stream(), more.stream()).toList());
     }
 
-    /// How many are to wait now: as many as always do, or one for each user who is expected and hasn't come.
-    /// @param used sessions of the app that users have, in the whole cluster
-    public int wanted(int used, Instant now) {
+    /// Returns the number of warm sessions that should be available now. This is `minFree`, or the number of
+    /// expected users who have not arrived if that is larger, limited by `max`.
+    /// @param used the number of the app's sessions in the cluster that belong to users
+    public int targetCount(int used, Instant now) {
         int expected = calendar.stream()
-                .filter(entry -> entry.isOpen(now, LEAD))
+                .filter(entry -> entry.isOpen(now, LEAD_TIME))
                 .mapToInt(ExpectedUsers::users)
                 .sum();
         return Math.clamp(max - used, 0, Math.max(minFree, expected - used));

@@ -10,12 +10,13 @@ import java.util.Optional;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.AccountId;
 
-/// What Carrel records about a copy of a home. The label is stored on the same disk as the files, where the user
-/// cannot change it, and it travels with the files in replications, moves and backups.
+/// The metadata of a copy of a home. The label is stored on the same disk as the files, where the user cannot change
+/// it. Replications, moves and backups include the label.
 ///
-/// @param account  empty if an earlier version of Carrel made the copy and it has not been labeled yet
-/// @param lineage  also empty for a directory that never was the user's home. Apps without files leave such a
-///                 directory on whichever node they run
+/// @param account the owner's account, or empty if an earlier version of Carrel made the copy and it has not been
+///     labeled yet
+/// @param lineage the history of the home. Empty for an unlabeled copy, and for a directory that never was the user's
+///     home. Apps that keep no files leave such a directory on every node on which they run
 /// @param transfer for a replica, the transfer that wrote it
 public record HomeLabel(Optional<AccountId> account, Optional<Lineage> lineage, Optional<Transfer> transfer) {
     public static final HomeLabel NONE = new HomeLabel(Optional.empty(), Optional.empty(), Optional.empty());
@@ -61,19 +62,19 @@ public record HomeLabel(Optional<AccountId> account, Optional<Lineage> lineage, 
         return account.isPresent() && !account.equals(owner);
     }
 
-    /// False if either lineage is unknown.
+    /// Returns whether this copy is a later state of the same home. Returns false if either lineage is unknown.
     public boolean isNewerThan(HomeLabel other) {
         return lineage.isPresent()
                 && other.lineage.filter(lineage.get()::isNewerThan).isPresent();
     }
 
-    /// False if either lineage is unknown.
+    /// Returns whether each copy may have changes that the other lacks. Returns false if either lineage is unknown.
     public boolean divergesFrom(HomeLabel other) {
         return lineage.isPresent()
                 && other.lineage.filter(lineage.get()::divergesFrom).isPresent();
     }
 
-    /// One line of the form `key value` for each field that is present.
+    /// Formats the label as one `key value` line for each field that is present.
     public String text() {
         return account.map(id -> "account " + id.value() + "\n").orElse("")
                 + lineage.map(history -> "lineage " + history.text() + "\n").orElse("")
@@ -82,7 +83,7 @@ public record HomeLabel(Optional<AccountId> account, Optional<Lineage> lineage, 
                         .orElse("");
     }
 
-    /// Ignores unknown keys, so that later versions can add some.
+    /// Parses a label. Unknown keys are ignored, so that later versions can add keys.
     /// @throws IllegalArgumentException if a known key has an invalid value
     public static HomeLabel parse(String text) {
         require(text.length() <= MAX_CHARACTERS, "the label of a home directory is too long");

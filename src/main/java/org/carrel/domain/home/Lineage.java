@@ -54,8 +54,9 @@ public record Lineage(String home, List<Run> runs) {
         return writtenBy(writer, generation() + 1);
     }
 
-    /// The lineage of a replica that was sent while a full disk kept the home from recording a new generation. The
-    /// replica is not newer than the home. But a backup of the home, which may lack its files, does not include it.
+    /// Returns the lineage for a replica that was sent while a full disk prevented the home from recording a new
+    /// generation. Such a replica does not count as newer than the home. However, a backup of the home cannot
+    /// overwrite the replica, because the backup may lack the replica's files.
     public Lineage unrecorded(String writer) {
         return writtenBy(writer + ".u", generation());
     }
@@ -86,7 +87,7 @@ public record Lineage(String home, List<Run> runs) {
         return !includes(other) && !other.includes(this);
     }
 
-    /// For example `5f2c,a1.1:7,b3.2:9`.
+    /// Formats the lineage, for example as `5f2c,a1.1:7,b3.2:9`.
     public String text() {
         return home
                 + runs.stream()

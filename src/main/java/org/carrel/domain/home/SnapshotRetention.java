@@ -15,7 +15,8 @@ import java.util.Set;
 /// kept, because it has the files as they were before that period's changes.
 public final class SnapshotRetention {
     private static final Duration KEEP_ALL = Duration.ofHours(2);
-    /// Limits the snapshots of `KEEP_ALL` when the replication interval is very short.
+    /// The maximum number of snapshots that are kept within `KEEP_ALL`. The limit matters only if the replication
+    /// interval is very short.
     private static final int MAX_RECENT = 60;
 
     private static final Duration KEEP_HOURLY = Duration.ofDays(1);

@@ -8,93 +8,97 @@ import org.carrel.domain.idle.IdleVerdict.Keep;
 import org.carrel.domain.idle.IdleVerdict.Stop;
 import org.carrel.domain.idle.IdleVerdict.Warn;
 
-/// Decides whether a session goes on, and says why. The first line that fits decides:
+/// Decides whether a session keeps running, and gives the reason. The first matching row applies:
 ///
-/// | when | verdict |
+/// | Condition | Verdict |
 /// |---|---|
-/// | older than `maxLife` | stop, even in use; warned before |
-/// | no `after` | keep |
-/// | its program works, or it computes | keep |
-/// | unused for `after` | stop, even with pages open |
-/// | unused for `after` less `warning` | warn |
-/// | else | keep |
+/// | older than `maxLife` | stop after a warning, even if in use |
+/// | `after` is not set | keep |
+/// | the program is busy or uses the CPU | keep |
+/// | idle for `after` | stop, even if pages are open |
+/// | idle for `after` minus `warning` | warn |
+/// | otherwise | keep |
 ///
-/// Unused is counted from the last input, the last work and the start, whichever came last: so nobody finds a session
-/// stopped in the moment in which its long computation ended.
+/// Idle time is measured from the last input, the last computation or the session's start, whichever is latest. A
+/// session is therefore never stopped immediately after a long computation ends.
 public final class IdleDecision {
-    /// of one core. Above what an idle R or Jupyter uses for its own housekeeping (under 2 %), below what a computation
-    /// gets on a crowded machine.
+    /// The CPU usage, in percent of one core, at which a session counts as busy. The threshold is above the
+    /// background usage of an idle R or Jupyter (under 2%), and below what a computation gets on a heavily loaded
+    /// machine.
     public static final double COMPUTING_PERCENT = 10;
 
-    /// without a page, after which a visitor has left; a page that is loaded again is back in a moment
-    static final Duration LEFT = Duration.ofMinutes(1);
+    /// How long a visitor's session may have no open page before the visitor is considered to have left. Reloading
+    /// a page takes much less time.
+    static final Duration VISITOR_TIMEOUT = Duration.ofMinutes(1);
 
     private IdleDecision() {}
 
-    /// Whether it is doing something for its user although nobody types.
+    /// Returns whether the session is doing work for its user, even without user input.
     public static boolean isBusy(boolean working, double cpuPercent) {
         return working || cpuPercent >= COMPUTING_PERCENT;
     }
 
-    /// @param now only to turn what is left into a time of day
-    public static IdleVerdict judge(IdlePolicy rule, UseSignals useSignals, Instant now) {
-        Optional<IdleVerdict> byAge = byAge(rule, useSignals, now);
+    /// @param now the current time, which is used only to convert the remaining time into an instant
+    public static IdleVerdict decide(IdlePolicy policy, ActivitySignals useSignals, Instant now) {
+        Optional<IdleVerdict> byAge = byAge(policy, useSignals, now);
         if (byAge.isPresent()) return byAge.get();
-        Instant lifeEnds = rule.maxLife()
+        Instant lifeEnds = policy.maxLife()
                 .map(life -> now.plus(life.minus(useSignals.age())))
                 .orElse(Instant.MAX);
-        if (rule.after().isEmpty()) return kept("the session has no idle timeout", Instant.MAX, lifeEnds);
+        if (policy.after().isEmpty()) return kept("the session has no idle timeout", Instant.MAX, lifeEnds);
         if (useSignals.working()) return kept("the session is busy", Instant.MAX, lifeEnds);
         if (useSignals.cpuPercent() >= COMPUTING_PERCENT)
             return kept(
                     "the session is using " + Math.round(useSignals.cpuPercent()) + "% of a CPU core",
                     Instant.MAX,
                     lifeEnds);
-        return byUse(rule, rule.after().get(), useSignals, now, lifeEnds);
+        return byUse(policy, policy.after().get(), useSignals, now, lifeEnds);
     }
 
-    /// Visitors leave without a word, and can't come back to much. So their session ends soon after its last page was
-    /// closed, or when none was ever opened; also while it computes.
-    /// @param came      something of it was asked for, or nobody can tell
-    /// @param sincePage since a page of theirs was last open; empty when none was seen to be, as in browsers
-    ///                  that run no script of ours
-    public static Optional<IdleVerdict> judgeLeft(
-            boolean came, Optional<Duration> sincePage, IdlePolicy rule, UseSignals useSignals) {
-        Duration patience = rule.after().filter(it -> it.compareTo(LEFT) < 0).orElse(LEFT);
-        if (useSignals.connections() > 0 || useSignals.sinceInput().compareTo(patience) < 0) return Optional.empty();
-        if (!came && useSignals.age().compareTo(patience) >= 0)
+    /// Decides whether to stop an anonymous visitor's session. Visitors leave without signing out and have little
+    /// to return to. Their sessions therefore stop soon after the last page is closed, or if no page was ever
+    /// opened, even during a computation.
+    /// @param wasOpened true if the session has received a request, or if that is unknown
+    /// @param sincePage the time since the visitor last had a page open. Empty if no open page was ever detected,
+    ///     for example in a browser that does not run Carrel's script
+    public static Optional<IdleVerdict> decideForVisitor(
+            boolean wasOpened, Optional<Duration> sincePage, IdlePolicy policy, ActivitySignals useSignals) {
+        Duration timeout =
+                policy.after().filter(it -> it.compareTo(VISITOR_TIMEOUT) < 0).orElse(VISITOR_TIMEOUT);
+        if (useSignals.connections() > 0 || useSignals.sinceInput().compareTo(timeout) < 0) return Optional.empty();
+        if (!wasOpened && useSignals.age().compareTo(timeout) >= 0)
             return Optional.of(new Stop("the visitor never opened the session"));
-        return sincePage.filter(it -> it.compareTo(patience) >= 0).map(it -> new Stop("the visitor left"));
+        return sincePage.filter(it -> it.compareTo(timeout) >= 0).map(it -> new Stop("the visitor left"));
     }
 
-    private static Optional<IdleVerdict> byAge(IdlePolicy rule, UseSignals useSignals, Instant now) {
-        if (rule.maxLife().isEmpty()) return Optional.empty();
-        Duration life = rule.maxLife().get();
+    private static Optional<IdleVerdict> byAge(IdlePolicy policy, ActivitySignals useSignals, Instant now) {
+        if (policy.maxLife().isEmpty()) return Optional.empty();
+        Duration life = policy.maxLife().get();
         Duration left = life.minus(useSignals.age());
         if (!left.isPositive())
-            return Optional.of(new Stop("the session reached its maximum lifetime of " + DurationFormat.words(life)));
-        if (left.compareTo(notice(life, rule)) <= 0)
+            return Optional.of(new Stop("the session reached its maximum lifetime of " + DurationFormat.format(life)));
+        if (left.compareTo(warningPeriod(life, policy)) <= 0)
             return Optional.of(new Warn(
-                    "the session will reach its maximum lifetime of " + DurationFormat.words(life) + " in "
-                            + DurationFormat.words(left),
+                    "the session will reach its maximum lifetime of " + DurationFormat.format(life) + " in "
+                            + DurationFormat.format(left),
                     now.plus(left),
                     true));
         return Optional.empty();
     }
 
     private static IdleVerdict byUse(
-            IdlePolicy rule, Duration after, UseSignals useSignals, Instant now, Instant lifeEnds) {
-        Duration unused = least(useSignals.sinceInput(), useSignals.sinceBusy(), useSignals.age());
+            IdlePolicy policy, Duration after, ActivitySignals useSignals, Instant now, Instant lifeEnds) {
+        Duration unused = shortest(useSignals.sinceInput(), useSignals.sinceBusy(), useSignals.age());
         Duration left = after.minus(unused);
         String pages = useSignals.connections() == 0
                 ? ""
                 : useSignals.connections() == 1
                         ? ", although a page is open"
                         : ", although " + useSignals.connections() + " pages are open";
-        String unusedFor = "the session has been idle for " + DurationFormat.words(unused) + pages;
+        String unusedFor = "the session has been idle for " + DurationFormat.format(unused) + pages;
         if (!left.isPositive()) return new Stop(unusedFor);
         Instant stopsAt = now.plus(left);
-        if (left.compareTo(notice(after, rule)) <= 0) return new Warn(unusedFor, stopsAt);
+        if (left.compareTo(warningPeriod(after, policy)) <= 0) return new Warn(unusedFor, stopsAt);
         if (unused.equals(useSignals.sinceInput()))
             return kept("the session was last used " + ago(unused), stopsAt, lifeEnds);
         if (unused.equals(useSignals.sinceBusy()) && unused.compareTo(useSignals.age()) < 0)
@@ -106,19 +110,20 @@ public final class IdleDecision {
         return lifeEnds.isBefore(stopsAt) ? new Keep(reason, lifeEnds, true) : new Keep(reason, stopsAt);
     }
 
-    /// A warning longer than half of the whole would leave hardly a moment without one.
-    private static Duration notice(Duration whole, IdlePolicy rule) {
-        Duration half = whole.dividedBy(2);
-        return rule.warning().compareTo(half) < 0 ? rule.warning() : half;
+    /// Returns the warning period, limited to half of the timeout. Otherwise the warning would be visible almost
+    /// all the time.
+    private static Duration warningPeriod(Duration timeout, IdlePolicy policy) {
+        Duration half = timeout.dividedBy(2);
+        return policy.warning().compareTo(half) < 0 ? policy.warning() : half;
     }
 
-    private static Duration least(Duration... durations) {
-        Duration least = durations[0];
-        for (Duration duration : durations) if (duration.compareTo(least) < 0) least = duration;
-        return least.isNegative() ? Duration.ZERO : least;
+    private static Duration shortest(Duration... durations) {
+        Duration shortest = durations[0];
+        for (Duration duration : durations) if (duration.compareTo(shortest) < 0) shortest = duration;
+        return shortest.isNegative() ? Duration.ZERO : shortest;
     }
 
     private static String ago(Duration duration) {
-        return duration.toSeconds() < 10 ? "just now" : DurationFormat.words(duration) + " ago";
+        return duration.toSeconds() < 10 ? "just now" : DurationFormat.format(duration) + " ago";
     }
 }

@@ -5,19 +5,19 @@ import static org.carrel.domain.Require.require;
 import java.time.Duration;
 import java.util.Optional;
 
-/// When an app's sessions may be stopped by themselves.
-/// @param after   without use for so long; empty: never
+/// Specifies when an app's sessions are stopped automatically.
+/// @param after the idle timeout, or empty for no timeout
 /// @param warning how long before the stop the user is warned
-/// @param maxLife after which a session is stopped even in use; empty: never
-/// @param usual   `after` is the default, since nobody chose it
+/// @param maxLife the age at which a session is stopped even if it is in use, or empty for no limit
+/// @param usual whether `after` is the default value and was not configured
 public record IdlePolicy(Optional<Duration> after, Duration warning, Optional<Duration> maxLife, boolean usual) {
     public static final IdlePolicy DEFAULT =
             new IdlePolicy(Optional.of(Duration.ofHours(2)), Duration.ofMinutes(5), Optional.empty(), true);
 
-    /// for what nobody uses by hand
+    /// The policy for non-interactive sessions, which are never stopped automatically.
     public static final IdlePolicy NEVER = new IdlePolicy(Optional.empty(), Duration.ZERO, Optional.empty());
 
-    /// Chosen by somebody.
+    /// Creates an explicitly configured policy.
     public IdlePolicy(Optional<Duration> after, Duration warning, Optional<Duration> maxLife) {
         this(after, warning, maxLife, false);
     }

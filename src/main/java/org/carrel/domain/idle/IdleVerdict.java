@@ -2,11 +2,11 @@ package org.carrel.domain.idle;
 
 import java.time.Instant;
 
-/// Whether a session goes on, with the reason as a sentence for its user.
+/// The decision whether a session keeps running, with a reason that can be shown to the user.
 public sealed interface IdleVerdict {
     String reason();
 
-    /// Whether no use puts the stop off.
+    /// Returns whether the session will be stopped regardless of further activity.
     default boolean stopsAnyway() {
         return switch (this) {
             case Keep keep -> keep.anyway();
@@ -15,16 +15,17 @@ public sealed interface IdleVerdict {
         };
     }
 
-    /// @param stopsAt when it would be stopped if nothing changes; `Instant.MAX`: never
-    /// @param anyway  then it is stopped also when it is used
+    /// The session keeps running.
+    /// @param stopsAt when the session will be stopped if nothing changes, or `Instant.MAX` for never
+    /// @param anyway whether the session is stopped at that time even if it is in use
     record Keep(String reason, Instant stopsAt, boolean anyway) implements IdleVerdict {
         public Keep(String reason, Instant stopsAt) {
             this(reason, stopsAt, false);
         }
     }
 
-    /// The user is to be warned.
-    /// @param anyway it is stopped also when it is used
+    /// The user must be warned that the session will be stopped.
+    /// @param anyway whether the session is stopped even if it is in use
     record Warn(String reason, Instant stopsAt, boolean anyway) implements IdleVerdict {
         public Warn(String reason, Instant stopsAt) {
             this(reason, stopsAt, false);

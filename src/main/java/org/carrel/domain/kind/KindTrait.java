@@ -1,27 +1,28 @@
 package org.carrel.domain.kind;
 
-/// What one app kind can or needs and others don't, as far as settings and placement ask for it.
+/// A capability or requirement of an app kind that affects settings or placement.
 public enum KindTrait {
-    /// `start: fork`: one that has loaded the app can be copied
+    /// A process that has loaded the app can be forked (`start: fork`).
     FORKS,
-    /// its program needn't know at its start whose it is: `warm` and `seats`
+    /// The program can start before its user is known, as the `warm` and `seats` settings require.
     STARTS_FOR_ANYBODY,
-    /// its sessions belong to an account of the machine, or are shared by those who may: nothing for visitors
+    /// Sessions belong to a system account or are shared by authorized users, so anonymous visitors cannot use the
+    /// kind.
     NEEDS_ACCOUNT,
-    /// whoever opens it can run any program
+    /// Any user of the app can run arbitrary programs.
     RUNS_PROGRAMS,
-    /// `rserver`: its sessions may be those of a server that runs already
+    /// Sessions can belong to a server that is already running (`rserver`).
     ATTACHES,
-    /// users keep files with it, unless an app says otherwise: it runs where their files are
+    /// Users store files with this kind by default, so sessions run on the node that has the user's files.
     KEEPS_FILES,
-    /// its sessions run in a private copy of the app's directory
+    /// Sessions run in a private copy of the app's directory.
     RUNS_IN_WORKING_COPY,
-    /// its apps may come in containers; the machine's own programs don't matter then
+    /// Apps can run in containers, in which case the programs installed on the machine are irrelevant.
     FITS_IN_CONTAINERS,
-    /// it runs whatever an image holds, where no other kind is named
+    /// The kind runs any container image for which no other kind is specified.
     RUNS_ANY_IMAGE,
-    /// without a command, it detects the framework of an app from its files
+    /// If an app has no command, the kind detects the framework from the app's files.
     DETECTS_FRAMEWORKS,
-    /// it runs the directories in which `ShinyFiles` are found
+    /// The kind runs directories that contain `ShinyFiles`.
     RUNS_SHINY_FILES
 }

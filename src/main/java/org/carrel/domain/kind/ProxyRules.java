@@ -6,60 +6,68 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/// How requests to a session of this kind are rewritten on their way.
-/// @param prefix   what the workload sees of `/s/<id>` in front of a path
-/// @param host     what the workload sees as `Host`
-/// @param marked   WebSockets on which not every message is the user's
-/// @param withheld cookies between us and the workload alone: none of these names comes from a browser or goes to it
-/// @param polls    requests that its pages make by themselves
-/// @param rootPath the header in which the workload is told under which path browsers see it; `/` on its own origin
-/// @param signOut  where its pages post to sign out, as it sees it; that is the user's way out of this program instead
+/// Specifies how the proxy rewrites requests to the sessions of an app kind.
+/// @param prefix whether the workload sees the path prefix `/s/<id>`
+/// @param host the value that the workload sees in the HTTP Host header
+/// @param marked identifies WebSockets on which only some messages are user input
+/// @param withheld the names of cookies that only Carrel and the workload exchange. These cookies are never forwarded
+///     from or to a browser
+/// @param polls identifies the requests that the app's pages send automatically
+/// @param rootPath the header that gives the workload its public base path, which is `/` on a session origin
+/// @param signOut the path, as the workload sees it, to which the app's pages post to sign out. Carrel handles such a
+///     request as its own sign-out
 public record ProxyRules(
         Prefix prefix,
         Host host,
-        Optional<Marked> marked,
+        Optional<InputMarker> marked,
         Set<String> withheld,
         Optional<Polls> polls,
         Optional<String> rootPath,
         Optional<String> signOut) {
     public enum Prefix {
-        /// the workload lives at `/` and knows nothing of a prefix (Shiny: 404 otherwise)
+        /// The prefix is removed, because the workload is served at `/`. Shiny would otherwise respond with
+        /// 404.
         STRIP,
-        /// the workload was started with the prefix as its base address (Jupyter: 404 otherwise)
+        /// The prefix is kept, because it is the workload's base URL. Jupyter would otherwise respond with 404.
         KEEP
     }
 
     public enum Host {
-        /// the name in the browser's address bar
+        /// The workload sees the host name from the browser's address bar.
         PUBLIC,
-        /// `localhost`: for servers that refuse others when bound to loopback (Jupyter)
+        /// The workload sees `localhost`. Servers such as Jupyter reject other host names when they listen on a
+        /// loopback address.
         LOCALHOST
     }
 
-    /// @param query  of the request that opens such a WebSocket
-    /// @param letter the first byte of the messages that are the user's; all others are the page's own
-    public record Marked(String query, char letter) {}
+    /// Identifies user input on a WebSocket that also carries automatic messages.
+    /// @param query the query string of the request that opens the WebSocket
+    /// @param letter the first byte of every message that is user input
+    public record InputMarker(String query, char letter) {}
 
-    /// What a page sends although nobody uses it. Either is enough.
-    /// @param paths  as the workload sees them
-    /// @param header a request with this value of this header is one
+    /// Identifies the requests that a page sends without user activity. A request is a poll if either its path or
+    /// its header matches.
+    /// @param paths the polling paths, as the workload sees them
+    /// @param header the name of a header that marks a poll when it has the given value
     public record Polls(Set<String> paths, String header, String value) {
-        public static final int MOST = 16;
+        public static final int MAX_PATHS = 16;
 
         public Polls {
             paths = Set.copyOf(paths);
-            require(paths.size() <= MOST, "at most " + MOST + " polling paths are allowed");
+            require(paths.size() <= MAX_PATHS, "at most " + MAX_PATHS + " polling paths are allowed");
         }
     }
 
-    public static final int WITHHELD_MOST = 32;
+    public static final int MAX_WITHHELD_COOKIES = 32;
 
     public ProxyRules {
         withheld = Set.copyOf(withheld);
-        require(withheld.size() <= WITHHELD_MOST, "at most " + WITHHELD_MOST + " cookies can be withheld from an app");
+        require(
+                withheld.size() <= MAX_WITHHELD_COOKIES,
+                "at most " + MAX_WITHHELD_COOKIES + " cookies can be withheld from an app");
     }
 
-    public ProxyRules(Prefix prefix, Host host, Optional<Marked> marked) {
+    public ProxyRules(Prefix prefix, Host host, Optional<InputMarker> marked) {
         this(prefix, host, marked, Set.of(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
@@ -67,15 +75,17 @@ public record ProxyRules(
         this(prefix, host, Optional.empty());
     }
 
-    /// For the same program where it signs its users on itself, or nobody has to: all cookies are the browser's.
+    /// Returns the rules for a workload that authenticates users itself or needs no authentication. All cookies are
+    /// passed to and from the browser.
     public ProxyRules withoutSignOn() {
         return new ProxyRules(prefix, host, marked, Set.of(), polls, rootPath, Optional.empty());
     }
 
-    /// @return the first byte of what counts as the user's on a WebSocket opened so; empty: everything
+    /// Returns the first byte of user input messages on a WebSocket that was opened with the given query. Returns
+    /// empty if every message counts as user input.
     public OptionalInt inputLetter(String query) {
         return marked.filter(it -> it.query().equals(query)).stream()
-                .mapToInt(Marked::letter)
+                .mapToInt(InputMarker::letter)
                 .findFirst();
     }
 

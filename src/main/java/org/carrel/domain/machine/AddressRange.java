@@ -5,10 +5,10 @@ import static org.carrel.domain.Require.require;
 import java.math.BigInteger;
 import java.util.StringJoiner;
 
-/// A range of addresses, for example `10.0.0.0/8`, or one address.
-/// @param size    bytes of its addresses, 4 or 16
-/// @param address one of them, as a number
-/// @param bits    of the address that must agree
+/// A range of IP addresses, such as `10.0.0.0/8`, or a single address.
+/// @param size the length of an address in bytes, 4 or 16
+/// @param address any address in the range, as a number
+/// @param bits the length of the network prefix
 public record AddressRange(int size, BigInteger address, int bits) {
     public AddressRange {
         require(size == 4 || size == 16, "an IP address must have 4 or 16 bytes, not " + size);

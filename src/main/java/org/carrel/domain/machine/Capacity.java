@@ -2,10 +2,10 @@ package org.carrel.domain.machine;
 
 import static org.carrel.domain.Require.require;
 
-/// What a node gives to sessions, as its administrator declared it.
-/// @param total    cpu and memory for all sessions together
-/// @param sessions most sessions at once, at least 0
-/// @param starts   most sessions starting at once, at least 1; the rest wait in the queue
+/// The capacity that a node offers to sessions, as configured by its administrator.
+/// @param total the CPU and memory for all sessions together
+/// @param sessions the maximum number of concurrent sessions, at least 0
+/// @param starts the maximum number of sessions that start concurrently, at least 1. Further sessions are queued
 public record Capacity(Resources total, int sessions, int starts) {
     public Capacity {
         require(sessions >= 0, "the session limit cannot be negative");

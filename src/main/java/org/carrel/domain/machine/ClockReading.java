@@ -8,11 +8,12 @@ import java.util.Optional;
 /// @param system   the machine's clock
 /// @param internal Carrel's clock, which is set from the machine's clock at startup and ignores later jumps
 public record ClockReading(Instant system, Instant internal) {
-    /// Far more than synchronized clocks differ.
+    /// The largest tolerated clock difference between nodes. Synchronized clocks differ by far less.
     public static final Duration MAX_SKEW = Duration.ofSeconds(5);
 
-    /// @param offset       positive if the other node is ahead
-    /// @param onlyInternal the machines' clocks agree, so one of them was corrected after Carrel started
+    /// @param offset the clock difference, which is positive if the other node is ahead
+    /// @param onlyInternal whether only Carrel's clocks differ, which means that a system clock was corrected after
+    ///     Carrel started
     public record Skew(Duration offset, boolean onlyInternal) {}
 
     /// Compares this reading of another node with local readings from before and after the request. Only the distance

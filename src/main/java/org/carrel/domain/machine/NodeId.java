@@ -4,13 +4,14 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 import org.carrel.domain.Require;
 
-/// The identity of a node: random, made once, bound to its machine. Survives a changed name and a changed address.
-/// @param value 16 hex digits: 64 random bits
+/// The identity of a node. The ID is generated randomly once and is bound to the machine. It stays the same when the
+/// node's name or address changes.
+/// @param value 64 random bits as 16 hex digits
 public record NodeId(String value) implements Comparable<NodeId> {
-    private static final Pattern SHAPE = Pattern.compile("[0-9a-f]{16}");
+    private static final Pattern PATTERN = Pattern.compile("[0-9a-f]{16}");
 
     public NodeId {
-        Require.matching(SHAPE, value, "a node ID");
+        Require.matching(PATTERN, value, "a node ID");
     }
 
     /// @param random 8 random bytes

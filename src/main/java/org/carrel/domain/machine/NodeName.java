@@ -3,13 +3,13 @@ package org.carrel.domain.machine;
 import java.util.regex.Pattern;
 import org.carrel.domain.Require;
 
-/// The name people call a node by, for example `n1`. The identity of a node is another thing.
-/// @param value 1 to 63 of `a-z 0-9 -`
+/// The human-readable name of a node, for example `n1`. A node's identity is its `NodeId`, not its name.
+/// @param value 1 to 63 characters from `a-z 0-9 -`
 public record NodeName(String value) {
-    private static final Pattern SHAPE = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
+    private static final Pattern PATTERN = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 
     public NodeName {
-        Require.matching(SHAPE, value, "a node name");
+        Require.matching(PATTERN, value, "a node name");
     }
 
     @Override

@@ -2,11 +2,11 @@ package org.carrel.domain.machine;
 
 import static org.carrel.domain.Require.require;
 
-/// What the kernel holds a session to, where it can; 0 is no limit.
-/// @param cpuShare    thousandths of a core that it gets when others want the machine too; of idle cores it may take
-/// more
-/// @param cpuMillis   thousandths of a core that it never gets more of
-/// @param memoryBytes at which it is ended
+/// The limits that the kernel enforces for a session, where supported. A value of 0 means no limit.
+/// @param cpuShare the session's CPU share under contention, in thousandths of a core. The session may also use idle
+///     cores
+/// @param cpuMillis the hard CPU limit, in thousandths of a core
+/// @param memoryBytes the memory usage at which the session is killed
 public record ResourceLimits(int cpuShare, int cpuMillis, long memoryBytes) {
     public static final ResourceLimits NONE = new ResourceLimits(0, 0, 0);
 

@@ -2,10 +2,10 @@ package org.carrel.domain.machine;
 
 import static org.carrel.domain.Require.require;
 
-/// What a session asks of a node, or what a node has to give.
-/// @param cpuMillis   thousandths of one core, at least 0
-/// @param memoryBytes bytes of resident memory, at least 0
-/// @param gpus        graphics processors, whole ones, at least 0
+/// An amount of resources that a session requires or that a node offers.
+/// @param cpuMillis CPU in thousandths of a core, at least 0
+/// @param memoryBytes resident memory in bytes, at least 0
+/// @param gpus the number of whole GPUs, at least 0
 public record Resources(int cpuMillis, long memoryBytes, int gpus) {
     public static final Resources NONE = new Resources(0, 0);
 
@@ -25,12 +25,13 @@ public record Resources(int cpuMillis, long memoryBytes, int gpus) {
         return new Resources(cpuMillis + other.cpuMillis, memoryBytes + other.memoryBytes, gpus + other.gpus);
     }
 
-    /// Of memory and cores; a GPU has no parts.
-    public Resources part(int percent) {
+    /// Scales memory and CPU to the given percentage. The number of GPUs is unchanged, because a GPU cannot be
+    /// divided.
+    public Resources scaleToPercent(int percent) {
         return new Resources(cpuMillis * percent / 100, memoryBytes * percent / 100, gpus);
     }
 
-    /// What is left when `taken` is taken away; never below nothing.
+    /// Subtracts `taken` from these resources. No amount drops below zero.
     public Resources minus(Resources taken) {
         return new Resources(
                 Math.max(0, cpuMillis - taken.cpuMillis),

@@ -24,10 +24,10 @@ public final class AbsentMembers {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /// A name such as `node-at-10-0-0-2`, for a member of which an older version stored only the address.
+    /// Returns a name such as `node-at-10-0-0-2`, for a member of which an older version stored only the address.
     public static NodeName nameAt(Candidate address) {
         String host = address.host().toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
-        String port = address.port() == Candidate.DOOR_PORT ? "" : "-" + address.port();
+        String port = address.port() == Candidate.DEFAULT_PEER_PORT ? "" : "-" + address.port();
         String name = "node-at-" + host.substring(0, Math.min(host.length(), 48)) + port;
         return new NodeName(name.replaceAll("-+", "-").replaceAll("-$", ""));
     }

@@ -4,19 +4,20 @@ import static org.carrel.domain.Require.require;
 
 import java.util.regex.Pattern;
 
-/// Where another node's door may be. Anybody may have said so: it is worth asking there, and nothing more.
-/// @param host a name or a literal address, without brackets, at most 253 characters
-/// @param port of its door, 1 to 65535
+/// An address at which another node's peer port may be listening. The address can come from an untrusted source, so it
+/// is only a hint about where to probe.
+/// @param host a host name or an IP address without brackets, at most 253 characters
+/// @param port the peer port, 1 to 65535
 public record Candidate(String host, int port) implements Comparable<Candidate> {
-    public static final int DOOR_PORT = 7443;
+    public static final int DEFAULT_PEER_PORT = 7443;
 
     private static final Pattern NAME = Pattern.compile(
             "(?=.{1,253}$)[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?(\\.[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?)*");
-    /// enough to keep other things out; whether it is an address is seen when it is dialled
+    /// A loose check for IPv6 addresses. The address is fully validated when a connection is opened.
     private static final Pattern IPV6 = Pattern.compile("[0-9A-Fa-f:.]{2,45}(%[A-Za-z0-9]{1,15})?");
 
     public Candidate {
-        if (!isHost(host)) throw new IllegalArgumentException("invalid host: " + shown(host));
+        if (!isHost(host)) throw new IllegalArgumentException("invalid host: " + sanitize(host));
         require(port > 0 && port < 65536, "invalid port: " + port);
     }
 
@@ -25,22 +26,22 @@ public record Candidate(String host, int port) implements Comparable<Candidate> 
                 || host.indexOf(':') >= 0 && IPV6.matcher(host).matches();
     }
 
-    /// `n2`, `n2:7443`, `192.168.1.7:7443`, `[fe80::1]:7443`, `fe80::1`; without a port the usual one of
-    /// doors.
-    /// @throws IllegalArgumentException with a message that says what was wanted
+    /// Parses an address such as `n2`, `n2:7443`, `192.168.1.7:7443`, `[fe80::1]:7443` or `fe80::1`. If the port is
+    /// omitted, the default peer port is used.
+    /// @throws IllegalArgumentException with a message that describes the expected format
     public static Candidate of(String text) {
-        String wanted =
-                "must be a host with an optional peer port, such as 192.168.1.7:7443, not \"" + shown(text) + "\"";
+        String errorMessage =
+                "must be a host with an optional peer port, such as 192.168.1.7:7443, not \"" + sanitize(text) + "\"";
         int colon = text.lastIndexOf(':');
-        boolean bare = colon < 0 || text.indexOf(':') != colon && !text.startsWith("[") || text.endsWith("]");
-        String host = bare ? text : text.substring(0, colon);
-        String port = bare ? "" : text.substring(colon + 1);
+        boolean hasNoPort = colon < 0 || text.indexOf(':') != colon && !text.startsWith("[") || text.endsWith("]");
+        String host = hasNoPort ? text : text.substring(0, colon);
+        String port = hasNoPort ? "" : text.substring(colon + 1);
         if (host.startsWith("[") && host.endsWith("]")) host = host.substring(1, host.length() - 1);
-        if (!bare && !port.matches("\\d{1,5}")) throw new IllegalArgumentException(wanted);
+        if (!hasNoPort && !port.matches("\\d{1,5}")) throw new IllegalArgumentException(errorMessage);
         try {
-            return new Candidate(host, bare ? DOOR_PORT : Integer.parseInt(port));
-        } catch (IllegalArgumentException unfit) {
-            throw new IllegalArgumentException(wanted, unfit);
+            return new Candidate(host, hasNoPort ? DEFAULT_PEER_PORT : Integer.parseInt(port));
+        } catch (IllegalArgumentException invalid) {
+            throw new IllegalArgumentException(errorMessage, invalid);
         }
     }
 
@@ -55,7 +56,7 @@ public record Candidate(String host, int port) implements Comparable<Candidate> 
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
     }
 
-    private static String shown(String text) {
+    private static String sanitize(String text) {
         String cut = text.length() > 60 ? text.substring(0, 60) + "…" : text;
         return cut.replaceAll("\\p{Cntrl}", "?");
     }

@@ -6,130 +6,137 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map.Entry;
 import java.util.Optional;
-import org.carrel.domain.membership.JoinKnowledge.Asked;
-import org.carrel.domain.membership.JoinKnowledge.Heard;
+import org.carrel.domain.membership.JoinKnowledge.ProbeStatus;
+import org.carrel.domain.membership.JoinKnowledge.ReceivedClaim;
 import org.carrel.domain.membership.JoinPlan.Move;
 
-/// How nodes that are switched on at the same moment become one cluster, and how two clusters that began
-/// apart become one.
+/// Decides how nodes that start at the same time form one cluster, and how separately formed clusters (islands) merge.
 ///
-/// Where a candidate comes from never counts, only what it said itself, lately. A node founds a cluster
-/// only when its announcement has come back to it (so that others would have been heard too), no new
-/// candidate has come up for a while, all have been asked, and of those that live and have no cluster
-/// either it is the first by address. Islands that arise all the same merge: the smaller one's nodes
-/// restart their membership and join the larger. A partition makes no islands, since nobody is ever
-/// removed by it. A member that was taken off the others' list while it could not be reached, and is back, restarts
-/// its membership too.
+/// Decisions depend only on recent messages from the candidates themselves, never on how a candidate was discovered. A
+/// node creates a cluster only if all of these conditions hold:
+///
+/// - The node has received its own announcement, so it would also have received those of other nodes.
+/// - No new candidate has appeared for a while, and all candidates have been probed.
+/// - The node has the lowest address among the responding nodes that have no cluster.
+///
+/// If islands form anyway, the nodes of the smaller island restart their membership and join the larger island. A
+/// network partition does not create islands, because it never removes members. A member that was removed while it was
+/// unreachable also restarts its membership when it returns.
 public final class ClusterFormation {
-    /// Older answers count no more.
-    static final Duration FRESH = Duration.ofSeconds(5);
-    /// How long no new candidate must have come up.
-    public static final Duration QUIET = Duration.ofSeconds(3);
-    /// Where multicast doesn't come back by then, it doesn't work here.
-    static final Duration ECHO_MOST = Duration.ofSeconds(15);
-    /// Those it was with before have so long to answer.
-    static final Duration REUNION = Duration.ofSeconds(8);
-    /// Somebody else should have founded by then.
-    static final Duration PATIENCE = Duration.ofSeconds(40);
-    /// A member looks at other islands only after so long, so that its own has settled.
-    static final Duration SETTLED = Duration.ofSeconds(5);
-    /// By then members have heard of each other, also of those who joined while the network was cut: who says for so
-    /// long that it is with others has taken this one off the list.
-    static final Duration KNOWN_TO_ALL = Duration.ofSeconds(10);
+    /// Responses that are older than this are ignored.
+    static final Duration MAX_CLAIM_AGE = Duration.ofSeconds(5);
+    /// How long a node waits after discovering the last new candidate before it may create a cluster.
+    public static final Duration QUIET_PERIOD = Duration.ofSeconds(3);
+    /// If a node has not received its own announcement within this time, multicast is assumed not to work.
+    static final Duration ECHO_TIMEOUT = Duration.ofSeconds(15);
+    /// How long a restarted node waits for the members of its previous cluster to respond.
+    static final Duration REJOIN_TIMEOUT = Duration.ofSeconds(8);
+    /// How long a node waits for a node with a lower address to create the cluster.
+    static final Duration FOUNDER_TIMEOUT = Duration.ofSeconds(40);
+    /// How long a new member waits for its own island to stabilize before it considers merging with another island.
+    static final Duration MERGE_DELAY = Duration.ofSeconds(5);
+    /// The time within which all members learn of each other, including members that joined during a partition. If
+    /// a peer's member list omits this node for this long, this node has been removed.
+    static final Duration CONVERGENCE_TIME = Duration.ofSeconds(10);
 
-    public static final int ASKED_AT_ONCE = 16;
+    public static final int MAX_CONCURRENT_PROBES = 16;
 
     private ClusterFormation() {}
 
     public static JoinPlan decide(JoinKnowledge known) {
         Optional<Island> own = known.self().island();
-        List<Candidate> ask = due(known);
-        return new JoinPlan(ask, own.isPresent() ? asMember(known, own.get()) : asSeeker(known));
+        List<Candidate> ask = dueCandidates(known);
+        return new JoinPlan(ask, own.isPresent() ? decideAsMember(known, own.get()) : decideAsNonMember(known));
     }
 
-    private static Move asMember(JoinKnowledge known, Island own) {
-        if (known.looking().compareTo(SETTLED) < 0) return new Move.Stay();
-        for (Heard other : islands(known)) {
+    private static Move decideAsMember(JoinKnowledge known, Island own) {
+        if (known.looking().compareTo(MERGE_DELAY) < 0) return new Move.Stay();
+        for (ReceivedClaim other : islands(known)) {
             Island theirs = other.claim().island().orElseThrow();
             String self = known.self().self();
             boolean isApart = !own.isSameAs(theirs, self) && own.yieldsTo(theirs);
-            boolean isPutOut = known.looking().compareTo(KNOWN_TO_ALL) >= 0
-                    && other.standing().compareTo(KNOWN_TO_ALL) >= 0
-                    && theirs.goesOnWithout(self, own);
-            if (isApart || isPutOut) return new Move.Merge(other.claim().address(), theirs);
+            boolean wasRemoved = known.looking().compareTo(CONVERGENCE_TIME) >= 0
+                    && other.unchangedFor().compareTo(CONVERGENCE_TIME) >= 0
+                    && theirs.hasRemoved(self, own);
+            if (isApart || wasRemoved) return new Move.Merge(other.claim().address(), theirs);
         }
         return new Move.Stay();
     }
 
-    private static Move asSeeker(JoinKnowledge known) {
-        for (Heard member : islands(known))
+    private static Move decideAsNonMember(JoinKnowledge known) {
+        for (ReceivedClaim member : islands(known))
             return new Move.Join(
                     member.claim().address(), member.claim().island().orElseThrow());
-        if (known.echoAwaited() && known.looking().compareTo(ECHO_MOST) < 0)
+        if (known.echoAwaited() && known.looking().compareTo(ECHO_TIMEOUT) < 0)
             return new Move.Wait("this node to receive its own mDNS announcement");
-        if (known.quiet().compareTo(QUIET) < 0) return new Move.Wait("more nodes to be discovered");
-        for (Entry<Candidate, Asked> candidate : known.candidates().entrySet())
-            if (unheard(candidate.getValue(), known)) return new Move.Wait("a response from " + candidate.getKey());
-        Optional<String> first = first(known);
-        if (first.isPresent() && known.looking().compareTo(PATIENCE) < 0)
+        if (known.quiet().compareTo(QUIET_PERIOD) < 0) return new Move.Wait("more nodes to be discovered");
+        for (Entry<Candidate, ProbeStatus> candidate : known.candidates().entrySet())
+            if (isAwaitingResponse(candidate.getValue(), known))
+                return new Move.Wait("a response from " + candidate.getKey());
+        Optional<String> first = preferredFounder(known);
+        if (first.isPresent() && known.looking().compareTo(FOUNDER_TIMEOUT) < 0)
             return new Move.Wait(first.get() + " to create the cluster");
-        return new Move.Found();
+        return new Move.CreateCluster();
     }
 
-    /// A candidate must have been asked once; one that this node was with before has more time, since it
-    /// may be starting too.
-    private static boolean unheard(Asked asked, JoinKnowledge known) {
-        if (asked.since().isEmpty() || asked.pending() && asked.silences() == 0) return true;
-        return asked.known() && !asked.answered() && known.looking().compareTo(REUNION) < 0;
+    /// Returns whether this node must still wait for the candidate. Every candidate must be probed once. A former
+    /// member gets more time, because it may also be starting.
+    private static boolean isAwaitingResponse(ProbeStatus probe, JoinKnowledge known) {
+        if (probe.since().isEmpty() || probe.pending() && probe.failures() == 0) return true;
+        return probe.wasMember() && !probe.answered() && known.looking().compareTo(REJOIN_TIMEOUT) < 0;
     }
 
-    /// Islands that were heard of lately: that from before the restart first, then the largest.
-    private static List<Heard> islands(JoinKnowledge known) {
-        return fresh(known).stream()
-                .filter(heard -> heard.claim().island().isPresent())
-                .sorted(Comparator.comparing((Heard heard) -> !isRemembered(heard, known))
+    /// Returns the recent claims of nodes that belong to an island. This node's previous island comes first,
+    /// followed by the others from largest to smallest.
+    private static List<ReceivedClaim> islands(JoinKnowledge known) {
+        return recentClaims(known).stream()
+                .filter(received -> received.claim().island().isPresent())
+                .sorted(Comparator.comparing((ReceivedClaim received) -> !isRemembered(received, known))
                         .thenComparing(
-                                heard -> heard.claim().island().orElseThrow(),
+                                received -> received.claim().island().orElseThrow(),
                                 (one, two) -> one.yieldsTo(two) ? 1 : two.yieldsTo(one) ? -1 : 0)
-                        .thenComparing(heard -> heard.claim().address()))
+                        .thenComparing(received -> received.claim().address()))
                 .toList();
     }
 
-    private static boolean isRemembered(Heard heard, JoinKnowledge known) {
+    private static boolean isRemembered(ReceivedClaim received, JoinKnowledge known) {
         return known.self().island().isEmpty()
-                && known.remembered().equals(heard.claim().island().map(Island::id));
+                && known.previousIsland().equals(received.claim().island().map(Island::id));
     }
 
-    /// Who comes before this node among those that look for a cluster too.
-    private static Optional<String> first(JoinKnowledge known) {
-        return fresh(known).stream()
-                .filter(heard -> heard.claim().island().isEmpty())
-                .map(heard -> heard.claim().address())
+    /// Returns the lowest address among the nodes that are also looking for a cluster, if it is lower than this
+    /// node's address.
+    private static Optional<String> preferredFounder(JoinKnowledge known) {
+        return recentClaims(known).stream()
+                .filter(received -> received.claim().island().isEmpty())
+                .map(received -> received.claim().address())
                 .filter(address -> address.compareTo(known.self().address()) < 0)
                 .min(Comparator.naturalOrder());
     }
 
-    private static List<Heard> fresh(JoinKnowledge known) {
-        return known.heard().values().stream()
-                .filter(heard -> heard.age().compareTo(FRESH) <= 0)
-                .filter(heard -> heard.claim().cluster().equals(known.self().cluster()))
-                .filter(heard -> !heard.claim().node().equals(known.self().node()))
+    private static List<ReceivedClaim> recentClaims(JoinKnowledge known) {
+        return known.receivedClaims().values().stream()
+                .filter(received -> received.age().compareTo(MAX_CLAIM_AGE) <= 0)
+                .filter(received ->
+                        received.claim().cluster().equals(known.self().cluster()))
+                .filter(received -> !received.claim().node().equals(known.self().node()))
                 .toList();
     }
 
-    /// Those that were never asked first, then those asked longest ago.
-    private static List<Candidate> due(JoinKnowledge known) {
-        List<Entry<Candidate, Asked>> due = new ArrayList<>();
-        int room = ASKED_AT_ONCE;
-        for (Entry<Candidate, Asked> candidate : known.candidates().entrySet()) {
-            Asked asked = candidate.getValue();
-            if (asked.pending()) room--;
-            else if (asked.since().isEmpty() || asked.since().get().compareTo(interval(asked, known)) >= 0)
+    /// Returns the candidates to probe now. Candidates that were never probed come first, followed by the least
+    /// recently probed.
+    private static List<Candidate> dueCandidates(JoinKnowledge known) {
+        List<Entry<Candidate, ProbeStatus>> due = new ArrayList<>();
+        int room = MAX_CONCURRENT_PROBES;
+        for (Entry<Candidate, ProbeStatus> candidate : known.candidates().entrySet()) {
+            ProbeStatus probe = candidate.getValue();
+            if (probe.pending()) room--;
+            else if (probe.since().isEmpty() || probe.since().get().compareTo(interval(probe, known)) >= 0)
                 due.add(candidate);
         }
         return due.stream()
-                .sorted(Entry.<Candidate, Asked>comparingByValue(Comparator.comparing(
-                                (Asked asked) -> asked.since().orElse(Duration.ofDays(1000)),
+                .sorted(Entry.<Candidate, ProbeStatus>comparingByValue(Comparator.comparing(
+                                (ProbeStatus probe) -> probe.since().orElse(Duration.ofDays(1000)),
                                 Comparator.reverseOrder()))
                         .thenComparing(Entry.comparingByKey()))
                 .limit(Math.max(0, room))
@@ -137,11 +144,11 @@ public final class ClusterFormation {
                 .toList();
     }
 
-    /// Every second at first; those that never answer ever more seldom, up to a minute. A member asks
-    /// those outside its island every 5 s.
-    private static Duration interval(Asked asked, JoinKnowledge known) {
+    /// Returns the interval between probes of a candidate. The interval starts at 1 second, or at 5 seconds if this
+    /// node is already a member. It grows to 1 minute for candidates that do not respond.
+    private static Duration interval(ProbeStatus probe, JoinKnowledge known) {
         long base = known.self().island().isPresent() ? 5_000 : 1_000;
-        if (asked.known() && known.looking().compareTo(REUNION) < 0) return Duration.ofMillis(base);
-        return Duration.ofMillis(Math.min(60_000, base << Math.min(6, Math.max(0, asked.silences() - 3))));
+        if (probe.wasMember() && known.looking().compareTo(REJOIN_TIMEOUT) < 0) return Duration.ofMillis(base);
+        return Duration.ofMillis(Math.min(60_000, base << Math.min(6, Math.max(0, probe.failures() - 3))));
     }
 }

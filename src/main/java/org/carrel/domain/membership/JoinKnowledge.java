@@ -4,41 +4,43 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/// All that a node knows when it decides whether to join, to found, or to wait.
-/// @param self        what it would say when asked now
-/// @param looking     for how long it has been looking, or has been a member
-/// @param echoAwaited it announces itself by multicast and hasn't heard itself yet
-/// @param quiet       for how long no new candidate has come up
-/// @param remembered  id of the island it was in before it was restarted
-/// @param candidates  all of them, with how asking them went
-/// @param heard       by address of membership: what was last said by whoever answered or asked, proved to be a node of
-///                    this cluster's key
+/// The information from which a node decides whether to join a cluster, create a cluster or wait.
+/// @param self this node's current membership claim
+/// @param looking how long this node has been looking for a cluster, or has been a member
+/// @param echoAwaited whether this node announces itself by multicast and has not yet received its own announcement
+/// @param quiet the time since the last new candidate was discovered
+/// @param previousIsland the ID of the island to which this node belonged before it restarted
+/// @param candidates the probe status of every candidate
+/// @param receivedClaims the latest claim from each node that sent or answered a probe and authenticated with the
+///     cluster key, keyed by membership address
 public record JoinKnowledge(
         MembershipClaim self,
         Duration looking,
         boolean echoAwaited,
         Duration quiet,
-        Optional<String> remembered,
-        Map<Candidate, Asked> candidates,
-        Map<String, Heard> heard) {
+        Optional<String> previousIsland,
+        Map<Candidate, ProbeStatus> candidates,
+        Map<String, ReceivedClaim> receivedClaims) {
     public JoinKnowledge {
         candidates = Map.copyOf(candidates);
-        heard = Map.copyOf(heard);
+        receivedClaims = Map.copyOf(receivedClaims);
     }
 
-    /// @param known    this node was with it before it was restarted
-    /// @param silences since it last answered
-    /// @param since    it was last asked; empty when never
-    /// @param pending  an answer is awaited
-    public record Asked(boolean known, int silences, Optional<Duration> since, boolean pending) {
-        public static final Asked NEVER = new Asked(false, 0, Optional.empty(), false);
+    /// The state of the probes to one candidate.
+    /// @param wasMember whether the candidate was in this node's cluster before this node restarted
+    /// @param failures the number of unanswered probes since the last response
+    /// @param since the time since the last probe, or empty if the candidate was never probed
+    /// @param pending whether a probe is waiting for its response
+    public record ProbeStatus(boolean wasMember, int failures, Optional<Duration> since, boolean pending) {
+        public static final ProbeStatus NEVER = new ProbeStatus(false, 0, Optional.empty(), false);
 
         boolean answered() {
-            return since.isPresent() && !pending && silences == 0;
+            return since.isPresent() && !pending && failures == 0;
         }
     }
 
-    /// @param age      of what was said last
-    /// @param standing for how long it has named the same members
-    public record Heard(MembershipClaim claim, Duration age, Duration standing) {}
+    /// The latest claim from another node.
+    /// @param age the time since the claim was received
+    /// @param unchangedFor how long the node has been reporting the same members
+    public record ReceivedClaim(MembershipClaim claim, Duration age, Duration unchangedFor) {}
 }

@@ -2,27 +2,28 @@ package org.carrel.domain.membership;
 
 import java.util.List;
 
-/// What a node does next: whom it asks, and whether it moves.
-public record JoinPlan(List<Candidate> ask, Move move) {
+/// The next step of cluster formation: the candidates to probe, and the change to make to this node's membership.
+public record JoinPlan(List<Candidate> toProbe, Move move) {
     public JoinPlan {
-        ask = List.copyOf(ask);
+        toProbe = List.copyOf(toProbe);
     }
 
     public sealed interface Move {
-        /// @param why a part of a sentence: waiting for …
-        record Wait(String why) implements Move {}
+        /// @param reason a phrase that completes the sentence "waiting for …"
+        record Wait(String reason) implements Move {}
 
-        /// @param address of a member's membership
-        /// @param island  it is a member of
+        /// Joins an existing cluster.
+        /// @param address the membership address of a member
+        /// @param island the island to which that member belongs
         record Join(String address, Island island) implements Move {}
 
-        /// Begins a cluster of one.
-        record Found() implements Move {}
+        /// Creates a new cluster with this node as its only member.
+        record CreateCluster() implements Move {}
 
-        /// A member, and all is well.
+        /// The node is already a member and needs to do nothing.
         record Stay() implements Move {}
 
-        /// Leaves its own island for another: restarts its membership, nothing else, and joins there.
+        /// Leaves the current island and joins another island. Only the node's membership is restarted.
         record Merge(String address, Island island) implements Move {}
     }
 }

@@ -6,19 +6,19 @@ import java.util.Optional;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 
-/// What a node says of its place in the cluster when it is asked, or when it asks.
-/// @param cluster the name of the cluster it belongs to
-/// @param address of its membership, host:port, at most 300 characters
-/// @param run     of this run of its membership: after a restart it is another
-/// @param door    where it can be asked
-/// @param island  it is a member of; empty while it looks for one
+/// A node's description of its own cluster membership, which it sends in probes and in responses to probes.
+/// @param cluster the name of the node's cluster
+/// @param address the node's membership address as host:port, at most 300 characters
+/// @param run an ID that changes whenever the node's membership restarts
+/// @param peer the address of the node's peer port
+/// @param island the node's island, or empty while the node is looking for a cluster
 public record MembershipClaim(
         NodeId node,
         NodeName name,
         String cluster,
         String address,
         String run,
-        Candidate door,
+        Candidate peer,
         Optional<Island> island) {
     public MembershipClaim {
         require(
@@ -27,7 +27,7 @@ public record MembershipClaim(
         require(run.length() <= 64, "the ID of a node's current process can have at most 64 characters");
     }
 
-    /// this run, apart from the one before at the same address
+    /// Returns a member ID that distinguishes this run from earlier runs at the same address.
     public String self() {
         return address + "#" + run;
     }

@@ -6,55 +6,59 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Limits the connections to one copy, on its own node, for all fronts together, and notifies fronts of room that found
-/// it full and asked for that ("left word").
+/// Limits the total number of connections from all fronts to one replica. The limiter runs on the replica's node. A
+/// front that finds the replica full can subscribe to be notified of free capacity.
 ///
-/// A notification reserves nothing: whoever connects first gets the room, and a front that comes too late asks again,
-/// with the time its client has waited by then. So nothing must be given back. The front whose client has waited
-/// longest is notified first; when the room is still there after `PASSED_ON`, so is the next.
+/// A notification reserves nothing, so nothing has to be released. The first front that connects gets the capacity. A
+/// front that is too late subscribes again with the time that its client has waited. The front whose client has waited
+/// longest is notified first. If the capacity is still free after `NOTIFY_NEXT_DELAY`, the next front is notified.
 ///
-/// Changes in place.
-/// @param <W> who wants to be notified
+/// This class is mutable.
+/// @param <W> the type of the subscribers
 public final class ConnectionLimiter<W> {
-    /// A front across the room answers within a millisecond.
-    public static final Duration PASSED_ON = Duration.ofMillis(20);
+    /// How long a notified front has to connect before the next front is notified. A front on the local network
+    /// responds within a millisecond.
+    public static final Duration NOTIFY_NEXT_DELAY = Duration.ofMillis(20);
 
-    private int most;
+    private int maxConnections;
     private int connections;
-    /// since when their clients have waited
-    private final Map<W, Instant> words = new LinkedHashMap<>();
+    /// Maps each subscriber to the time at which its client started waiting.
+    private final Map<W, Instant> subscribers = new LinkedHashMap<>();
 
-    /// @param most connections at once; what was said last holds
-    /// @return whether there is room for one more, which is then taken
-    public boolean enter(int most) {
-        this.most = most;
-        if (connections >= most) return false;
+    /// Counts a new connection if the limit allows it.
+    /// @param maxConnections the maximum number of concurrent connections, which replaces the previous limit
+    /// @return whether the connection was admitted
+    public boolean tryAcquire(int maxConnections) {
+        this.maxConnections = maxConnections;
+        if (connections >= maxConnections) return false;
         connections++;
         return true;
     }
 
-    public void leave() {
+    public void release() {
         if (connections == 0)
             throw new IllegalStateException("internal error: tried to release a connection, but no connection is open");
         connections--;
     }
 
-    public void leaveWord(W who, Instant since, int most) {
-        this.most = most;
-        words.put(who, since);
+    public void subscribe(W subscriber, Instant since, int maxConnections) {
+        this.maxConnections = maxConnections;
+        subscribers.put(subscriber, since);
     }
 
-    public void takeWordBack(W who) {
-        words.remove(who);
+    public void unsubscribe(W subscriber) {
+        subscribers.remove(subscriber);
     }
 
-    /// To be called after each end of a connection, after each `leaveWord`, and `PASSED_ON` after each answer.
-    /// @return who is to be notified of room, once
-    public Optional<W> next() {
-        if (connections >= most) return Optional.empty();
-        Optional<W> first =
-                words.entrySet().stream().min(Map.Entry.comparingByValue()).map(Map.Entry::getKey);
-        first.ifPresent(words::remove);
+    /// Removes and returns the next subscriber to notify, if there is free capacity. Call this method after a
+    /// connection closes, after each `subscribe`, and again when `NOTIFY_NEXT_DELAY` has elapsed after a
+    /// notification.
+    public Optional<W> pollSubscriber() {
+        if (connections >= maxConnections) return Optional.empty();
+        Optional<W> first = subscribers.entrySet().stream()
+                .min(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey);
+        first.ifPresent(subscribers::remove);
         return first;
     }
 
@@ -62,8 +66,8 @@ public final class ConnectionLimiter<W> {
         return connections;
     }
 
-    /// Nobody would miss it.
+    /// Returns whether the limiter has no connections and no subscribers, and can therefore be discarded.
     public boolean isIdle() {
-        return connections == 0 && words.isEmpty();
+        return connections == 0 && subscribers.isEmpty();
     }
 }

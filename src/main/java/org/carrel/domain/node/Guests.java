@@ -4,18 +4,18 @@ import static org.carrel.domain.Require.require;
 
 import org.carrel.domain.machine.Resources;
 
-/// Those who work on a node beside us: their programs are no sessions, were promised nothing, and take room all the
-/// same.
-/// @param number how many
-/// @param take   what they use, as it was last measured
-public record Guests(int number, Resources take) {
+/// The users who work on a node without going through Carrel. Their processes have no reservation, but still count
+/// toward the node's capacity.
+/// @param number the number of guests
+/// @param usage the guests' resource usage at the last measurement
+public record Guests(int number, Resources usage) {
     public static final Guests NONE = new Guests(0, Resources.NONE);
 
     public Guests {
         require(number >= 0, "the number of guests cannot be negative");
     }
 
-    /// Who reads of a lack of room and sees few sessions is told of them.
+    /// Adds the number of guests to a capacity message, to explain why a node with few sessions is full.
     String explain(String shortage) {
         return number == 0
                 ? shortage

@@ -8,24 +8,27 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.carrel.domain.Require;
 
-/// What a node remembers of itself: small texts that are set while it runs. Everybody in the cluster may read them:
-/// no place for secrets.
-/// @param entries at most 64; keys are 1 to 64 of `a-z 0-9 . _ -`, values up to 256 characters without control ones
+/// Small key-value pairs that a node stores about itself and that can be changed at run time. The whole cluster can
+/// read them, so they must not contain secrets.
+/// @param entries at most 64 entries. A key has 1 to 64 characters from `a-z 0-9 . _ -`. A value has up to 256
+///     characters and no control characters
 public record Metadata(Map<String, String> entries) {
-    public static final int MOST = 64;
-    public static final int VALUE_MOST = 256;
+    public static final int MAX_ENTRIES = 64;
+    public static final int MAX_VALUE_LENGTH = 256;
     public static final Metadata NONE = new Metadata(Map.of());
     private static final Pattern KEY = Pattern.compile("[a-z0-9._-]{1,64}");
 
     public Metadata {
-        require(entries.size() <= MOST, "a node can store at most " + MOST + " metadata entries; remove some first");
+        require(
+                entries.size() <= MAX_ENTRIES,
+                "a node can store at most " + MAX_ENTRIES + " metadata entries; remove some first");
         entries.forEach(Metadata::check);
         entries = Map.copyOf(entries);
     }
 
-    /// @param remove keys; one that isn't there is no fault. What is also set, is set
+    /// @param remove the keys to remove. Missing keys are ignored. If a key is both set and removed, it is set
     public record Change(Map<String, String> set, Set<String> remove) {
-        /// reads only
+        /// An empty change, which is used to read the metadata.
         public static final Change NOTHING = new Change(Map.of(), Set.of());
 
         public Change {
@@ -44,7 +47,7 @@ public record Metadata(Map<String, String> entries) {
         }
     }
 
-    /// @throws IllegalArgumentException when there would be too many
+    /// @throws IllegalArgumentException if the result would have too many entries
     public Metadata with(Change change) {
         Map<String, String> next = new TreeMap<>(entries);
         next.keySet().removeAll(change.remove());
@@ -55,8 +58,9 @@ public record Metadata(Map<String, String> entries) {
     private static void check(String key, String value) {
         Require.matching(KEY, key, "a metadata key");
         require(
-                value.length() <= VALUE_MOST,
-                "the value of " + key + " must have at most " + VALUE_MOST + " characters, not " + value.length());
+                value.length() <= MAX_VALUE_LENGTH,
+                "the value of " + key + " must have at most " + MAX_VALUE_LENGTH + " characters, not "
+                        + value.length());
         require(
                 value.chars().noneMatch(Character::isISOControl),
                 "the value of " + key + " must not contain control characters");

@@ -4,63 +4,90 @@ import java.time.Duration;
 import java.util.Optional;
 import org.carrel.domain.session.Session;
 
-/// What the node answers to whoever asked.
+/// A node's response to a `NodeEvent`.
 public sealed interface NodeAnswer {
     record Granted(Session session) implements NodeAnswer {}
 
     record Existing(Session session) implements NodeAnswer {}
 
-    /// @param shortage a sentence: what is missing and how much there is
+    /// @param shortage a sentence that states which resource is lacking and how much is available
     record Full(String shortage, Duration retryAfter) implements NodeAnswer {}
 
     record Draining() implements NodeAnswer {}
 
-    /// @param why a sentence with the next step: it would not fit even into the empty node
-    record Impossible(String why) implements NodeAnswer {}
+    /// The request cannot succeed, for example because the session would not fit even on the empty node.
+    /// @param reason a sentence that includes what to do next
+    record Impossible(String reason) implements NodeAnswer {}
 
-    /// @param session as it now is; empty when there is none, or it isn't the asker's
-    record Now(Optional<Session> session) implements NodeAnswer {}
+    /// @param session the session's current state, or empty if the session does not exist or does not belong to the
+    ///     requester
+    record Current(Optional<Session> session) implements NodeAnswer {}
 
-    /// @param epoch  of the node
-    /// @param holds  the live session of the key, else what this very request has begun
-    /// @param later  a token that comes after the asker's: the asker would be refused
-    /// @param contested another asker was here lately, by the token of a lock server the asker's knows nothing of
-    /// @param room   one of this demand fits, beside what those need who have waited longer
-    /// @param before of them, how many
-    /// @param calledOff this very request begins nothing here any more
-    /// @param warm   one is ready that waits for a user of the app
-    /// @param obstacle why the app can't be begun here at all just now, as the node's shell knows: a sentence
+    /// The response to a placement query.
+    /// @param epoch the node's epoch
+    /// @param existingSession the live session for the key, or otherwise the session that this request started
+    /// @param laterToken a token that is later than the requester's, which means that a reservation would be
+    ///     rejected
+    /// @param contested whether another requester recently used a token that this requester's lock server does not
+    ///     know about
+    /// @param hasRoom whether the session fits after the requests that have waited longer are served
+    /// @param waitersAhead the number of requests that have waited longer
+    /// @param canceled whether this request was canceled on this node
+    /// @param warm whether a warm session of the app is ready
+    /// @param problem a sentence from the agent that explains why the app cannot start on this node now
     record Report(
             NodeLoad load,
             long epoch,
             boolean draining,
-            Optional<Session> holds,
-            Optional<FencingToken> later,
+            Optional<Session> existingSession,
+            Optional<FencingToken> laterToken,
             boolean contested,
-            boolean room,
-            int before,
-            boolean calledOff,
+            boolean hasRoom,
+            int waitersAhead,
+            boolean canceled,
             boolean warm,
-            Optional<String> obstacle)
+            Optional<String> problem)
             implements NodeAnswer {
         public Report withoutWarm() {
-            return new Report(load, epoch, draining, holds, later, contested, room, before, calledOff, false, obstacle);
+            return new Report(
+                    load,
+                    epoch,
+                    draining,
+                    existingSession,
+                    laterToken,
+                    contested,
+                    hasRoom,
+                    waitersAhead,
+                    canceled,
+                    false,
+                    problem);
         }
 
-        public Report hinderedBy(Optional<String> why) {
-            return new Report(load, epoch, draining, holds, later, contested, room, before, calledOff, warm, why);
+        public Report withProblem(Optional<String> reason) {
+            return new Report(
+                    load,
+                    epoch,
+                    draining,
+                    existingSession,
+                    laterToken,
+                    contested,
+                    hasRoom,
+                    waitersAhead,
+                    canceled,
+                    warm,
+                    reason);
         }
     }
 
-    /// Somebody asked with a later token; nothing was begun.
+    /// No session was started, because another request used a later fencing token.
     record Superseded(FencingToken by) implements NodeAnswer {}
 
-    /// The node has started anew since it was asked; nothing was begun.
+    /// No session was started, because the node has restarted since the query.
     record Restarted(long epoch) implements NodeAnswer {}
 
-    /// This request was withdrawn: it begins nothing here any more, or it has left the queue.
+    /// The request was canceled on this node or removed from the queue.
     record Withdrawn() implements NodeAnswer {}
 
-    /// to events nobody waits for
+    /// The result of an event that needs no response.
     record Nothing() implements NodeAnswer {}
 }

@@ -6,31 +6,33 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.Workload;
 
-/// What the shell is to do after a step. What comes of it returns as a `NodeEvent`.
+/// An action that the agent must perform after a state transition. The agent reports the result as a `NodeEvent`.
 public sealed interface NodeEffect {
-    /// Journal the intent, launch, journal the handle; report `Launched` or `NotLaunched`.
+    /// Records the intent in the journal, launches the workload and records its handle. The result is `Launched` or
+    /// `NotLaunched`.
     record Launch(Session session, App app) implements NodeEffect {}
 
-    /// A warm session has its user: make that durable, then report `Answered`, or `Gone` when it is. Where it can't be
-    /// made durable nobody may enter: report `NeverAnswered`.
+    /// Persists the new owner of a claimed warm session. The result is `Answered`, or `Gone` if the workload has
+    /// exited. If the owner cannot be persisted, the session must not be used and the result is `NeverAnswered`.
     record Claim(Session session, Workload workload) implements NodeEffect {}
 
-    /// Ask until it answers or its deadline has passed; report `Answered`, `NeverAnswered` or `Gone`.
+    /// Probes the workload until it responds or its deadline passes. The result is `Answered`, `NeverAnswered` or
+    /// `Gone`.
     record Probe(Session session, Workload workload) implements NodeEffect {}
 
-    /// It answers: make that durable.
-    record Keep(Session session) implements NodeEffect {}
+    /// Persists the fact that the session is ready.
+    record PersistReady(Session session) implements NodeEffect {}
 
-    /// Stop it in the manner of its kind; report `Gone` when nothing of it runs any more.
-    /// @param hard the polite way was tried before and took too long
+    /// Stops the workload as its app kind requires. The result is `Gone` once all its processes have exited.
+    /// @param hard whether to force the stop, because a graceful stop has timed out
     record Stop(Session session, Workload workload, boolean hard) implements NodeEffect {}
 
-    /// It has ended: remove what it left behind and make the end durable. Nothing to report.
+    /// Cleans up after an ended session and persists its end. No result is reported.
     record Clean(Session session, Optional<Workload> workload) implements NodeEffect {}
 
-    /// A launch reported after it had been given up: kill what it launched. Nothing to report.
+    /// Kills a workload whose launch completed after it had been abandoned. No result is reported.
     record Discard(SessionId id, Workload workload) implements NodeEffect {}
 
-    /// Nobody needs to know of it any more: its log and record may go.
+    /// Deletes the log and the record of a session that is no longer needed.
     record Forget(SessionId id) implements NodeEffect {}
 }

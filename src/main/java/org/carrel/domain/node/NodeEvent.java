@@ -15,124 +15,131 @@ import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 
-/// What can happen to a node. Reports about a session that has moved on since are harmless.
+/// An input to a node's state machine. Late events about a session that has since changed state are harmless.
 public sealed interface NodeEvent {
-    /// @param app   as it is now; a session that waits in the queue starts as this, whatever the catalogue says then
-    /// @param fresh the id a new session would get
-    /// @param once  names this request: the same one again finds the session it was granted
-    /// @param warm  what a warm session must have loaded to be claimed; empty: a new one is begun in any case
-    /// @param shared with `warm`: its user gets a seat, and this is the id that a new shared session would get
-    /// @param account of the key's owner, if the owner is a user
-    record Begin(
+    /// A request to start a session.
+    /// @param app the app's current definition. A queued session starts with this definition even if the catalog
+    ///     changes
+    /// @param newId the ID to use if a new session is created
+    /// @param requestId the idempotency key. A repeated request gets the session that was already granted
+    /// @param warm identifies what a warm session must have loaded to be claimed. If empty, a new session is always
+    ///     started
+    /// @param shared the ID to use if a new shared session is created. If this and `warm` are present, the user
+    ///     gets a seat
+    /// @param account the account of the key's owner, if the owner is a user
+    record Start(
             SessionKey key,
             App app,
-            SessionId fresh,
-            String once,
+            SessionId newId,
+            String requestId,
             Optional<String> warm,
             Optional<SessionId> shared,
             Optional<AccountId> account)
             implements NodeEvent {
-        public Begin(
+        public Start(
                 SessionKey key,
                 App app,
-                SessionId fresh,
-                String once,
+                SessionId newId,
+                String requestId,
                 Optional<String> warm,
                 Optional<SessionId> shared) {
-            this(key, app, fresh, once, warm, shared, Optional.empty());
+            this(key, app, newId, requestId, warm, shared, Optional.empty());
         }
 
-        public Begin(SessionKey key, App app, SessionId fresh, String once, Optional<String> warm) {
-            this(key, app, fresh, once, warm, Optional.empty());
+        public Start(SessionKey key, App app, SessionId newId, String requestId, Optional<String> warm) {
+            this(key, app, newId, requestId, warm, Optional.empty());
         }
 
-        public Begin(SessionKey key, App app, SessionId fresh, String once) {
-            this(key, app, fresh, once, Optional.empty());
+        public Start(SessionKey key, App app, SessionId newId, String requestId) {
+            this(key, app, newId, requestId, Optional.empty());
         }
     }
 
-    /// A look before a reservation: who holds the key, is there room? It is queued with it, too.
-    /// @param asker  names the placement that asks
-    /// @param token   from now on no earlier one reserves this key here
-    /// @param waited how long its user has waited; empty while not in the queue
-    /// @param again  when in the queue: it asks again within this, at most 10 s
-    record Ask(
+    /// A query that precedes a reservation. It asks whether the node has a session for the key and whether it has
+    /// capacity. The query can also add the request to the queue.
+    /// @param requester the ID of the placement that sends the query
+    /// @param token the fencing token. After this query, the node rejects earlier tokens for the key
+    /// @param waited how long the user has waited, or empty if the request is not queued
+    /// @param retryInterval the time within which a queued request will query again, at most 10 seconds
+    record Query(
             SessionKey key,
             Resources demand,
-            String once,
-            String asker,
+            String requestId,
+            String requester,
             FencingToken token,
             Optional<Duration> waited,
-            Duration again)
+            Duration retryInterval)
             implements NodeEvent {}
 
-    /// A begin from another node, after an `Ask`.
-    /// @param token   as in the `Ask`
-    /// @param epoch  as in its `SettingsReport`
-    /// @param waited how long its user has waited
-    record Reserve(Begin begin, FencingToken token, long epoch, Duration waited) implements NodeEvent {}
+    /// A start request from another node, which follows an earlier `Query`.
+    /// @param token the token that was sent in the query
+    /// @param epoch the epoch from the node's response to the query
+    /// @param waited how long the user has waited
+    record Reserve(Start start, FencingToken token, long epoch, Duration waited) implements NodeEvent {}
 
-    /// This request wants no room here any more: it leaves the queue.
-    record Withdraw(SessionKey key, String once, Extent extent, End because) implements NodeEvent {}
+    /// Removes a request from this node's queue.
+    record Withdraw(SessionKey key, String requestId, Extent extent, End reason) implements NodeEvent {}
 
-    /// What else a withdrawal does.
+    /// Specifies what a withdrawal does besides removing the request from the queue.
     enum Extent {
-        /// nothing: the request may come back
+        /// The request only leaves the queue and may be repeated.
         LINE,
-        /// its key has its session: no other request of that key wants room here either
+        /// The key now has a session, so all other requests for the key also leave the queue.
         SERVED,
-        /// the request begins nothing here any more; what it has begun is stopped, unless it is ready
+        /// The request is canceled. A session that it started is stopped unless the session is ready.
         UNREADY,
-        /// the same, and ready or not: its user has called it off
+        /// The user canceled the request. A session that it started is stopped even if the session is ready.
         ALL;
 
-        boolean callsOff() {
+        boolean cancelsRequest() {
             return this == UNREADY || this == ALL;
         }
     }
 
-    /// The image it is to start from is on its way.
-    /// @param percent empty when it is there: its start begins now
+    /// The session's container image is being downloaded.
+    /// @param percent the progress, or empty if the download is complete and the session is now starting
     record Fetching(SessionId id, OptionalInt percent) implements NodeEvent {}
 
-    /// Its user's files are slow to answer, or answer now: meanwhile it holds no place at the gate.
-    record AwaitsFiles(SessionId id, boolean still) implements NodeEvent {}
+    /// The session has started or stopped waiting for the user's files to become accessible. A waiting session does
+    /// not count toward the limit on concurrent starts.
+    record AwaitsFiles(SessionId id, boolean waiting) implements NodeEvent {}
 
-    /// The launcher has a handle.
+    /// The launcher started the workload and has a handle for it.
     record Launched(SessionId id, Workload workload) implements NodeEvent {}
 
-    /// Nothing runs and nothing will.
-    record NotLaunched(SessionId id, End why) implements NodeEvent {}
+    /// The launch failed and left no running process.
+    record LaunchFailed(SessionId id, End reason) implements NodeEvent {}
 
     /// The probe succeeded.
-    record Answered(SessionId id) implements NodeEvent {}
+    record ProbeSucceeded(SessionId id) implements NodeEvent {}
 
-    /// The probe gave up; the workload may still run.
-    record NeverAnswered(SessionId id, End why) implements NodeEvent {}
+    /// The readiness probe failed permanently. The workload may still be running.
+    record ProbeFailed(SessionId id, End reason) implements NodeEvent {}
 
-    /// The workload is no more.
-    /// @param how what the session has ended of, unless it was being stopped: then that was the reason
-    record Gone(SessionId id, End how) implements NodeEvent {}
+    /// The workload has exited.
+    /// @param cause the cause of the exit. If the session was being stopped, the reason for the stop is used
+    ///     instead
+    record Gone(SessionId id, End cause) implements NodeEvent {}
 
-    record Stop(SessionId id, End because) implements NodeEvent {}
+    record Stop(SessionId id, End reason) implements NodeEvent {}
 
-    /// A warm session is to end, unless a user has claimed it meanwhile.
-    record Retire(SessionId id, End because) implements NodeEvent {}
+    /// Stops a warm session, unless a user has claimed it in the meantime.
+    record Retire(SessionId id, End reason) implements NodeEvent {}
 
-    /// Who works on this machine beside its sessions, as it was just measured.
-    record Measured(Guests guests) implements NodeEvent {}
+    /// Reports the latest measurement of the guests on this machine.
+    record GuestsMeasured(Guests guests) implements NodeEvent {}
 
-    /// "Keep it running."
+    /// The owner asked to keep the session running.
     record Extend(SessionId id, Owner by) implements NodeEvent {}
 
-    /// Somebody wants to change who may use a session.
+    /// A request to change who may use a session.
     /// @param account the account of `by`
     record Share(SessionId id, UserId by, Optional<AccountId> account, SharingChange change) implements NodeEvent {}
 
-    /// These participants of a session have a page open.
+    /// Reports which participants of a session have a page open.
     record Present(SessionId id, Set<UserId> participants) implements NodeEvent {}
 
-    /// No new sessions, or new ones again.
+    /// Starts or stops draining the node.
     record Drain(boolean on) implements NodeEvent {}
 
     /// Time has passed.

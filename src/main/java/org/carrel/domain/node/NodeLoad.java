@@ -3,53 +3,56 @@ package org.carrel.domain.node;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.Resources;
 
-/// How full a node is. Everything promised counts, not only what runs: a node that chokes on starts must not look
-/// empty.
-/// @param committed reserved, starting, ready and draining together
-/// @param live      that many sessions
-/// @param starting  of them being started
-/// @param queued    of them waiting for their turn to start
+/// The load of a node. Reserved sessions count as well as running sessions, so that a node with a backlog of starts
+/// does not appear empty.
+/// @param committed the total demand of all reserved, starting, ready and draining sessions
+/// @param live the number of those sessions
+/// @param starting the number of sessions that are starting
+/// @param queued the number of sessions that are waiting to start
 public record NodeLoad(Capacity capacity, Resources committed, int live, int starting, int queued) {
-    private static final long PARTS = 1_000_000;
+    private static final long FULL_UTILIZATION = 1_000_000;
 
-    /// Whether one more of this demand fits, when nobody else is counted.
+    /// Returns whether one more session with this demand fits, ignoring requests that are waiting for capacity.
     public boolean fits(Resources demand) {
         return live < capacity.sessions() && demand.fitsIn(capacity.total().minus(committed));
     }
 
-    /// Whether it would fit if nothing ran here.
-    public boolean everFits(Resources demand) {
+    /// Returns whether a session with this demand would fit if the node were empty.
+    public boolean fitsWhenEmpty(Resources demand) {
         return capacity.sessions() > 0 && demand.fitsIn(capacity.total());
     }
 
-    /// With one more session of this demand.
+    /// Returns the load after adding one session with this demand.
     public NodeLoad plus(Resources demand) {
         return new NodeLoad(capacity, committed.plus(demand), live + 1, starting, queued);
     }
 
-    /// How full the scarcest of places, memory and cores would be with one more of this demand; of GPUs where it wants
-    /// some.
-    /// @return in millionths; above a million when it doesn't fit
-    public long fillWith(Resources demand) {
+    /// Returns the utilization of the scarcest resource after adding a session with this demand. The resources are
+    /// session slots, memory, CPU and, if the session needs any, GPUs.
+    /// @return the utilization in millionths, which exceeds one million if the session does not fit
+    public long utilizationWith(Resources demand) {
         Resources with = committed.plus(demand);
-        long places = part(live + 1L, capacity.sessions());
-        long memory = part(with.memoryBytes() >> 20, capacity.total().memoryBytes() >> 20);
-        long cores = part(with.cpuMillis(), capacity.total().cpuMillis());
-        long gpus = demand.gpus() == 0 ? 0 : part(with.gpus(), capacity.total().gpus());
-        return Math.max(Math.max(places, gpus), Math.max(memory, cores));
+        long slots = utilization(live + 1L, capacity.sessions());
+        long memory = utilization(with.memoryBytes() >> 20, capacity.total().memoryBytes() >> 20);
+        long cores = utilization(with.cpuMillis(), capacity.total().cpuMillis());
+        long gpus = demand.gpus() == 0
+                ? 0
+                : utilization(with.gpus(), capacity.total().gpus());
+        return Math.max(Math.max(slots, gpus), Math.max(memory, cores));
     }
 
-    /// @return how many of this demand the empty node would hold, at least 1: its weight
+    /// Returns the node's placement weight, which is the number of sessions with this demand that fit on the empty
+    /// node, but at least 1.
     public long weightFor(Resources demand) {
-        long places = capacity.sessions();
-        if (demand.memoryBytes() > 0) places = Math.min(places, capacity.total().memoryBytes() / demand.memoryBytes());
-        if (demand.cpuMillis() > 0) places = Math.min(places, capacity.total().cpuMillis() / demand.cpuMillis());
-        if (demand.gpus() > 0) places = Math.min(places, capacity.total().gpus() / demand.gpus());
-        return Math.max(1, places);
+        long slots = capacity.sessions();
+        if (demand.memoryBytes() > 0) slots = Math.min(slots, capacity.total().memoryBytes() / demand.memoryBytes());
+        if (demand.cpuMillis() > 0) slots = Math.min(slots, capacity.total().cpuMillis() / demand.cpuMillis());
+        if (demand.gpus() > 0) slots = Math.min(slots, capacity.total().gpus() / demand.gpus());
+        return Math.max(1, slots);
     }
 
-    private static long part(long taken, long whole) {
+    private static long utilization(long taken, long whole) {
         if (taken == 0) return 0;
-        return whole == 0 ? 2 * PARTS : taken * PARTS / whole;
+        return whole == 0 ? 2 * FULL_UTILIZATION : taken * FULL_UTILIZATION / whole;
     }
 }

@@ -24,77 +24,90 @@ import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.user.Owner.Role;
 
-/// All a node decides about its sessions: capacity, uniqueness of keys, the queue in front of the starts, ends.
+/// The state machine for the sessions of one node. It enforces capacity and unique session keys, queues starts, and
+/// ends sessions.
 ///
-/// Immutable: an event and the time give the next state, an answer and the effects to carry out.
+/// The state is immutable. An event and the current time produce the next state, a response and the effects to perform.
 /// ```
-///            gate opens          Launched, Answered        Stop, NeverAnswered           Gone
-/// Reserved -------------> Starting ---------------> Ready ---------------------> Draining ----> Ended -> forgotten
-///    +-- Stop, expired ------+-- NotLaunched, Gone ----+-- Gone ---------------------------------^
+///          start slot free         Launched, ProbeSucceeded        Stop, ProbeFailed            Gone
+/// Reserved -------------> Starting -----------------------> Ready ------------------> Draining ----> Ended -> removed
+///    +-- Stop, expired ------+-- LaunchFailed, Gone ----------+-- Gone --------------------------------^
 /// ```
-/// Held after every event (see `NodeStateTest`): what is reserved, starting, ready and draining together fits into the
-/// capacity, as far as it was granted here; guests take part of what is left; no key has two live sessions; at most
-/// `capacity.starts()` start at once, first come first served; an end is final.
+/// These invariants hold after every event (see `NodeStateTest`):
 ///
-/// Other nodes place sessions here in two steps: they ask (`NodeEvent.Ask`), and reserve on what they were told
-/// (`NodeEvent.Reserve`). What they were told may have changed since; then the answer says so.
+/// - The reserved, starting, ready and draining sessions that this node granted fit within its capacity. Guests use
+///   part of the remainder.
+/// - No key has two live sessions.
+/// - At most `capacity.starts()` sessions start concurrently, in order of arrival.
+/// - An ended session never becomes live again.
+///
+/// Other nodes place a session in two steps: a query (`NodeEvent.Query`) and a reservation (`NodeEvent.Reserve`). If
+/// the state changed between the two steps, the response to the reservation reports the change.
 public final class NodeState {
-    /// Request ids remembered, and as many withdrawn ones; about a quarter of a megabyte each.
-    static final int ONCE_MOST = 1024;
-    private static final int WAITING_MOST = 512;
+    /// The maximum number of granted request IDs to remember, and likewise of withdrawn request IDs. Each
+    /// collection uses about 250 KB.
+    static final int MAX_REQUEST_IDS = 1024;
+    private static final int MAX_WAITERS = 512;
 
-    /// @param in      the shared session
-    /// @param written it is on disk who sits here
-    record Seat(SessionId in, boolean written) {}
+    /// @param sharedSession the shared session that contains the seat
+    /// @param written whether the seat's user has been saved to disk
+    record Seat(SessionId sharedSession, boolean written) {}
 
-    /// @param startTimeout from launch to the first true answer
-    /// @param app          what to launch; empty when that was done before this program started
-    /// @param doomed       it is to end of this as soon as its launch has reported
-    /// @param seat         of who shares a session, which is counted for all of them
-    /// @param awaitsFiles  its launch waits for its user's files, and holds no place at the gate
+    /// @param startTimeout the time allowed from the launch to the first successful probe
+    /// @param app the app to launch, or empty if the session was launched before Carrel started
+    /// @param pendingEnd the reason to stop the session as soon as its launch completes
+    /// @param seat the seat, if the user is in a shared session. Only the shared session counts toward capacity
+    /// @param awaitsFiles whether the launch is waiting for the user's files, and therefore does not count toward
+    ///     the limit on concurrent starts
     record Entry(
             Session session,
             Duration startTimeout,
             Optional<App> app,
-            Optional<End> doomed,
+            Optional<End> pendingEnd,
             Optional<Seat> seat,
             boolean awaitsFiles) {
-        Entry(Session session, Duration startTimeout, Optional<App> app, Optional<End> doomed, Optional<Seat> seat) {
-            this(session, startTimeout, app, doomed, seat, false);
+        Entry(
+                Session session,
+                Duration startTimeout,
+                Optional<App> app,
+                Optional<End> pendingEnd,
+                Optional<Seat> seat) {
+            this(session, startTimeout, app, pendingEnd, seat, false);
         }
 
-        Entry(Session session, Duration startTimeout, Optional<App> app, Optional<End> doomed) {
-            this(session, startTimeout, app, doomed, Optional.empty());
+        Entry(Session session, Duration startTimeout, Optional<App> app, Optional<End> pendingEnd) {
+            this(session, startTimeout, app, pendingEnd, Optional.empty());
         }
 
         Entry in(SessionState state) {
-            return new Entry(session.in(state), startTimeout, app, doomed, seat, awaitsFiles);
+            return new Entry(session.withState(state), startTimeout, app, pendingEnd, seat, awaitsFiles);
         }
 
         Entry shared(Sharing sharing) {
-            return new Entry(session.shared(sharing), startTimeout, app, doomed, seat, awaitsFiles);
+            return new Entry(session.withSharing(sharing), startTimeout, app, pendingEnd, seat, awaitsFiles);
         }
 
         Entry with(List<String> gpus) {
-            return new Entry(session.with(gpus), startTimeout, app, doomed, seat, awaitsFiles);
+            return new Entry(session.withGpus(gpus), startTimeout, app, pendingEnd, seat, awaitsFiles);
         }
 
-        Entry awaitingFiles(boolean still) {
-            return new Entry(session, startTimeout, app, doomed, seat, still);
+        Entry awaitingFiles(boolean waiting) {
+            return new Entry(session, startTimeout, app, pendingEnd, seat, waiting);
         }
 
-        boolean holdsPlace() {
+        boolean holdsStartSlot() {
             return session.state() instanceof Starting starting
                     && starting.fetched().isEmpty()
                     && !awaitsFiles;
         }
 
-        /// It is on disk who sits here.
+        /// Returns this entry with its seat marked as saved to disk.
         Entry written() {
-            return new Entry(session, startTimeout, app, doomed, seat.map(it -> new Seat(it.in(), true)));
+            return new Entry(
+                    session, startTimeout, app, pendingEnd, seat.map(it -> new Seat(it.sharedSession(), true)));
         }
 
-        /// Of a seat that starts: whether that is up to the session it is in.
+        /// Returns whether this starting seat is waiting for its shared session.
         boolean waitsForShared() {
             return seat.isPresent()
                     && (seat.get().written()
@@ -111,10 +124,10 @@ public final class NodeState {
         }
     }
 
-    /// A session found at the start of the program.
+    /// An existing session that Carrel found at startup.
     public record Adopted(Session session, Duration startTimeout) {}
 
-    /// @param answer to whoever caused the event
+    /// @param answer the response to the sender of the event
     public record Step(NodeState next, NodeAnswer answer, List<NodeEffect> effects) {
         public Step {
             effects = List.copyOf(effects);
@@ -122,15 +135,15 @@ public final class NodeState {
     }
 
     final NodeRules rules;
-    /// in the order of their reservations
+    /// The sessions, in order of reservation.
     final Map<SessionId, Entry> entries;
-    final Map<IdempotencyKey, SessionId> once;
-    /// requests that are not to begin anything here any more
+    final Map<IdempotencyKey, SessionId> grantedRequests;
+    /// The canceled requests, which must not start a session on this node.
     final Set<IdempotencyKey> withdrawn;
     final FencingTokens tokens;
-    /// those who wait for room: nobody gets any that one who has waited longer could use, but what is too small for
-    /// those before may be used by those behind
-    final FairQueue<Resources> line;
+    /// The requests that are waiting for capacity. A later request gets only capacity that no earlier request can
+    /// use.
+    final FairQueue<Resources> queue;
     final Guests guests;
     private final long epoch;
     private final boolean draining;
@@ -139,24 +152,24 @@ public final class NodeState {
             NodeRules rules,
             long epoch,
             Map<SessionId, Entry> entries,
-            Map<IdempotencyKey, SessionId> once,
+            Map<IdempotencyKey, SessionId> grantedRequests,
             Set<IdempotencyKey> withdrawn,
             FencingTokens tokens,
-            FairQueue<Resources> line,
+            FairQueue<Resources> queue,
             Guests guests,
             boolean draining) {
         this.rules = rules;
         this.epoch = epoch;
         this.entries = Collections.unmodifiableMap(entries);
-        this.once = Collections.unmodifiableMap(once);
+        this.grantedRequests = Collections.unmodifiableMap(grantedRequests);
         this.withdrawn = Collections.unmodifiableSet(withdrawn);
         this.tokens = tokens;
-        this.line = line;
+        this.queue = queue;
         this.guests = guests;
         this.draining = draining;
     }
 
-    /// @param epoch rises at each start of the node: what was promised in an earlier one is void
+    /// @param epoch a number that increases each time the node starts. Promises from an earlier epoch are invalid
     public static NodeState empty(NodeRules rules, long epoch) {
         return new NodeState(
                 rules,
@@ -165,13 +178,13 @@ public final class NodeState {
                 new LinkedHashMap<>(),
                 new LinkedHashSet<>(),
                 FencingTokens.NONE,
-                new FairQueue<>(WAITING_MOST, Duration.ofMillis(600)),
+                new FairQueue<>(MAX_WAITERS, Duration.ofMillis(600)),
                 Guests.NONE,
                 false);
     }
 
-    /// The state at the start of the program, and what has to go on: probes, stops, cleaning. Capacity doesn't refuse
-    /// what already runs.
+    /// Returns the initial state for the sessions found at startup, with the probes, stops and cleanups to resume.
+    /// Running sessions are adopted even if they exceed the capacity.
     public static Step adopting(NodeRules rules, long epoch, List<Adopted> found, Instant now) {
         NodeChange change = new NodeChange(empty(rules, epoch), now);
         found.forEach(change::adopt);
@@ -188,25 +201,25 @@ public final class NodeState {
         return Optional.ofNullable(entries.get(id)).map(Entry::session);
     }
 
-    /// live ones and those that ended lately, oldest first
+    /// Returns the live and recently ended sessions, oldest first.
     public List<Session> sessions() {
         return entries.values().stream().map(Entry::session).toList();
     }
 
-    /// Whether it is somebody's. Unclaimed warm sessions aren't, and give way to those that are.
+    /// Returns false for unclaimed warm sessions, which are evicted when other sessions need their capacity.
     static boolean isInUse(Entry entry) {
         return !entry.session().owner().is(Role.WARM);
     }
 
-    /// Not a warm session on its way out.
+    /// Returns true unless the entry is a warm session that is stopping or has ended.
     static boolean stays(Entry entry) {
         return isInUse(entry)
                 || entry.state().isLive()
                         && !(entry.state() instanceof Draining)
-                        && entry.doomed().isEmpty();
+                        && entry.pendingEnd().isEmpty();
     }
 
-    /// What live sessions are counted with.
+    /// Returns the total resource demand of all live sessions.
     public Resources committed() {
         return entries.values().stream()
                 .map(Entry::session)
@@ -221,7 +234,8 @@ public final class NodeState {
         return live;
     }
 
-    /// live ones that are somebody's; those who share one count as one
+    /// Returns the number of live sessions, excluding unclaimed warm sessions. A shared session counts once,
+    /// regardless of its seats.
     public int inUse() {
         int live = 0;
         for (Entry entry : entries.values()) if (entry.state().isLive() && isInUse(entry) && !entry.isSeat()) live++;
@@ -232,7 +246,7 @@ public final class NodeState {
         return count(Starting.class);
     }
 
-    /// reserved sessions that wait for their turn
+    /// Returns the number of reserved sessions that are waiting to start.
     public int queued() {
         return count(Reserved.class);
     }
@@ -241,7 +255,8 @@ public final class NodeState {
         return count(Ended.class);
     }
 
-    /// As it is for users: with guests, and without the warm sessions that would give way to them.
+    /// Returns the load that applies to users' requests. It includes guests and excludes warm sessions, which can
+    /// be evicted.
     public NodeLoad load() {
         return new SessionTransitions(rules, entries, guests, Instant.EPOCH).usersLoad();
     }

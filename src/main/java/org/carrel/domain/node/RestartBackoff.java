@@ -2,19 +2,19 @@ package org.carrel.domain.node;
 
 import java.time.Duration;
 
-/// How long to wait before a service that ended is started again: 1 s, then twice as long each time, 1 min at most.
-/// What ran for a minute has settled, and begins at 1 s again.
+/// Computes the delay before a service that has exited is restarted. The delay starts at 1 second and doubles up to 1
+/// minute. It is reset once the service has run for a minute.
 public final class RestartBackoff {
-    public static final Duration FIRST = Duration.ofSeconds(1);
-    public static final Duration MOST = Duration.ofMinutes(1);
-    public static final Duration SETTLED = Duration.ofMinutes(1);
+    public static final Duration INITIAL_DELAY = Duration.ofSeconds(1);
+    public static final Duration MAX_DELAY = Duration.ofMinutes(1);
+    public static final Duration RESET_AFTER = Duration.ofMinutes(1);
 
     private RestartBackoff() {}
 
-    /// @param failures one after the other, at least 1
-    public static Duration pause(int failures) {
-        if (failures > 6) return MOST;
-        Duration pause = FIRST.multipliedBy(1L << failures - 1);
-        return pause.compareTo(MOST) < 0 ? pause : MOST;
+    /// @param failures the number of consecutive failures, at least 1
+    public static Duration delay(int failures) {
+        if (failures > 6) return MAX_DELAY;
+        Duration delay = INITIAL_DELAY.multipliedBy(1L << failures - 1);
+        return delay.compareTo(MAX_DELAY) < 0 ? delay : MAX_DELAY;
     }
 }

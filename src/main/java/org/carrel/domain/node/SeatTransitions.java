@@ -25,11 +25,11 @@ import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.domain.session.Workload;
 import org.carrel.domain.user.Owner.Role;
 
-/// Who sits where, in one step of a node: users who share a session of their app (docs/adr/0040).
+/// Assigns users to seats in shared sessions during one state transition of a node (docs/adr/0040).
 final class SeatTransitions {
-    private static final End LEFT = new End.Stopped("this node: its last user has gone");
-    private static final End UNKNOWN = new End.Lost("the shared session no longer exists");
-    private static final int NUMBERS = 1000;
+    private static final End LAST_USER_LEFT = new End.Stopped("this node: its last user has gone");
+    private static final End SHARED_SESSION_LOST = new End.Lost("the shared session no longer exists");
+    private static final int MAX_SHARED_SESSIONS = 1000;
 
     private final SessionTransitions sessions;
     private final NodeRules rules;
@@ -41,120 +41,129 @@ final class SeatTransitions {
         this.now = now;
     }
 
-    /// Whether somebody who wants a session of this app may find a seat: what it must have loaded isn't known here.
+    /// Returns whether any shared session of the app has a free seat. This method does not check what the session
+    /// has loaded.
     boolean anyFree(SessionKey key) {
-        return shared(key).findAny().isPresent();
+        return sessionsWithFreeSeat(key).findAny().isPresent();
     }
 
-    /// Where there is a seat for this one: where one is ready, then where the fewest are free, so that others end.
-    Optional<Entry> free(NodeEvent.Begin begin) {
-        if (begin.shared().isEmpty() || begin.warm().isEmpty()) return Optional.empty();
-        int seats = begin.app().launching().seats();
-        Map<SessionId, Integer> taken = taken();
-        return shared(begin.key())
-                .filter(entry -> Seats.suits(entry.session().key(), begin.warm().get(), seats))
+    /// Finds a shared session with a free seat for the request. Ready sessions are preferred, and then the fullest
+    /// session, so that emptier sessions can end.
+    Optional<Entry> findFreeSeat(NodeEvent.Start start) {
+        if (start.shared().isEmpty() || start.warm().isEmpty()) return Optional.empty();
+        int seats = start.app().launching().seats();
+        Map<SessionId, Integer> taken = occupiedSeats();
+        return sessionsWithFreeSeat(start.key())
+                .filter(entry ->
+                        Seats.matches(entry.session().key(), start.warm().get(), seats))
                 .min(Comparator.comparing((Entry entry) -> !(entry.state() instanceof Ready))
                         .thenComparing(
                                 entry -> -taken.getOrDefault(entry.session().id(), 0)));
     }
 
-    /// Those of the app that take one more.
-    private Stream<Entry> shared(SessionKey key) {
-        Map<SessionId, Integer> taken = taken();
+    /// Returns the app's shared sessions that have a free seat.
+    private Stream<Entry> sessionsWithFreeSeat(SessionKey key) {
+        Map<SessionId, Integer> taken = occupiedSeats();
         return sessions.entries().values().stream()
                 .filter(entry -> entry.session().owner().is(Role.SHARED)
                         && entry.session().app().equals(key.app()))
-                .filter(entry -> end(entry).isEmpty())
+                .filter(entry -> endReason(entry).isEmpty())
                 .filter(entry -> taken.getOrDefault(entry.session().id(), 0)
-                        < Seats.of(entry.session().key()));
+                        < Seats.seatCount(entry.session().key()));
     }
 
-    private Map<SessionId, Integer> taken() {
+    private Map<SessionId, Integer> occupiedSeats() {
         Map<SessionId, Integer> taken = new HashMap<>();
         for (Entry entry : sessions.entries().values())
-            if (entry.state().isLive()) entry.seat().ifPresent(seat -> taken.merge(seat.in(), 1, Integer::sum));
+            if (entry.state().isLive())
+                entry.seat().ifPresent(seat -> taken.merge(seat.sharedSession(), 1, Integer::sum));
         return taken;
     }
 
-    /// Gives its user a seat; where none is free, in a session that begins for that.
-    Session take(NodeEvent.Begin begin) {
-        SessionId shared =
-                free(begin).map(Entry::session).orElseGet(() -> share(begin)).id();
-        App app = begin.app();
+    /// Assigns a seat to the user. Starts a new shared session if no seat is free.
+    Session assignSeat(NodeEvent.Start start) {
+        SessionId shared = findFreeSeat(start)
+                .map(Entry::session)
+                .orElseGet(() -> startSharedSession(start))
+                .id();
+        App app = start.app();
         Session seat = new Session(
-                        sessions.unused(begin.fresh()),
-                        begin.key(),
+                        sessions.requireUnused(start.newId()),
+                        start.key(),
                         app.kind(),
                         Resources.NONE,
                         rules.node(),
                         now,
                         new Starting(now.plus(app.startTimeout()), Optional.empty()))
-                .boundTo(begin.account())
-                .of(app);
+                .boundTo(start.account())
+                .withPublishedApp(app);
         sessions.put(new Entry(
                 seat, app.startTimeout(), Optional.empty(), Optional.empty(), Optional.of(new Seat(shared, false))));
         return seat;
     }
 
-    private Session share(NodeEvent.Begin begin) {
-        App app = begin.app();
-        String loaded = begin.warm().orElseThrow();
-        SessionKey key = IntStream.range(0, NUMBERS)
-                .mapToObj(
-                        number -> Seats.shared(app.id(), loaded, app.launching().seats(), number))
+    private Session startSharedSession(NodeEvent.Start start) {
+        App app = start.app();
+        String loaded = start.warm().orElseThrow();
+        SessionKey key = IntStream.range(0, MAX_SHARED_SESSIONS)
+                .mapToObj(number ->
+                        Seats.sharedKey(app.id(), loaded, app.launching().seats(), number))
                 .filter(free -> sessions.liveOf(free).isEmpty())
                 .findFirst()
                 .orElseThrow();
-        return sessions.begin(new NodeEvent.Begin(key, app, begin.shared().orElseThrow(), begin.once(), begin.warm()));
+        return sessions.start(
+                new NodeEvent.Start(key, app, start.shared().orElseThrow(), start.requestId(), start.warm()));
     }
 
-    /// Seats do as the session they are in; that one goes when nobody sits there any more.
+    /// Updates each seat to match the state of its shared session, and stops shared sessions that have no occupied
+    /// seats.
     void settle() {
         if (sessions.entries().values().stream()
                 .noneMatch(entry -> entry.isSeat() || entry.session().owner().is(Role.SHARED))) return;
         for (Entry entry : List.copyOf(sessions.entries().values()))
-            if (entry.isSeat() && entry.state().isLive()) follow(entry);
-        Map<SessionId, Integer> taken = taken();
+            if (entry.isSeat() && entry.state().isLive()) updateSeat(entry);
+        Map<SessionId, Integer> taken = occupiedSeats();
         for (Entry entry : List.copyOf(sessions.entries().values()))
             if (entry.session().owner().is(Role.SHARED)
                     && !taken.containsKey(entry.session().id()))
-                sessions.stop(entry.session().id(), LEFT);
+                sessions.stop(entry.session().id(), LAST_USER_LEFT);
     }
 
-    private void follow(Entry entry) {
-        // it may be warm again, where the program died before it was written down that it is shared
+    private void updateSeat(Entry entry) {
+        // The session may have reverted to a warm session, if Carrel crashed before recording that it is shared.
         Optional<Entry> shared = entry.seat()
-                .map(seat -> sessions.entries().get(seat.in()))
+                .map(seat -> sessions.entries().get(seat.sharedSession()))
                 .filter(found -> found.session().owner().is(Role.SHARED));
-        Optional<End> end = shared.map(SeatTransitions::end).orElse(Optional.of(UNKNOWN));
+        Optional<End> end = shared.map(SeatTransitions::endReason).orElse(Optional.of(SHARED_SESSION_LOST));
         if (end.isPresent()) sessions.stop(entry.session().id(), end.get());
-        else if (entry.state() instanceof Starting starting) sit(entry, starting, shared.orElseThrow());
+        else if (entry.state() instanceof Starting starting) advanceStartingSeat(entry, starting, shared.orElseThrow());
     }
 
-    /// It is written down who sits where as soon as something runs, so that a crash sends nobody away; they enter when
-    /// that and the shared session are done.
-    private void sit(Entry entry, Starting starting, Entry shared) {
+    /// Advances a starting seat. The seat is persisted as soon as the workload runs, so that it survives a crash.
+    /// The seat becomes ready once it is persisted and the shared session is ready.
+    private void advanceStartingSeat(Entry entry, Starting starting, Entry shared) {
         Optional<Workload> running = SessionTransitions.workload(shared.session());
         if (starting.workload().isEmpty() && running.isPresent()) {
             Workload workload = Seats.seat(shared.session().id(), running.get());
-            Entry sitting = entry.in(new Starting(now.plus(SessionTransitions.CLAIM_PATIENCE), Optional.of(workload)));
+            Entry sitting = entry.in(new Starting(now.plus(SessionTransitions.CLAIM_TIMEOUT), Optional.of(workload)));
             sessions.put(sitting);
             sessions.effects().add(new NodeEffect.Claim(sitting.session(), workload));
         } else if (entry.seat().filter(Seat::written).isPresent() && shared.state() instanceof Ready)
-            sessions.ready(entry, starting);
+            sessions.markReady(entry, starting);
         else if (running.isEmpty()
                 && shared.state() instanceof Starting its
                 && !its.fetched().equals(starting.fetched()))
             sessions.put(entry.in(new Starting(starting.deadline(), Optional.empty(), its.fetched())));
     }
 
-    /// Of what the seats in it end; its log is of all who sat there, and nobody's to read.
-    private static Optional<End> end(Entry shared) {
+    /// Returns the reason to end the seats of a shared session, if any. The log lines are removed, because they
+    /// contain output from all of the session's users.
+    private static Optional<End> endReason(Entry shared) {
         return switch (shared.state()) {
             case Draining draining -> Optional.of(draining.because());
             case Ended(End.Exited(var status, var lines), var at) -> Optional.of(new End.Exited(status, List.of()));
             case Ended(var end, var at) -> Optional.of(end);
-            case Reserved _, Starting _, Ready _ -> shared.doomed();
+            case Reserved _, Starting _, Ready _ -> shared.pendingEnd();
         };
     }
 }

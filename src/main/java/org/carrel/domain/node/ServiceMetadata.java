@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.app.AppId;
 
-/// What a node's metadata says of services:
+/// Reads and writes the entries for services in a node's metadata.
 /// ```
-/// service.<app> = on          it is to run a copy
-/// service.<app> = off         it is to run none, though the settings say how many each node has
-/// install.<app> = <digest>    of the command that was run there to install it
+/// service.<app> = on          the node must run a replica
+/// service.<app> = off         the node must run no replica, even if the settings specify replicas per node
+/// install.<app> = <digest>    the digest of the install command that was run on the node
 /// ```
 public final class ServiceMetadata {
     private static final String SERVICE = "service.";
@@ -20,8 +20,8 @@ public final class ServiceMetadata {
 
     private ServiceMetadata() {}
 
-    /// Apps it is to run a copy of. What is no app's name counts for nothing.
-    public static Set<AppId> wanted(Metadata metadata) {
+    /// Returns the apps of which the node must run a replica. Invalid app IDs are ignored.
+    public static Set<AppId> enabledApps(Metadata metadata) {
         Set<AppId> wanted = new HashSet<>();
         metadata.entries().forEach((key, value) -> {
             if (key.startsWith(SERVICE) && value.equals(ON))
@@ -30,20 +30,20 @@ public final class ServiceMetadata {
         return wanted;
     }
 
-    /// Whether it is to run none of what every node runs.
+    /// Returns whether the node is excluded from running a service that normally runs on every node.
     public static boolean isOff(Metadata metadata, AppId app) {
         return OFF.equals(metadata.entries().get(SERVICE + app));
     }
 
-    public static Metadata.Change want(AppId app) {
+    public static Metadata.Change enable(AppId app) {
         return Metadata.Change.set(SERVICE + app, ON);
     }
 
-    public static Metadata.Change wantNoMore(AppId app) {
+    public static Metadata.Change unset(AppId app) {
         return Metadata.Change.remove(SERVICE + app);
     }
 
-    public static Metadata.Change want(Set<AppId> apps) {
+    public static Metadata.Change enable(Set<AppId> apps) {
         Map<String, String> set = new java.util.HashMap<>();
         apps.forEach(app -> set.put(SERVICE + app, ON));
         return new Metadata.Change(set, Set.of());

@@ -23,7 +23,7 @@ import org.carrel.domain.node.NodeState.Adopted;
 import org.carrel.domain.node.NodeState.Entry;
 import org.carrel.domain.node.NodeState.Seat;
 import org.carrel.domain.session.End;
-import org.carrel.domain.session.LoadedKeys;
+import org.carrel.domain.session.PreloadedSessionKeys;
 import org.carrel.domain.session.Seats;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -37,20 +37,20 @@ import org.carrel.domain.session.Workload;
 import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.user.Owner.Role;
 
-/// How the sessions of a node move on in one step: their launches, ends and deadlines, and the start gate. A working
-/// copy, thrown away when the step is taken.
+/// Applies launches, stops, deadlines and the limit on concurrent starts to a node's sessions. An instance is a mutable
+/// working copy for one state transition.
 final class SessionTransitions {
-    /// without news of an image that is being fetched
-    private static final Duration FETCH_SILENCE = Duration.ofMinutes(5);
-    /// To write down whose a warm session is takes no longer, or something is wrong.
-    static final Duration CLAIM_PATIENCE = Duration.ofSeconds(10);
+    /// How long an image download may run without reporting progress.
+    private static final Duration FETCH_PROGRESS_TIMEOUT = Duration.ofMinutes(5);
+    /// The time allowed for persisting the owner of a claimed warm session.
+    static final Duration CLAIM_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final End GAVE_WAY = new End.Stopped("this node: a user needed its room");
+    private static final End EVICTED = new End.Stopped("this node: a user needed its room");
 
     private final NodeRules rules;
     private final Instant now;
     private Guests guests;
-    /// those of the state before, until one of them changes
+    /// This map is shared with the previous state and is copied on the first write.
     private Map<SessionId, Entry> entries;
     private boolean areCopied;
     private final List<NodeEffect> effects = new ArrayList<>();
@@ -90,7 +90,8 @@ final class SessionTransitions {
         return Optional.empty();
     }
 
-    /// What stands in the way of a session of this key. Warm sessions give way to those of users.
+    /// Returns the load that a new session with this key competes with. Warm sessions do not count against a user's
+    /// session, because they can be evicted.
     NodeLoad load(SessionKey key) {
         return key.owner().is(Role.WARM) ? load(_ -> true, guests) : usersLoad();
     }
@@ -100,7 +101,7 @@ final class SessionTransitions {
     }
 
     private NodeLoad load(Predicate<Entry> counted, Guests beside) {
-        Resources committed = beside.take();
+        Resources committed = beside.usage();
         int live = beside.number();
         int starting = 0;
         int queued = 0;
@@ -108,13 +109,13 @@ final class SessionTransitions {
             if (!entry.state().isLive() || entry.isSeat() || !counted.test(entry)) continue;
             live++;
             committed = committed.plus(entry.session().demand());
-            if (entry.holdsPlace()) starting++;
+            if (entry.holdsStartSlot()) starting++;
             if (entry.state() instanceof Reserved) queued++;
         }
         return new NodeLoad(rules.capacity(), committed, live, starting, queued);
     }
 
-    /// Those that wait for a user of this app, in the order in which they were begun.
+    /// Returns the app's ready warm sessions, oldest first.
     Stream<Entry> warm(AppId app) {
         return entries.values().stream()
                 .filter(entry -> entry.state() instanceof Ready)
@@ -122,46 +123,48 @@ final class SessionTransitions {
                         && entry.session().app().equals(app));
     }
 
-    /// A warm one, else a new one.
-    Session begin(NodeEvent.Begin begin) {
-        return claim(begin).orElseGet(() -> reserve(begin));
+    /// Claims a warm session if possible, and otherwise reserves a new session.
+    Session start(NodeEvent.Start start) {
+        return claim(start).orElseGet(() -> reserve(start));
     }
 
-    /// Gives a warm session its user, for good. It counts as starting until that is written down.
-    private Optional<Session> claim(NodeEvent.Begin begin) {
-        Optional<Entry> warm = begin.warm()
-                .flatMap(loaded -> warm(begin.key().app())
-                        .filter(entry ->
-                                LoadedKeys.match(Role.WARM, entry.session().key(), loaded))
+    /// Permanently assigns a warm session to a user. The session counts as starting until the assignment is
+    /// persisted.
+    private Optional<Session> claim(NodeEvent.Start start) {
+        Optional<Entry> warm = start.warm()
+                .flatMap(loaded -> warm(start.key().app())
+                        .filter(entry -> PreloadedSessionKeys.match(
+                                Role.WARM, entry.session().key(), loaded))
                         .findFirst());
         if (warm.isEmpty() || !(warm.get().state() instanceof Ready ready)) return Optional.empty();
         Session session = warm.get()
                 .session()
-                .claimed(begin.key(), now, ready.claimed(now.plus(CLAIM_PATIENCE)))
-                .boundTo(begin.account());
-        put(new Entry(session, CLAIM_PATIENCE, Optional.empty(), Optional.empty()));
+                .claimed(start.key(), now, ready.claimed(now.plus(CLAIM_TIMEOUT)))
+                .boundTo(start.account());
+        put(new Entry(session, CLAIM_TIMEOUT, Optional.empty(), Optional.empty()));
         effects.add(new NodeEffect.Claim(session, ready.workload()));
         return Optional.of(session);
     }
 
-    /// Ends warm sessions, the newest first, until this fits beside what stays. Its start waits until they are gone.
+    /// Stops warm sessions, newest first, until the demand fits. The new session does not start until they have
+    /// exited.
     private void makeRoom(Resources demand) {
         for (Entry entry : List.copyOf(entries.values()).reversed()) {
             if (load(NodeState::stays, guests).fits(demand)) return;
             if (!NodeState.isInUse(entry) && NodeState.stays(entry))
-                stop(entry.session().id(), GAVE_WAY);
+                stop(entry.session().id(), EVICTED);
         }
     }
 
-    /// Promises its capacity; it stands in the queue for its start.
-    private Session reserve(NodeEvent.Begin begin) {
-        SessionId id = unused(begin.fresh());
-        makeRoom(begin.app().demand());
-        Reserved reserved = new Reserved(now.plus(rules.reservationLife()), 0);
-        App app = begin.app();
+    /// Reserves capacity for a new session and adds the session to the start queue.
+    private Session reserve(NodeEvent.Start start) {
+        SessionId id = requireUnused(start.newId());
+        makeRoom(start.app().demand());
+        Reserved reserved = new Reserved(now.plus(rules.reservationTimeout()), 0);
+        App app = start.app();
         Session session = new Session(
                         id,
-                        begin.key(),
+                        start.key(),
                         app.kind(),
                         app.demand(),
                         rules.node(),
@@ -170,35 +173,36 @@ final class SessionTransitions {
                         Sharing.NONE,
                         app.choices().made(),
                         List.of())
-                .boundTo(begin.account())
-                .of(app);
+                .boundTo(start.account())
+                .withPublishedApp(app);
         put(new Entry(session, app.startTimeout(), Optional.of(app), Optional.empty()));
         settle();
         return session(id).orElseThrow();
     }
 
-    SessionId unused(SessionId id) {
+    SessionId requireUnused(SessionId id) {
         if (entries.containsKey(id))
             throw new IllegalStateException("internal error: session ID " + id + " was issued twice");
         return id;
     }
 
-    /// Whatever can move by itself does: the gate, the numbers in the queue, what is kept for too long.
+    /// Starts queued sessions where possible, updates the queue positions, and removes excess ended sessions.
     void settle() {
         if (load(_ -> true, guests).queued() > 0) {
-            openGate();
-            renumberLine();
+            startQueued();
+            updateQueuePositions();
         }
         forgetSurplus();
     }
 
     void adopt(Adopted adopted) {
         Session session = adopted.session();
-        Optional<Seat> shared = workload(session).flatMap(Seats::sharedBy).map(in -> new Seat(in, false));
+        Optional<Seat> shared =
+                workload(session).flatMap(Seats::sharedSessionOf).map(in -> new Seat(in, false));
         if (shared.isPresent()) {
-            // who was on the way sits down once more
+            // A seat that was still starting repeats its assignment.
             Session seat = session.state() instanceof Starting(var deadline, var workload, var fetched)
-                    ? session.in(new Starting(deadline, Optional.empty()))
+                    ? session.withState(new Starting(deadline, Optional.empty()))
                     : session;
             put(new Entry(seat, adopted.startTimeout(), Optional.empty(), Optional.empty(), shared));
             return;
@@ -207,7 +211,7 @@ final class SessionTransitions {
         switch (session.state()) {
             case Starting(var deadline, var workload, var fetched) ->
                 workload.ifPresent(found -> effects.add(new NodeEffect.Probe(session, found)));
-            case Draining(var workload, var deadline, var because) ->
+            case Draining(var workload, var deadline, var reason) ->
                 effects.add(new NodeEffect.Stop(session, workload, false));
             case Ended ended -> effects.add(new NodeEffect.Clean(session, Optional.empty()));
             case Ready ready -> {}
@@ -215,25 +219,26 @@ final class SessionTransitions {
         }
     }
 
-    /// What may take minutes is no part of its start: it holds no place at the gate, and its time begins afterwards.
+    /// Records the progress of an image download. A download can take minutes, so it counts toward neither the
+    /// limit on concurrent starts nor the start timeout.
     void fetching(SessionId id, OptionalInt percent) {
         Entry entry = entries.get(id);
         if (entry == null
-                || entry.doomed().isPresent()
+                || entry.pendingEnd().isPresent()
                 || !(entry.state() instanceof Starting starting)
                 || starting.workload().isPresent()) return;
-        Instant deadline = now.plus(percent.isPresent() ? FETCH_SILENCE : entry.startTimeout());
+        Instant deadline = now.plus(percent.isPresent() ? FETCH_PROGRESS_TIMEOUT : entry.startTimeout());
         put(entry.in(new Starting(deadline, Optional.empty(), percent)));
     }
 
-    void awaitsFiles(SessionId id, boolean still) {
+    void awaitsFiles(SessionId id, boolean waiting) {
         Entry entry = entries.get(id);
         if (entry != null
                 && entry.state() instanceof Starting starting
-                && starting.workload().isEmpty()) put(entry.awaitingFiles(still));
+                && starting.workload().isEmpty()) put(entry.awaitingFiles(waiting));
     }
 
-    void launched(SessionId id, Workload workload) {
+    void onLaunched(SessionId id, Workload workload) {
         Entry entry = entries.get(id);
         if (entry == null
                 || !(entry.state() instanceof Starting starting)
@@ -242,58 +247,59 @@ final class SessionTransitions {
             return;
         }
         Entry running = entry.awaitingFiles(false).in(starting.launched(workload));
-        if (entry.doomed().isPresent()) drain(running, workload, entry.doomed().get());
+        if (entry.pendingEnd().isPresent())
+            drain(running, workload, entry.pendingEnd().get());
         else {
             put(running);
             effects.add(new NodeEffect.Probe(running.session(), workload));
         }
     }
 
-    void notLaunched(SessionId id, End why) {
+    void onLaunchFailed(SessionId id, End reason) {
         Entry entry = entries.get(id);
         if (entry != null
                 && entry.state() instanceof Starting starting
-                && starting.workload().isEmpty()) end(entry, entry.doomed().orElse(why), Optional.empty());
+                && starting.workload().isEmpty()) end(entry, entry.pendingEnd().orElse(reason), Optional.empty());
     }
 
-    void answered(SessionId id) {
+    void onProbeSucceeded(SessionId id) {
         Entry entry = entries.get(id);
         if (entry == null || !(entry.state() instanceof Starting starting)) return;
         if (entry.seat().isPresent()) put(entry.written());
-        else ready(entry, starting);
+        else markReady(entry, starting);
     }
 
-    void ready(Entry entry, Starting starting) {
+    void markReady(Entry entry, Starting starting) {
         starting.workload().ifPresent(workload -> {
             Entry ready = entry.in(starting.answered(workload));
             put(ready);
-            effects.add(new NodeEffect.Keep(ready.session()));
+            effects.add(new NodeEffect.PersistReady(ready.session()));
         });
     }
 
-    void stop(SessionId id, End because) {
+    void stop(SessionId id, End reason) {
         Entry entry = entries.get(id);
         if (entry == null) return;
         switch (entry.state()) {
-            case Reserved reserved -> end(entry, because, Optional.empty());
-            // nothing runs that is its own
-            case Starting _, Ready _, Draining _ when entry.isSeat() -> end(entry, because, Optional.empty());
+            case Reserved reserved -> end(entry, reason, Optional.empty());
+            // A seat has no process of its own to stop.
+            case Starting _, Ready _, Draining _ when entry.isSeat() -> end(entry, reason, Optional.empty());
             case Starting starting
             when starting.workload().isPresent() ->
-                drain(entry, starting.workload().get(), because);
-            // nobody knows yet what there is to stop: its launch will tell
-            case Starting starting -> doom(entry, because);
-            case Ready(var workload) -> drain(entry, workload, because);
+                drain(entry, starting.workload().get(), reason);
+            // The workload is not known yet, so it is stopped when the launch completes.
+            case Starting starting -> stopAfterLaunch(entry, reason);
+            case Ready(var workload) -> drain(entry, workload, reason);
             case Draining draining -> {}
             case Ended ended -> {}
         }
     }
 
-    void gone(SessionId id, End how) {
+    void onExited(SessionId id, End how) {
         Entry entry = entries.get(id);
         if (entry == null) return;
         switch (entry.state()) {
-            case Draining(var workload, var deadline, var because) -> end(entry, because, Optional.of(workload));
+            case Draining(var workload, var deadline, var reason) -> end(entry, reason, Optional.of(workload));
             case Starting(var deadline, var workload, var fetched)
             when workload.isPresent() -> end(entry, how, workload);
             case Ready(var workload) -> end(entry, how, Optional.of(workload));
@@ -303,16 +309,16 @@ final class SessionTransitions {
         }
     }
 
-    private void doom(Entry entry, End because) {
-        if (entry.doomed().isPresent()) return;
+    private void stopAfterLaunch(Entry entry, End reason) {
+        if (entry.pendingEnd().isPresent()) return;
         Starting waiting = new Starting(now.plus(rules.launchGrace()), Optional.empty());
-        Session session = entry.session().in(waiting);
-        put(new Entry(session, entry.startTimeout(), entry.app(), Optional.of(because))
+        Session session = entry.session().withState(waiting);
+        put(new Entry(session, entry.startTimeout(), entry.app(), Optional.of(reason))
                 .awaitingFiles(entry.awaitsFiles()));
     }
 
-    private void drain(Entry entry, Workload workload, End because) {
-        Entry draining = entry.in(new Draining(workload, now.plus(rules.stopPatience()), because));
+    private void drain(Entry entry, Workload workload, End reason) {
+        Entry draining = entry.in(new Draining(workload, now.plus(rules.stopTimeout()), reason));
         put(draining);
         effects.add(new NodeEffect.Stop(draining.session(), workload, false));
     }
@@ -323,30 +329,31 @@ final class SessionTransitions {
         effects.add(new NodeEffect.Clean(ended.session(), workload));
     }
 
-    void passTime() {
-        for (Entry entry : present()) {
+    void checkDeadlines() {
+        for (Entry entry : snapshot()) {
             Sharing sharing = entry.session().sharing();
-            if (sharing != Sharing.NONE) share(entry.session().id(), sharing.at(now));
+            if (sharing != Sharing.NONE) share(entry.session().id(), sharing.withoutExpired(now));
         }
-        for (Entry entry : present()) {
+        for (Entry entry : snapshot()) {
             switch (entry.state()) {
                 case Reserved(var expires, var ahead) -> {
                     if (isPast(expires)) end(entry, expired(ahead), Optional.empty());
                 }
                 case Starting(var deadline, var workload, var fetched) when entry.waitsForShared() -> {
-                    // it waits for the session it is in, whose time that is
+                    // The seat is waiting for its shared session, whose deadline applies instead.
                 }
                 case Starting(var deadline, var workload, var fetched) -> {
-                    // the prober knows better why; this is for a prober that never came back
+                    // The prober reports a more precise reason, so it gets extra time. This timeout covers a prober
+                    // that never reports.
                     boolean prober = workload.isPresent();
-                    if (isPast(prober ? deadline.plus(rules.launchGrace()) : deadline)) overdue(entry, workload);
+                    if (isPast(prober ? deadline.plus(rules.launchGrace()) : deadline)) onStartTimeout(entry, workload);
                 }
                 case Ready ready -> {}
-                case Draining(var workload, var deadline, var because) -> {
-                    if (isPast(deadline)) stopHarder(entry, workload, because);
+                case Draining(var workload, var deadline, var reason) -> {
+                    if (isPast(deadline)) forceStop(entry, workload, reason);
                 }
                 case Ended(var end, var at) -> {
-                    if (isPast(at.plus(rules.endedKept())))
+                    if (isPast(at.plus(rules.endedRetention())))
                         forget(entry.session().id());
                 }
             }
@@ -355,7 +362,8 @@ final class SessionTransitions {
 
     private End expired(int ahead) {
         return new End.Failed(
-                "the session timed out after " + DurationFormat.words(rules.reservationLife()) + " in the start queue: "
+                "the session timed out after " + DurationFormat.format(rules.reservationTimeout())
+                        + " in the start queue: "
                         + (ahead == 0
                                 ? "earlier sessions took too long to start"
                                 : ahead + " other sessions were still ahead of it")
@@ -363,22 +371,23 @@ final class SessionTransitions {
                 List.of());
     }
 
-    private void overdue(Entry entry, Optional<Workload> workload) {
-        End late =
-                new End.Failed("the app was not ready within " + DurationFormat.words(entry.startTimeout()), List.of());
+    private void onStartTimeout(Entry entry, Optional<Workload> workload) {
+        End late = new End.Failed(
+                "the app was not ready within " + DurationFormat.format(entry.startTimeout()), List.of());
         if (workload.isPresent() || entry.isSeat()) stop(entry.session().id(), late);
-        else if (entry.doomed().isPresent()) end(entry, entry.doomed().get(), Optional.empty());
-        else doom(entry, late);
+        else if (entry.pendingEnd().isPresent()) end(entry, entry.pendingEnd().get(), Optional.empty());
+        else stopAfterLaunch(entry, late);
     }
 
-    /// It counts as running until it is known not to: saying "ended" earlier would over-commit the node.
-    private void stopHarder(Entry entry, Workload workload, End because) {
-        Entry again = entry.in(new Draining(workload, now.plus(rules.stopPatience()), because));
+    /// Forces a session to stop. The session counts as live until its exit is confirmed, because releasing its
+    /// capacity earlier would overcommit the node.
+    private void forceStop(Entry entry, Workload workload, End reason) {
+        Entry again = entry.in(new Draining(workload, now.plus(rules.stopTimeout()), reason));
         put(again);
         effects.add(new NodeEffect.Stop(again.session(), workload, true));
     }
 
-    private void openGate() {
+    private void startQueued() {
         int free = rules.capacity().starts() - load(_ -> true, guests).starting();
         for (Entry entry : List.copyOf(entries.values())) {
             if (free <= 0) return;
@@ -392,8 +401,8 @@ final class SessionTransitions {
         }
     }
 
-    /// There is room, so there are enough that no other has. A session that began before their names were known has
-    /// its own by number.
+    /// Selects unassigned GPUs. The capacity check guarantees that there are enough. Sessions that started before
+    /// the GPU names were known refer to their GPUs by index.
     private List<String> freeGpus(int wanted) {
         if (wanted == 0) return List.of();
         Set<String> taken = entries.values().stream()
@@ -408,16 +417,16 @@ final class SessionTransitions {
                 .toList();
     }
 
-    /// What has given way takes its room until it is gone.
+    /// Returns whether the demand fits now. Evicted warm sessions use capacity until they have exited.
     private boolean isThereRoom(Resources demand) {
         return load(entry -> !(entry.state() instanceof Reserved), Guests.NONE).fits(demand);
     }
 
-    private void renumberLine() {
+    private void updateQueuePositions() {
         int ahead = 0;
         for (Entry entry : List.copyOf(entries.values())) {
-            if (!(entry.state() instanceof Reserved(var expires, var said))) continue;
-            if (said != ahead) put(entry.in(new Reserved(expires, ahead)));
+            if (!(entry.state() instanceof Reserved(var expires, var recordedAhead))) continue;
+            if (recordedAhead != ahead) put(entry.in(new Reserved(expires, ahead)));
             ahead++;
         }
     }
@@ -425,38 +434,40 @@ final class SessionTransitions {
     private void forgetSurplus() {
         int ended = 0;
         for (Entry entry : entries.values()) if (entry.state() instanceof Ended) ended++;
-        if (ended <= rules.endedMost()) return;
+        if (ended <= rules.maxEndedSessions()) return;
         entries.values().stream()
                 .filter(entry -> entry.state() instanceof Ended)
                 .sorted(Comparator.comparing(entry -> ((Ended) entry.state()).at()))
-                .limit(ended - rules.endedMost())
+                .limit(ended - rules.maxEndedSessions())
                 .map(entry -> entry.session().id())
                 .toList()
                 .forEach(this::forget);
     }
 
     private void forget(SessionId id) {
-        own().remove(id);
+        mutableEntries().remove(id);
         effects.add(new NodeEffect.Forget(id));
     }
 
-    /// Says who may use a session beside its owner.
+    /// Sets who may use a session besides its owner.
     void share(SessionId id, Sharing sharing) {
         Entry entry = entries.get(id);
         if (entry != null && entry.session().sharing() != sharing) put(entry.shared(sharing));
     }
 
     void put(Entry entry) {
-        own().put(entry.session().id(), entry);
+        mutableEntries().put(entry.session().id(), entry);
     }
 
-    /// To be gone through while sessions change: the map of the state before never does.
-    private Collection<Entry> present() {
+    /// Returns a collection that is safe to iterate while sessions change. The previous state's map never changes,
+    /// so it needs no copy.
+    private Collection<Entry> snapshot() {
         return areCopied ? List.copyOf(entries.values()) : entries.values();
     }
 
-    /// Most steps change no session: the map is copied when the first one does.
-    private Map<SessionId, Entry> own() {
+    /// Returns the map for writing. The map is copied on the first call, because most transitions change no
+    /// session.
+    private Map<SessionId, Entry> mutableEntries() {
         if (!areCopied) entries = new LinkedHashMap<>(entries);
         areCopied = true;
         return entries;

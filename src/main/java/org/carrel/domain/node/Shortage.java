@@ -7,11 +7,11 @@ import java.util.Optional;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.Resources;
 
-/// Says what a node is short of, with numbers.
+/// Builds messages that explain which resources a node lacks, including the amounts.
 final class Shortage {
     private Shortage() {}
 
-    /// @return a sentence; empty when there is room
+    /// Returns a sentence that describes the shortage, or empty if the demand fits.
     static Optional<String> of(NodeRules rules, Resources demand, NodeLoad load) {
         if (load.fits(demand)) return Optional.empty();
         Capacity capacity = load.capacity();
@@ -32,18 +32,19 @@ final class Shortage {
                 + ". Stop a session that is no longer needed, or try again later");
     }
 
-    /// @return why the demand would not fit into the empty node either, with the next step
-    static Optional<String> forEver(NodeRules rules, Resources demand) {
+    /// Returns an explanation with advice if the demand would not fit even on the empty node.
+    static Optional<String> permanent(NodeRules rules, Resources demand) {
         Capacity capacity = rules.capacity();
         if (capacity.sessions() == 0)
             return Optional.of(rules.node()
                     + " is configured to run no sessions; raise node.capacity.sessions in that node's settings");
         if (demand.fitsIn(capacity.total())) return Optional.empty();
-        return Optional.of("a session needs " + shown(demand) + ", but the total capacity of " + rules.node() + " is "
-                + shown(capacity.total()) + "; lower the app's resource requirements or raise node.capacity");
+        return Optional.of("a session needs " + describe(demand) + ", but the total capacity of " + rules.node()
+                + " is " + describe(capacity.total())
+                + "; lower the app's resource requirements or raise node.capacity");
     }
 
-    private static String shown(Resources resources) {
+    private static String describe(Resources resources) {
         return memory(resources.memoryBytes()) + " of memory and " + cores(resources.cpuMillis())
                 + (resources.gpus() == 0
                         ? ""

@@ -11,101 +11,109 @@ import org.carrel.domain.node.NodeAnswer.Report;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionState;
 
-/// What the answers to one round of looks mean.
+/// Evaluates the nodes' responses to one round of placement queries.
 final class CapacitySurvey {
     private CapacitySurvey() {}
 
-    /// @param session of the key, at this node
-    record Held(NodeName node, Session session) {
+    /// An existing session for the key, and the node that runs it.
+    record ExistingSession(NodeName node, Session session) {
         boolean isReady() {
             return session.state() instanceof SessionState.Ready;
         }
     }
 
-    /// A node with room.
-    /// @param epoch of the node
-    /// @param warm  a session of the app is ready there
-    record Room(NodeName node, long epoch, boolean warm) {}
+    /// A node with enough free capacity.
+    /// @param epoch the node's epoch
+    /// @param warm whether a warm session of the app is ready on the node
+    record AvailableNode(NodeName node, long epoch, boolean warm) {}
 
-    /// Who has the session of the key. Of several, after a partition, one where it is ready.
-    static Optional<Held> holder(Map<NodeName, Report> reports) {
+    /// Returns the existing session for the key. If a partition has left several sessions, a ready session is
+    /// preferred.
+    static Optional<ExistingSession> holder(Map<NodeName, Report> reports) {
         return reports.entrySet().stream()
-                .flatMap(entry -> entry.getValue().holds().map(session -> new Held(entry.getKey(), session)).stream())
-                .min(Comparator.comparing((Held held) -> !held.isReady())
+                .flatMap(
+                        entry -> entry
+                                .getValue()
+                                .existingSession()
+                                .map(session -> new ExistingSession(entry.getKey(), session))
+                                .stream())
+                .min(Comparator.comparing((ExistingSession held) -> !held.isReady())
                         .thenComparing(held -> held.node().value()));
     }
 
-    /// Those without an answer whom there is reason to think holders of the key. All of them are, where another
-    /// asker may have begun it unknown to this one's lock server: each of the two hears of the other from any node
-    /// that answers both, so more than half must answer of those that are thought to.
-    /// @param unsure nodes where a reservation may be under way
-    static List<NodeName> silentHolders(
-            PlacementState.Phase.Asking asking,
+    /// Returns the nodes that did not respond and may have a session for the key.
+    ///
+    /// All unresponsive nodes are returned if another requester may have started the session without this lock
+    /// server's knowledge. Two requesters detect each other through any node that responds to both. Ruling out a
+    /// conflict therefore requires responses from a majority of the nodes that are considered up.
+    /// @param unconfirmed the nodes on which a reservation may be in progress
+    static List<NodeName> unresponsiveHolders(
+            PlacementState.Phase.Querying querying,
             KnownNodes knownNodes,
             PlacementRequest placementRequest,
-            List<NodeName> unsure) {
-        boolean doubtful = asking.given().unsettled()
-                || asking.reports().values().stream().anyMatch(Report::contested)
-                || !isMostHeard(asking, knownNodes);
+            List<NodeName> unconfirmed) {
+        boolean doubtful = querying.heldLock().unsettled()
+                || querying.reports().values().stream().anyMatch(Report::contested)
+                || !hasMajorityResponded(querying, knownNodes);
         List<NodeName> hinted = knownNodes.hintedHolders(placementRequest.key());
-        return asking.asked().stream()
-                .filter(node -> !asking.reports().containsKey(node))
+        return querying.queried().stream()
+                .filter(node -> !querying.reports().containsKey(node))
                 .filter(node -> doubtful
-                        || asking.given().holder().filter(node::equals).isPresent()
+                        || querying.heldLock().holder().filter(node::equals).isPresent()
                         || hinted.contains(node)
-                        || unsure.contains(node))
+                        || unconfirmed.contains(node))
                 .sorted(Comparator.comparing(NodeName::value))
                 .toList();
     }
 
-    private static boolean isMostHeard(PlacementState.Phase.Asking asking, KnownNodes knownNodes) {
-        List<NodeName> up = asking.asked().stream().filter(knownNodes::isUp).toList();
-        long heard = up.stream().filter(asking.reports()::containsKey).count();
-        return up.isEmpty() || 2 * heard > up.size();
+    private static boolean hasMajorityResponded(PlacementState.Phase.Querying querying, KnownNodes knownNodes) {
+        List<NodeName> up = querying.queried().stream().filter(knownNodes::isUp).toList();
+        long responded = up.stream().filter(querying.reports()::containsKey).count();
+        return up.isEmpty() || 2 * responded > up.size();
     }
 
-    /// Those of the three that have room, the best one first.
-    static List<Room> ranked(List<NodeName> three, Map<NodeName, Report> reports, PlacementRequest placementRequest) {
-        List<Strategy.Offer> offers = new ArrayList<>();
-        Map<NodeName, Room> rooms = new LinkedHashMap<>();
-        for (NodeName node : three) {
+    /// Returns the nodes in the batch that have enough capacity, best first.
+    static List<AvailableNode> ranked(
+            List<NodeName> batch, Map<NodeName, Report> reports, PlacementRequest placementRequest) {
+        List<PlacementStrategy.Offer> offers = new ArrayList<>();
+        Map<NodeName, AvailableNode> rooms = new LinkedHashMap<>();
+        for (NodeName node : batch) {
             Report report = reports.get(node);
             if (report == null
-                    || !report.room()
+                    || !report.hasRoom()
                     || report.draining()
-                    || report.obstacle().isPresent()) continue;
-            offers.add(new Strategy.Offer(node, report.load()));
-            rooms.put(node, new Room(node, report.epoch(), report.warm()));
+                    || report.problem().isPresent()) continue;
+            offers.add(new PlacementStrategy.Offer(node, report.load()));
+            rooms.put(node, new AvailableNode(node, report.epoch(), report.warm()));
         }
         return placementRequest.strategy().ranked(offers, placementRequest.demand()).stream()
                 .flatMap(offer -> Optional.ofNullable(rooms.get(offer.node())).stream())
                 .toList();
     }
 
-    /// Where waiting would not help.
-    /// @return what stands in the way, when something does on every candidate
-    static Optional<String> obstacle(List<NodeName> candidates, Map<NodeName, Report> reports) {
-        List<String> obstacles = candidates.stream()
+    /// Returns the first reported problem if every candidate reports one. In that case, waiting would not help.
+    static Optional<String> blockingProblem(List<NodeName> candidates, Map<NodeName, Report> reports) {
+        List<String> problems = candidates.stream()
                 .flatMap(node -> Optional.ofNullable(reports.get(node)).stream())
-                .flatMap(report -> report.obstacle().stream())
+                .flatMap(report -> report.problem().stream())
                 .toList();
-        return obstacles.isEmpty() || obstacles.size() < candidates.size()
+        return problems.isEmpty() || problems.size() < candidates.size()
                 ? Optional.empty()
-                : Optional.of(obstacles.getFirst());
+                : Optional.of(problems.getFirst());
     }
 
-    /// The place in the queue: at the candidate where it is best. 1 is next.
+    /// Returns the request's best queue position among the candidates. Position 1 is served next.
     static int position(List<NodeName> candidates, Map<NodeName, Report> reports) {
         int best = Integer.MAX_VALUE;
         for (NodeName node : candidates) {
             Report report = reports.get(node);
-            if (report != null && !report.draining() && report.obstacle().isEmpty())
-                best = Math.min(best, report.before());
+            if (report != null && !report.draining() && report.problem().isEmpty())
+                best = Math.min(best, report.waitersAhead());
         }
         return best == Integer.MAX_VALUE ? 1 : best + 1;
     }
 
-    /// Whether a candidate is said to have room that was said to have none before.
+    /// Returns whether a candidate that previously appeared full now appears to have capacity.
     static boolean roomAppeared(KnownNodes before, KnownNodes now, PlacementRequest placementRequest) {
         return now.candidates(placementRequest).stream()
                 .anyMatch(

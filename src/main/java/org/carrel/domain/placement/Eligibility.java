@@ -5,11 +5,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Whether a node may be asked to take a session. Room is no part of it: that the node knows better.
+/// Decides whether a node is eligible to run a session. Free capacity is not checked, because only the node itself has
+/// current figures.
 public final class Eligibility {
     private Eligibility() {}
 
-    /// @return why not, as a part of a sentence that begins with the node's name; empty when it may
+    /// Returns the reason why the node is not eligible, as a phrase that follows the node's name. Returns empty if
+    /// the node is eligible.
     public static Optional<String> of(KnownNode knownNode, PlacementRequest placementRequest) {
         if (placementRequest
                 .chosen()
@@ -25,15 +27,16 @@ public final class Eligibility {
         for (Map.Entry<String, String> label : new TreeMap<>(placementRequest.labels()).entrySet())
             if (!label.getValue().equals(knownNode.labels().get(label.getKey())))
                 return Optional.of("does not have the label " + label.getKey() + "=" + label.getValue());
-        if (!knownNode.load().everFits(placementRequest.demand())) return Optional.of("is too small for this app");
+        if (!knownNode.load().fitsWhenEmpty(placementRequest.demand())) return Optional.of("is too small for this app");
         return Optional.empty();
     }
 
-    /// Why no node at all is eligible.
-    /// @return a sentence with the next step, naming at most three nodes
-    public static String whyNone(KnownNodes knownNodes, PlacementRequest placementRequest) {
+    /// Explains why no node is eligible.
+    /// @return a sentence that names at most three nodes and says what to do next
+    public static String explainNoEligibleNode(KnownNodes knownNodes, PlacementRequest placementRequest) {
         List<String> reasons = knownNodes.members().stream()
-                .flatMap(knownNode -> of(knownNode, placementRequest).map(why -> knownNode.name() + " " + why).stream())
+                .flatMap(knownNode ->
+                        of(knownNode, placementRequest).map(reason -> knownNode.name() + " " + reason).stream())
                 .toList();
         String shown = String.join(", ", reasons.subList(0, Math.min(3, reasons.size())));
         String more = reasons.size() > 3 ? ", and " + (reasons.size() - 3) + " more" : "";

@@ -6,56 +6,57 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.DurationFormat;
 
-/// How long somebody in the queue will probably wait, from how often places became free lately. As if they went on to
-/// become free at that rate, each by chance: then of ten waits one is over before `soon`, five before `likely` and
-/// nine before `late`. Classes that end together make it shorter, and nobody can know of them here.
+/// An estimate of the waiting time in the queue, based on how often sessions ended recently. The model assumes that
+/// sessions keep ending randomly at the same rate. `soon`, `likely` and `late` are the 10th, 50th and 90th percentiles.
+/// The actual wait is shorter when a whole class ends at once, which the model cannot predict.
 public record ExpectedWait(Duration soon, Duration likely, Duration late) {
-    /// With fewer, nobody knows.
-    static final int ENDS_LEAST = 4;
-    /// The latest count: what was hours ago tells little of now.
-    static final int ENDS_MOST = 17;
-    /// Older ones tell nothing.
-    public static final Duration MEMORY = Duration.ofHours(6);
+    /// The minimum number of session ends that an estimate requires.
+    static final int MIN_SAMPLES = 4;
+    /// The maximum number of session ends to use. Only the latest are used, because older data says little about
+    /// the current rate.
+    static final int MAX_SAMPLES = 17;
+    /// Session ends that are older than this are ignored.
+    public static final Duration MAX_SAMPLE_AGE = Duration.ofHours(6);
 
-    private static final Duration MOST = Duration.ofDays(1);
-    /// of the normal distribution: nine of ten are below
-    private static final double NINE_OF_TEN = 1.2816;
+    private static final Duration MAX_ESTIMATE = Duration.ofDays(1);
+    /// The 90th percentile of the standard normal distribution.
+    private static final double Z_90 = 1.2816;
 
-    /// @param place in the queue; 1 is next
-    /// @param ends  when places became free, in any order
-    /// @return empty when too few did to tell
-    public static Optional<ExpectedWait> of(int place, List<Instant> ends, Instant now) {
+    /// @param position the position in the queue, where 1 is next
+    /// @param ends the times at which capacity became free, in any order
+    /// @return the estimate, or empty if there is too little data
+    public static Optional<ExpectedWait> of(int position, List<Instant> ends, Instant now) {
         List<Instant> latest = ends.stream()
-                .filter(end -> end.isBefore(now) && end.isAfter(now.minus(MEMORY)))
+                .filter(end -> end.isBefore(now) && end.isAfter(now.minus(MAX_SAMPLE_AGE)))
                 .sorted()
                 .toList();
-        latest = latest.subList(Math.max(0, latest.size() - ENDS_MOST), latest.size());
-        if (latest.size() < ENDS_LEAST) return Optional.empty();
-        // the first one begins the time in which the others are counted; the silence since the last belongs to it
+        latest = latest.subList(Math.max(0, latest.size() - MAX_SAMPLES), latest.size());
+        if (latest.size() < MIN_SAMPLES) return Optional.empty();
+        // The observation period runs from the first session end until now, so the first end itself is not counted.
         int counted = latest.size() - 1;
-        double each = Duration.between(latest.getFirst(), now).toMillis() / (double) counted;
+        double meanIntervalMillis = Duration.between(latest.getFirst(), now).toMillis() / (double) counted;
         ExpectedWait wait = new ExpectedWait(
-                part(each * place, ratio(place, counted, -NINE_OF_TEN)),
-                part(each * place, ratio(place, counted, 0)),
-                part(each * place, ratio(place, counted, NINE_OF_TEN)));
-        return wait.likely.compareTo(MOST) > 0 ? Optional.empty() : Optional.of(wait);
+                scale(meanIntervalMillis * position, ratio(position, counted, -Z_90)),
+                scale(meanIntervalMillis * position, ratio(position, counted, 0)),
+                scale(meanIntervalMillis * position, ratio(position, counted, Z_90)));
+        return wait.likely.compareTo(MAX_ESTIMATE) > 0 ? Optional.empty() : Optional.of(wait);
     }
 
-    /// A part of a sentence.
-    public String words() {
-        return "probably about " + DurationFormat.words(likely) + ", and unlikely to be more than "
-                + DurationFormat.words(late);
+    /// Returns the estimate as a phrase for use in a sentence.
+    public String describe() {
+        return "probably about " + DurationFormat.format(likely) + ", and unlikely to be more than "
+                + DurationFormat.format(late);
     }
 
-    private static Duration part(double millis, double ratio) {
+    private static Duration scale(double millis, double ratio) {
         return Duration.ofMillis(Math.round(millis * ratio));
     }
 
-    /// The quantile of the ratio of two mean waits, of `place` and of `counted` ends: an F distribution. Both are
-    /// counted by chance, so few ends make a wide answer. Source: E. Paulson, "An approximate normalization of the
-    /// analysis of variance distribution", 1942.
-    private static double ratio(int place, int counted, double normal) {
-        double a = 1 / (9.0 * place);
+    /// Returns a quantile of the ratio of two mean waiting times, over `position` and `counted` session ends. The
+    /// ratio follows an F distribution. Both means are random, so few samples give a wide range. Source: E.
+    /// Paulson, "An approximate normalization of the analysis of variance distribution", 1942.
+    private static double ratio(int position, int counted, double normal) {
+        double a = 1 / (9.0 * position);
         double b = 1 / (9.0 * counted);
         double root = Math.sqrt((1 - a) * (1 - a) * b + (1 - b) * (1 - b) * a - a * b * normal * normal);
         double cubeRoot = ((1 - a) * (1 - b) + normal * root) / ((1 - b) * (1 - b) - b * normal * normal);

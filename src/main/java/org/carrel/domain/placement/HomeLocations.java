@@ -10,15 +10,16 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 
-/// Which node stores each user's home, as one node knows it.
-/// @param entries at most `MOST`
+/// Maps each user to their home node, as known to one node.
+/// @param entries at most `MAX_ENTRIES` entries
 public record HomeLocations(Map<Owner, Entry> entries) {
-    public static final int MOST = 20_000;
+    public static final int MAX_ENTRIES = 20_000;
     public static final HomeLocations EMPTY = new HomeLocations(Map.of());
 
-    /// @param version increases with every move, starting at 1. It continues when the name passes to another account
-    /// @param account whose home this is. Empty if the owner is not a person, or if an earlier version of Carrel
-    ///                reported the entry
+    /// @param version a number that starts at 1 and increases with every move. It is not reset when the user name
+    ///     passes to another account
+    /// @param account the account that owns the home. Empty if the owner is not a person, or if an earlier version
+    ///     of Carrel reported the entry
     public record Entry(NodeName node, long version, Optional<AccountId> account) {
         private static final Comparator<Entry> WINNER_LAST = Comparator.comparingLong(Entry::version)
                 .thenComparing(entry -> entry.node().value(), Comparator.reverseOrder())
@@ -32,7 +33,8 @@ public record HomeLocations(Map<Owner, Entry> entries) {
             this(node, version, Optional.empty());
         }
 
-        /// The entry that counts. If both sides of a partition chose a node, the first node by name wins everywhere.
+        /// Returns the entry with the higher version. If both sides of a partition chose a node, the node whose
+        /// name sorts first wins.
         public Entry merge(Entry other) {
             return WINNER_LAST.compare(this, other) >= 0 ? this : other;
         }

@@ -10,28 +10,30 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.FencingToken;
 import org.carrel.domain.session.SessionKey;
 
-/// Lets the begins of one key happen one after the other: a double click finds what the first click began. Every node
-/// keeps the locks for its share of the keys (`KnownNodes.lockServer`), whatever it can run.
+/// Serializes the start requests for each session key, so that the second request of a double click finds the session
+/// that the first started. Every node is the lock server for a share of the keys (`KnownNodes.lockServer`), regardless
+/// of which apps it can run.
 ///
-/// It promises no more than order. That no key is begun twice rests on the nodes that are asked (`FencingTokens`);
-/// without the lock server two clicks would only hinder each other for longer.
+/// The lock only orders requests. The queried nodes guarantee that a key is not started twice (`FencingTokens`).
+/// Without the lock server, competing requests would only delay each other for longer.
 ///
-/// Immutable, kept in memory only: a lock server that restarts has a new epoch and has forgotten.
+/// The state is immutable and is kept only in memory. A restarted lock server has a new epoch and no locks.
 public final class KeyLock {
-    /// A token ends by itself.
-    public static final Duration TOKEN_LIFE = Duration.ofSeconds(3);
-    /// How long it is known what came of a token: longer than news of a session needs to be in every view.
-    static final Duration REMEMBERED = Duration.ofSeconds(60);
-    /// When to ask again while another request holds the lock.
-    static final Duration AGAIN = Duration.ofMillis(100);
-    /// Keys kept at once, about 2 MiB.
-    static final int KEYS_MOST = 4096;
+    /// The time after which a token expires.
+    public static final Duration TOKEN_TTL = Duration.ofSeconds(3);
+    /// How long the outcome of a token is remembered. This is longer than a new session takes to appear in every
+    /// node's view.
+    static final Duration OUTCOME_RETENTION = Duration.ofSeconds(60);
+    /// The retry interval while another request holds the lock.
+    static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
+    /// The maximum number of keys, which together use about 2 MiB.
+    static final int MAX_KEYS = 4096;
 
-    /// @param after     of the call that got the token
-    /// @param running   a token that has not been ended; it may have run out
-    /// @param until     when the token runs out, or when its outcome is forgotten
+    /// @param after the requester's previous token number, from the call that acquired this token
+    /// @param running whether the token has not been released. It may still have expired
+    /// @param until when the token expires or, after its release, when its outcome is discarded
     private record Entry(
-            String asker,
+            String requester,
             long after,
             FencingToken token,
             boolean running,
@@ -42,14 +44,14 @@ public final class KeyLock {
             return running && now.isBefore(until);
         }
 
-        /// Whether this is a copy, late on its way, of the call that got a token which is ended. Who asks for
-        /// another one knows the number of the last.
-        boolean isEnded(KeyLockCall.Take take) {
-            return !running && asker.equals(take.asker()) && after == take.after();
+        /// Returns whether the call is a delayed duplicate of the call whose token was already released. A new
+        /// call would carry the number of the released token.
+        boolean isLateDuplicate(KeyLockCall.Acquire take) {
+            return !running && requester.equals(take.requester()) && after == take.after();
         }
 
-        boolean mayGo(Instant now) {
-            return !running && !now.isBefore(until) || running && !now.isBefore(until.plus(REMEMBERED));
+        boolean canBeEvicted(Instant now) {
+            return !running && !now.isBefore(until) || running && !now.isBefore(until.plus(OUTCOME_RETENTION));
         }
     }
 
@@ -57,73 +59,78 @@ public final class KeyLock {
 
     private final NodeName node;
     private final long epoch;
-    private final long last;
+    private final long lastTokenNumber;
     private final Map<SessionKey, Entry> entries;
 
-    private KeyLock(NodeName node, long epoch, long last, Map<SessionKey, Entry> entries) {
+    private KeyLock(NodeName node, long epoch, long lastTokenNumber, Map<SessionKey, Entry> entries) {
         this.node = node;
         this.epoch = epoch;
-        this.last = last;
+        this.lastTokenNumber = lastTokenNumber;
         this.entries = Collections.unmodifiableMap(entries);
     }
 
-    /// @param epoch of the node: rises at each of its starts
+    /// @param epoch the node's epoch, which increases each time the node starts
     public static KeyLock of(NodeName node, long epoch) {
         return new KeyLock(node, epoch, 0, new LinkedHashMap<>());
     }
 
-    /// @param now by a steady clock
+    /// @param now the current time from a monotonic clock
     public Step on(KeyLockCall call, Instant now) {
         return switch (call) {
-            case KeyLockCall.Take take -> take(take, now);
-            case KeyLockCall.End end -> end(end, now);
+            case KeyLockCall.Acquire take -> acquire(take, now);
+            case KeyLockCall.Release end -> release(end, now);
         };
     }
 
-    /// @return keys it keeps
+    /// Returns the number of stored keys.
     public int size() {
         return entries.size();
     }
 
-    private Step take(KeyLockCall.Take take, Instant now) {
+    private Step acquire(KeyLockCall.Acquire take, Instant now) {
         Entry entry = entries.get(take.key());
         if (entry != null && entry.isHeld(now)) {
             Duration left = Duration.between(now, entry.until());
-            if (!entry.asker().equals(take.asker()))
-                return new Step(this, new KeyLockAnswer.Others(left.compareTo(AGAIN) < 0 ? left : AGAIN));
-            if (entry.token().number() > take.after()) return new Step(this, yours(entry, left));
+            if (!entry.requester().equals(take.requester()))
+                return new Step(
+                        this,
+                        new KeyLockAnswer.HeldByOther(left.compareTo(RETRY_INTERVAL) < 0 ? left : RETRY_INTERVAL));
+            if (entry.token().number() > take.after()) return new Step(this, acquired(entry, left));
         }
-        // nobody waits for this one: given out, it would keep others waiting until it ran out
-        if (entry != null && entry.isEnded(take)) return new Step(this, new KeyLockAnswer.Noted());
-        return give(take, Optional.ofNullable(entry), now);
+        // No requester is waiting for this duplicate call. Issuing a token would block other requesters until the token
+        // expired.
+        if (entry != null && entry.isLateDuplicate(take)) return new Step(this, new KeyLockAnswer.Acknowledged());
+        return issueToken(take, Optional.ofNullable(entry), now);
     }
 
-    private Step give(KeyLockCall.Take take, Optional<Entry> before, Instant now) {
+    private Step issueToken(KeyLockCall.Acquire take, Optional<Entry> before, Instant now) {
         Map<SessionKey, Entry> next = new LinkedHashMap<>(entries);
-        next.values().removeIf(old -> old.mayGo(now));
-        Optional<Entry> known = before.filter(entry -> !entry.mayGo(now));
+        next.values().removeIf(old -> old.canBeEvicted(now));
+        Optional<Entry> known = before.filter(entry -> !entry.canBeEvicted(now));
         next.remove(take.key());
-        if (next.size() >= KEYS_MOST && !makeRoom(next)) return new Step(this, new KeyLockAnswer.Crowded(AGAIN));
-        long number = Math.max(last, take.after()) + 1;
+        if (next.size() >= MAX_KEYS && !evictOldest(next))
+            return new Step(this, new KeyLockAnswer.Overloaded(RETRY_INTERVAL));
+        long number = Math.max(lastTokenNumber, take.after()) + 1;
         Entry given = new Entry(
-                take.asker(),
+                take.requester(),
                 take.after(),
                 new FencingToken(number, node, epoch),
                 true,
-                now.plus(TOKEN_LIFE),
+                now.plus(TOKEN_TTL),
                 known.flatMap(Entry::holder),
-                known.filter(entry -> leavesDoubt(entry, take.asker())).isPresent());
+                known.filter(entry -> isOutcomeUnknown(entry, take.requester())).isPresent());
         next.put(take.key(), given);
-        return new Step(new KeyLock(node, epoch, number, next), yours(given, TOKEN_LIFE));
+        return new Step(new KeyLock(node, epoch, number, next), acquired(given, TOKEN_TTL));
     }
 
-    /// What an asker's own earlier token came to, it knows itself.
-    private static boolean leavesDoubt(Entry before, String asker) {
-        return before.unsettled() || before.running() && !before.asker().equals(asker);
+    /// Returns whether the outcome of an earlier token is unknown. A requester always knows the outcome of its own
+    /// token.
+    private static boolean isOutcomeUnknown(Entry before, String requester) {
+        return before.unsettled() || before.running() && !before.requester().equals(requester);
     }
 
-    /// The outcome that was known longest goes.
-    private static boolean makeRoom(Map<SessionKey, Entry> entries) {
+    /// Evicts the oldest released entry. Returns false if there is none.
+    private static boolean evictOldest(Map<SessionKey, Entry> entries) {
         Optional<SessionKey> oldest = entries.entrySet().stream()
                 .filter(entry -> !entry.getValue().running())
                 .map(Map.Entry::getKey)
@@ -132,25 +139,25 @@ public final class KeyLock {
         return oldest.isPresent();
     }
 
-    private Step end(KeyLockCall.End end, Instant now) {
+    private Step release(KeyLockCall.Release end, Instant now) {
         Entry entry = entries.get(end.key());
         if (entry == null || !entry.running() || !entry.token().equals(end.token()))
-            return new Step(this, new KeyLockAnswer.Noted());
+            return new Step(this, new KeyLockAnswer.Acknowledged());
         Entry ended = new Entry(
-                entry.asker(),
+                entry.requester(),
                 entry.after(),
                 entry.token(),
                 false,
-                now.plus(REMEMBERED),
+                now.plus(OUTCOME_RETENTION),
                 end.at().or(entry::holder),
                 end.at().isEmpty() && entry.unsettled());
         Map<SessionKey, Entry> next = new LinkedHashMap<>(entries);
         next.remove(end.key());
         next.put(end.key(), ended);
-        return new Step(new KeyLock(node, epoch, last, next), new KeyLockAnswer.Noted());
+        return new Step(new KeyLock(node, epoch, lastTokenNumber, next), new KeyLockAnswer.Acknowledged());
     }
 
-    private static KeyLockAnswer.Yours yours(Entry entry, Duration left) {
-        return new KeyLockAnswer.Yours(entry.token(), left, entry.holder(), entry.unsettled());
+    private static KeyLockAnswer.Acquired acquired(Entry entry, Duration left) {
+        return new KeyLockAnswer.Acquired(entry.token(), left, entry.holder(), entry.unsettled());
     }
 }

@@ -5,19 +5,21 @@ import java.util.Optional;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.FencingToken;
 
-/// What a lock server says.
+/// A lock server's response to a `KeyLockCall`.
 public sealed interface KeyLockAnswer {
-    /// @param left      of the token's life
-    /// @param holder    where the last token of this key put its session; a hint
-    /// @param unsettled an earlier token ran out without a word: its asker may have begun a session anywhere
-    record Yours(FencingToken token, Duration left, Optional<NodeName> holder, boolean unsettled)
+    /// The requester now holds the lock.
+    /// @param remaining the time until the token expires
+    /// @param holder a hint about the node on which the previous token for this key placed its session
+    /// @param unsettled whether an earlier token expired without being released, in which case its requester may
+    ///     have started a session on any node
+    record Acquired(FencingToken token, Duration remaining, Optional<NodeName> holder, boolean unsettled)
             implements KeyLockAnswer {}
 
     /// Another request holds the lock. Its outcome will be known soon.
-    record Others(Duration again) implements KeyLockAnswer {}
+    record HeldByOther(Duration retryAfter) implements KeyLockAnswer {}
 
-    /// More keys are being begun than can be kept apart.
-    record Crowded(Duration again) implements KeyLockAnswer {}
+    /// The lock server has reached its limit on concurrently locked keys.
+    record Overloaded(Duration retryAfter) implements KeyLockAnswer {}
 
-    record Noted() implements KeyLockAnswer {}
+    record Acknowledged() implements KeyLockAnswer {}
 }

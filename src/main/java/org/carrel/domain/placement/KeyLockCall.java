@@ -5,14 +5,16 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.FencingToken;
 import org.carrel.domain.session.SessionKey;
 
-/// What a lock server is asked.
+/// A request to a lock server.
 public sealed interface KeyLockCall {
     SessionKey key();
 
-    /// @param asker names who asks, one placement of one gateway; asking again gives the same token
-    /// @param after the number of the asker's last token, 0 at first: the new one is to be above it
-    record Take(SessionKey key, String asker, long after) implements KeyLockCall {}
+    /// Acquires the lock for a key. Repeating the call returns the same token.
+    /// @param requester the ID of one placement on one gateway
+    /// @param after the number of the requester's previous token, initially 0. The new token has a higher number
+    record Acquire(SessionKey key, String requester, long after) implements KeyLockCall {}
 
-    /// @param at where the key's session is now; empty: nothing came of this token
-    record End(SessionKey key, FencingToken token, Optional<NodeName> at) implements KeyLockCall {}
+    /// Releases the lock for a key.
+    /// @param at the node that now runs the key's session, or empty if the token did not lead to a session
+    record Release(SessionKey key, FencingToken token, Optional<NodeName> at) implements KeyLockCall {}
 }

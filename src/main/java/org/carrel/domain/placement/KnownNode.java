@@ -9,13 +9,15 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.NodeLoad;
 import org.carrel.domain.session.SessionKey;
 
-/// One node as the asking side last heard of it. All of it is old news, and the node itself decides.
-/// @param reach     what this side thinks of the way to it
-/// @param since     when this side first saw it as a member, by this side's steady clock
-/// @param apps      it can run
-/// @param labels    for the constraints of apps
-/// @param load      a hint
-/// @param keys      of its live sessions: a hint, but one that makes it a possible holder when it is silent
+/// The last known state of a node, as seen by the node that places a session. The information may be out of date, so
+/// the target node makes the final decision.
+/// @param reach whether the node appears reachable from the local node
+/// @param since when the local node first saw the node as a member, by the local monotonic clock
+/// @param apps the apps that the node can run
+/// @param labels the labels that are matched against apps' placement constraints
+/// @param load the last reported load
+/// @param keys the last reported keys of the node's live sessions. If the node does not respond, it is assumed that
+///     these sessions may still exist
 public record KnownNode(
         NodeName name,
         Reach reach,
@@ -25,12 +27,12 @@ public record KnownNode(
         Map<String, String> labels,
         NodeLoad load,
         Optional<Set<SessionKey>> keys) {
-    /// May be wrong in either direction.
+    /// The estimated reachability of a node. A node that appears up may be down, and vice versa.
     public enum Reach {
         UP,
-        /// silent for longer than is usual
+        /// The node has not responded for longer than normal.
         SUSPECT,
-        /// given up until it is heard of again
+        /// The node is considered down until it responds again.
         UNREACHABLE
     }
 
@@ -40,12 +42,12 @@ public record KnownNode(
         keys = keys.map(Set::copyOf);
     }
 
-    /// Whether there is reason to think that it has a live session of this key.
+    /// Returns whether the node may have a live session with this key.
     public boolean mayHold(SessionKey key) {
         return keys.isEmpty() || keys.get().contains(key);
     }
 
-    /// Whether there is reason to think that it has live sessions, or may get some: not a mere gateway.
+    /// Returns whether the node may have or accept sessions. Returns false for a node that is only a gateway.
     public boolean runsSessions() {
         return load.capacity().sessions() > 0 || keys.isEmpty() || !keys.get().isEmpty();
     }

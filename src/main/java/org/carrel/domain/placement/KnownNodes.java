@@ -13,17 +13,18 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 
-/// The members as one side knows them, and who of them is asked about a key.
-/// @param members each once
+/// The cluster members as one node knows them. Selects the nodes to contact when a session is placed.
+/// @param members the members, without duplicates
 public record KnownNodes(List<KnownNode> members) {
-    /// Up to so many nodes, all are asked whether they hold a key.
-    public static final int ASK_ALL_MOST = 50;
+    /// The largest cluster in which every node is queried for an existing session.
+    public static final int MAX_NODES_TO_QUERY_ALL = 50;
 
-    /// A member serves as the lock server only when it has been known for so long: until then others may not know it.
-    public static final Duration REGISTRAR_AGE = Duration.ofSeconds(5);
+    /// How long a member must have been known before it can be a lock server. Until then, other nodes may not know
+    /// the member.
+    public static final Duration MIN_LOCK_SERVER_AGE = Duration.ofSeconds(5);
 
-    /// Candidates that are asked at once.
-    public static final int PROBED = 3;
+    /// The number of candidates that are queried at once.
+    public static final int QUERY_BATCH_SIZE = 3;
 
     public KnownNodes {
         members = members.stream()
@@ -43,71 +44,75 @@ public record KnownNodes(List<KnownNode> members) {
         return member(name).filter(KnownNode::isUp).isPresent();
     }
 
-    /// The node that serialises the begins of a key. Over all members, eligible or not, so that no drain, no new app
-    /// and no full node moves it; one that is out of reach is passed over.
-    /// @param now by the clock of `KnownNode.since`
-    /// @return empty when nobody can be reached
+    /// Returns the node that serializes the start requests for a key. All reachable members are considered,
+    /// eligible or not, so that draining, app changes and load do not move the lock.
+    /// @param now the current time, from the same clock as `KnownNode.since`
+    /// @return the lock server, or empty if no member is reachable
     public Optional<NodeName> lockServer(SessionKey key, Instant now) {
-        Instant latest = now.minus(REGISTRAR_AGE);
-        List<RendezvousHash.Entrant> reached = new ArrayList<>();
-        List<RendezvousHash.Entrant> settled = new ArrayList<>();
+        Instant latest = now.minus(MIN_LOCK_SERVER_AGE);
+        List<RendezvousHash.WeightedNode> reached = new ArrayList<>();
+        List<RendezvousHash.WeightedNode> settled = new ArrayList<>();
         for (KnownNode member : members) {
             if (!member.isUp()) continue;
-            reached.add(new RendezvousHash.Entrant(member.name(), 1));
+            reached.add(new RendezvousHash.WeightedNode(member.name(), 1));
             if (!member.since().isAfter(latest)) settled.add(reached.getLast());
         }
         List<NodeName> order = RendezvousHash.order(subject("registrar", key), settled.isEmpty() ? reached : settled);
         return order.isEmpty() ? Optional.empty() : Optional.of(order.getFirst());
     }
 
-    /// All that are eligible for the request, in the order of its key. Every side with the same members has the same.
+    /// Returns the eligible nodes in rendezvous order of the session key. All nodes that know the same members
+    /// compute the same order.
     public List<NodeName> candidates(PlacementRequest placementRequest) {
-        List<RendezvousHash.Entrant> eligible = new ArrayList<>();
+        List<RendezvousHash.WeightedNode> eligible = new ArrayList<>();
         for (KnownNode member : members)
             if (Eligibility.of(member, placementRequest).isEmpty()) eligible.add(entrant(member, placementRequest));
         return RendezvousHash.order(subject("candidate", placementRequest.key()), eligible);
     }
 
-    /// Where a user without a home gets one: who has no files yet need not wait for a machine that is full. Among those
-    /// with room by the user alone, so that two first begins agree. An app's storage ignores load and demand,
-    /// which differ between the users who open the app together.
+    /// Selects the home node for a user who has none yet. Nodes with free capacity are preferred, because a user
+    /// without files need not wait for a full node. The hash key is only the user, so that two concurrent first
+    /// starts agree. For an app's storage, load and demand are ignored, because they differ between users who open
+    /// the app at the same time.
     public Optional<NodeName> newHome(PlacementRequest placementRequest) {
         PlacementRequest anywhere = placementRequest.with(new HomeLocation.Shared());
-        List<KnownNode> able = members.stream()
+        List<KnownNode> eligible = members.stream()
                 .filter(member -> Eligibility.of(member, anywhere).isEmpty())
                 .toList();
         Owner owner = placementRequest.homeOwner();
-        List<KnownNode> roomy = able.stream()
+        List<KnownNode> withCapacity = eligible.stream()
                 .filter(member -> owner.is(Owner.Role.STORAGE) || member.load().fits(placementRequest.demand()))
                 .toList();
         return RendezvousHash.order(
                         List.of("home", owner.value()),
-                        (roomy.isEmpty() ? able : roomy)
+                        (withCapacity.isEmpty() ? eligible : withCapacity)
                                 .stream()
                                         .map(member -> owner.is(Owner.Role.STORAGE)
-                                                ? new RendezvousHash.Entrant(member.name(), 1)
+                                                ? new RendezvousHash.WeightedNode(member.name(), 1)
                                                 : entrant(member, anywhere))
                                         .toList())
                 .stream()
                 .findFirst();
     }
 
-    /// Whom to ask whether they hold the key: everybody who runs sessions, or in a large cluster the first candidates
-    /// and whoever is said to hold it. A gateway that is gone keeps nobody waiting.
+    /// Returns the nodes to query for an existing session. These are all nodes that run sessions or, in a large
+    /// cluster, the first candidates and the nodes that reported the key. Gateway-only nodes are omitted, so a
+    /// failed gateway delays no request.
     public List<NodeName> possibleHolders(PlacementRequest placementRequest) {
         List<NodeName> running = members.stream()
                 .filter(KnownNode::runsSessions)
                 .map(KnownNode::name)
                 .toList();
-        if (running.size() <= ASK_ALL_MOST) return running;
+        if (running.size() <= MAX_NODES_TO_QUERY_ALL) return running;
         return Stream.concat(
-                        candidates(placementRequest).stream().limit(PROBED),
+                        candidates(placementRequest).stream().limit(QUERY_BATCH_SIZE),
                         hintedHolders(placementRequest.key()).stream())
                 .distinct()
                 .toList();
     }
 
-    /// Nodes that were last heard of with a live session of this key, or never.
+    /// Returns the nodes that last reported a live session with this key, or that have never reported their
+    /// sessions.
     public List<NodeName> hintedHolders(SessionKey key) {
         return members.stream()
                 .filter(member -> member.mayHold(key))
@@ -115,8 +120,8 @@ public record KnownNodes(List<KnownNode> members) {
                 .toList();
     }
 
-    private static RendezvousHash.Entrant entrant(KnownNode member, PlacementRequest placementRequest) {
-        return new RendezvousHash.Entrant(member.name(), member.load().weightFor(placementRequest.demand()));
+    private static RendezvousHash.WeightedNode entrant(KnownNode member, PlacementRequest placementRequest) {
+        return new RendezvousHash.WeightedNode(member.name(), member.load().weightFor(placementRequest.demand()));
     }
 
     private static List<String> subject(String what, SessionKey key) {

@@ -11,40 +11,40 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.AccountId;
 
-/// What the asking side of a placement says to other nodes, and to its own. Every one may be sent again: the second
-/// one changes nothing.
+/// A request that a placement sends to a node, which may be the local node. All calls are idempotent and may be resent.
 public sealed interface PlacementCall {
-    /// For the lock server in a node; answered by a `KeyLockAnswer`.
+    /// A call to the node's lock server. The response is a `KeyLockAnswer`.
     record ForKeyLock(KeyLockCall call) implements PlacementCall {}
 
-    /// For the quota server in a node; answered by a `QuotaAnswer`.
+    /// A call to the node's quota server. The response is a `QuotaAnswer`.
     record ForQuota(QuotaCall call) implements PlacementCall {}
 
-    /// For the agent of a node, as it is; answered by `SettingsReport`.
-    /// @param selection what the app must offer there
-    record Look(NodeEvent.Ask ask, Selection selection) implements PlacementCall {}
+    /// A query that is passed unchanged to the node's agent. The response is a `NodeAnswer.Report`.
+    /// @param selection the options that the app must offer on that node
+    record Query(NodeEvent.Query query, Selection selection) implements PlacementCall {}
 
-    /// For the agent of a node, which adds the app as it has it, and a fresh id.
-    /// @param epoch the node's, as it said in its report
-    /// @param selection what the session is to begin with
-    record Reserve(SessionKey key, String once, FencingToken token, long epoch, Duration waited, Selection selection)
+    /// A reservation for the node's agent, which adds its own definition of the app and a new session ID.
+    /// @param epoch the epoch from the node's report
+    /// @param selection the options with which the session starts
+    record Reserve(
+            SessionKey key, String requestId, FencingToken token, long epoch, Duration waited, Selection selection)
             implements PlacementCall {
-        public NodeEvent.Reserve event(App app, SessionId fresh, Optional<String> warm) {
-            return event(app, fresh, warm, Optional.empty(), Optional.empty());
+        public NodeEvent.Reserve event(App app, SessionId newId, Optional<String> warm) {
+            return event(app, newId, warm, Optional.empty(), Optional.empty());
         }
 
-        /// @param shared as in `NodeEvent.Begin`
+        /// @param shared the ID to use if a new shared session is created; see `NodeEvent.Start`
         public NodeEvent.Reserve event(
                 App app,
-                SessionId fresh,
+                SessionId newId,
                 Optional<String> warm,
                 Optional<SessionId> shared,
                 Optional<AccountId> account) {
             return new NodeEvent.Reserve(
-                    new NodeEvent.Begin(key, app, fresh, once, warm, shared, account), token, epoch, waited);
+                    new NodeEvent.Start(key, app, newId, requestId, warm, shared, account), token, epoch, waited);
         }
     }
 
-    /// For the agent of a node, as it is; answered by `Withdrawn`.
+    /// A withdrawal that is passed unchanged to the node's agent. The response is `Withdrawn`.
     record Withdraw(NodeEvent.Withdraw withdraw) implements PlacementCall {}
 }

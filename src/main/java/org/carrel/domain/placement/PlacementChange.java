@@ -15,64 +15,65 @@ import org.carrel.domain.node.FencingToken;
 import org.carrel.domain.node.NodeAnswer;
 import org.carrel.domain.node.NodeAnswer.Report;
 import org.carrel.domain.node.NodeEvent;
-import org.carrel.domain.placement.PlacementState.Given;
-import org.carrel.domain.placement.PlacementState.Notes;
+import org.carrel.domain.placement.PlacementState.HeldLock;
 import org.carrel.domain.placement.PlacementState.Phase;
-import org.carrel.domain.placement.PlacementState.Phase.Asking;
-import org.carrel.domain.placement.PlacementState.Phase.Leaving;
+import org.carrel.domain.placement.PlacementState.Phase.Finishing;
 import org.carrel.domain.placement.PlacementState.Phase.Locking;
 import org.carrel.domain.placement.PlacementState.Phase.Pausing;
+import org.carrel.domain.placement.PlacementState.Phase.Querying;
 import org.carrel.domain.placement.PlacementState.Phase.Reserving;
+import org.carrel.domain.placement.PlacementState.Progress;
 import org.carrel.domain.placement.PlacementState.Send;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 
-/// One step of a placement: a working copy of its state, thrown away when the step is taken.
+/// A mutable working copy of a `PlacementState`, which applies one event and is then discarded.
 final class PlacementChange {
     private final PlacementState.Request request;
-    private final PlacementRequest wanted;
+    private final PlacementRequest placementRequest;
     private final Instant now;
     private final List<Send> sends = new ArrayList<>();
-    private final List<NodeName> unsure;
+    private final List<NodeName> unconfirmed;
     private final List<NodeName> touched;
     private KnownNodes knownNodes;
     private Phase phase;
     private PlacementStage stage;
     private long lastToken;
     private int attempts;
-    private int silences;
-    private Optional<Instant> inLine;
-    private boolean elsewhere;
+    private int timeouts;
+    private Optional<Instant> queuedSince;
+    private boolean ignoreUnresponsive;
     private Instant renewed;
 
     PlacementChange(PlacementState before, Instant now) {
         this.request = before.request;
-        this.wanted = before.request.wanted();
+        this.placementRequest = before.request.placementRequest();
         this.now = now;
         this.knownNodes = before.knownNodes;
         this.phase = before.phase;
         this.stage = before.stage;
-        this.lastToken = before.notes.lastToken();
-        this.attempts = before.notes.attempts();
-        this.silences = before.notes.silences();
-        this.inLine = before.notes.inLine();
-        this.elsewhere = before.notes.elsewhere();
-        this.unsure = new ArrayList<>(before.notes.unsure());
-        this.touched = new ArrayList<>(before.notes.touched());
-        this.renewed = before.notes.renewed();
+        this.lastToken = before.progress.lastToken();
+        this.attempts = before.progress.attempts();
+        this.timeouts = before.progress.timeouts();
+        this.queuedSince = before.progress.queuedSince();
+        this.ignoreUnresponsive = before.progress.ignoreUnresponsive();
+        this.unconfirmed = new ArrayList<>(before.progress.unconfirmed());
+        this.touched = new ArrayList<>(before.progress.touched());
+        this.renewed = before.progress.renewed();
     }
 
     PlacementState.Step step() {
-        Notes notes = new Notes(lastToken, attempts, silences, inLine, elsewhere, unsure, touched, renewed);
+        Progress notes = new Progress(
+                lastToken, attempts, timeouts, queuedSince, ignoreUnresponsive, unconfirmed, touched, renewed);
         return new PlacementState.Step(new PlacementState(request, knownNodes, phase, stage, notes), sends);
     }
 
     void apply(PlacementEvent event) {
         switch (event) {
-            case PlacementEvent.Heard(var from, var call, var reply) -> heard(from, call, reply);
-            case PlacementEvent.Members(var newer) -> members(newer);
-            case PlacementEvent.Elsewhere() -> {
-                elsewhere = true;
+            case PlacementEvent.ReplyReceived(var from, var call, var reply) -> onReply(from, call, reply);
+            case PlacementEvent.MembersChanged(var newer) -> updateMembers(newer);
+            case PlacementEvent.StartElsewhere() -> {
+                ignoreUnresponsive = true;
                 if (phase instanceof Pausing) phase = new Pausing(now);
             }
             case PlacementEvent.Renew() -> renewed = now;
@@ -80,402 +81,426 @@ final class PlacementChange {
             case PlacementEvent.Cancel() -> giveUp("the user canceled the start", NodeEvent.Extent.ALL);
             case PlacementEvent.Tick() -> {}
         }
-        if (isPast(renewed.plus(PlacementState.TICKET_LIFE)))
+        if (isPast(renewed.plus(PlacementState.RENEWAL_TIMEOUT)))
             giveUp("the client stopped waiting for the session", NodeEvent.Extent.LINE);
-        passTime();
+        runTimers();
     }
 
-    // ---- answers
+    // ---- Responses
 
-    private void heard(NodeName from, PlacementCall call, PlacementReply reply) {
-        if (phase instanceof Leaving leaving) {
-            List<Send> unheard = leaving.unheard().stream()
+    private void onReply(NodeName from, PlacementCall call, PlacementReply reply) {
+        if (phase instanceof Finishing finishing) {
+            List<Send> pending = finishing.pending().stream()
                     .filter(send -> !send.equals(new Send(from, call)))
                     .toList();
-            phase = new Leaving(leaving.outcome(), leaving.until(), leaving.send(), unheard);
-            if (reply instanceof PlacementReply.OfKeyLock(var late)) giveBack(from, late);
+            phase = new Finishing(finishing.outcome(), finishing.until(), finishing.nextSendAt(), pending);
+            if (reply instanceof PlacementReply.OfKeyLock(var late)) releaseLateToken(from, late);
             return;
         }
         switch (reply) {
-            case PlacementReply.OfKeyLock(var answer) -> turnHeard(from, call, answer);
+            case PlacementReply.OfKeyLock(var answer) -> onLockReply(from, call, answer);
             case PlacementReply.OfQuota notAsked -> {}
-            case PlacementReply.OfAgent(var answer) -> agentHeard(from, call, answer);
+            case PlacementReply.OfAgent(var answer) -> onAgentReply(from, call, answer);
         }
     }
 
-    private void turnHeard(NodeName from, PlacementCall call, KeyLockAnswer answer) {
-        if (!(phase instanceof Locking taking) || !call.equals(take())) {
-            giveBack(from, answer);
+    private void onLockReply(NodeName from, PlacementCall call, KeyLockAnswer answer) {
+        if (!(phase instanceof Locking locking) || !call.equals(acquireCall())) {
+            releaseLateToken(from, answer);
             return;
         }
         switch (answer) {
-            case KeyLockAnswer.Yours(var token, var left, var holder, var unsettled) -> {
+            case KeyLockAnswer.Acquired(var token, var left, var holder, var unsettled) -> {
                 lastToken = token.number();
-                ask(new Given(token, from, holder, unsettled), taking.began());
+                queryNodes(new HeldLock(token, from, holder, unsettled), locking.startedAt());
             }
-            case KeyLockAnswer.Others(var again) -> phase = new Locking(taking.lockServer(), now, now.plus(again));
-            case KeyLockAnswer.Crowded(var again) -> phase = new Locking(taking.lockServer(), now, now.plus(again));
-            case KeyLockAnswer.Noted() -> {}
+            case KeyLockAnswer.HeldByOther(var again) ->
+                phase = new Locking(locking.lockServer(), now, now.plus(again));
+            case KeyLockAnswer.Overloaded(var again) -> phase = new Locking(locking.lockServer(), now, now.plus(again));
+            case KeyLockAnswer.Acknowledged() -> {}
         }
     }
 
-    /// A token that comes too late keeps nobody else waiting.
-    private void giveBack(NodeName from, KeyLockAnswer answer) {
-        if (!(answer instanceof KeyLockAnswer.Yours yours)) return;
-        lastToken = Math.max(lastToken, yours.token().number()); // else the next is taken for a copy of this one's call
-        if (given().map(Given::token).equals(Optional.of(yours.token()))) return;
-        endToken(new Given(yours.token(), from, yours.holder(), yours.unsettled()));
+    /// Releases a token that arrived too late, so that it does not block other requests.
+    private void releaseLateToken(NodeName from, KeyLockAnswer answer) {
+        if (!(answer instanceof KeyLockAnswer.Acquired yours)) return;
+        // Otherwise the lock server would treat the next call as a duplicate.
+        lastToken = Math.max(lastToken, yours.token().number());
+        if (heldLock().map(HeldLock::token).equals(Optional.of(yours.token()))) return;
+        releaseToken(new HeldLock(yours.token(), from, yours.holder(), yours.unsettled()));
     }
 
-    private void agentHeard(NodeName from, PlacementCall call, NodeAnswer answer) {
+    private void onAgentReply(NodeName from, PlacementCall call, NodeAnswer answer) {
         switch (phase) {
-            case Asking asking -> {
-                if (call instanceof PlacementCall.Look(var ask, var selection)
-                        && ask.token().equals(asking.given().token())) reported(asking, from, answer);
+            case Querying querying -> {
+                if (call instanceof PlacementCall.Query(var ask, var selection)
+                        && ask.token().equals(querying.heldLock().token())) onReport(querying, from, answer);
             }
             case Reserving reserving -> {
-                if (call.equals(reserving.call()) && from.equals(reserving.at())) reserved(reserving, answer);
+                if (call.equals(reserving.call()) && from.equals(reserving.at())) onReservationReply(reserving, answer);
             }
             case Pausing pausing -> {
-                // too late for its token, and the place is this user's all the same
-                if (unsure.contains(from) && answer instanceof NodeAnswer.Granted(var session))
+                // The response arrived after the attempt was abandoned, but the session was still granted to this user.
+                if (unconfirmed.contains(from) && answer instanceof NodeAnswer.Granted(var session))
                     placed(from, session, true);
             }
-            case Locking taking -> {}
-            case Leaving leaving -> {}
+            case Locking locking -> {}
+            case Finishing finishing -> {}
         }
     }
 
-    private void reported(Asking asking, NodeName from, NodeAnswer answer) {
-        if (!(answer instanceof Report report) || !asking.asked().contains(from)) return;
-        Map<NodeName, Report> reports = new LinkedHashMap<>(asking.reports());
+    private void onReport(Querying querying, NodeName from, NodeAnswer answer) {
+        if (!(answer instanceof Report report) || !querying.queried().contains(from)) return;
+        Map<NodeName, Report> reports = new LinkedHashMap<>(querying.reports());
         reports.put(from, report);
-        // whatever was to be reserved there by an earlier token can't be any more
-        unsure.remove(from);
-        phase = new Asking(asking.given(), asking.began(), asking.asking(), asking.send(), asking.asked(), reports);
+        // The node has seen the current token, so a reservation with an earlier token can no longer succeed.
+        unconfirmed.remove(from);
+        phase = new Querying(
+                querying.heldLock(),
+                querying.startedAt(),
+                querying.queriedAt(),
+                querying.nextSendAt(),
+                querying.queried(),
+                reports);
     }
 
-    private void reserved(Reserving reserving, NodeAnswer answer) {
+    private void onReservationReply(Reserving reserving, NodeAnswer answer) {
         NodeName at = reserving.at();
         switch (answer) {
             case NodeAnswer.Granted(var session) -> placed(at, session, true);
             case NodeAnswer.Existing(var session) -> placed(at, session, false);
             case NodeAnswer.Withdrawn() -> giveUp("this request was already canceled", NodeEvent.Extent.LINE);
-            case NodeAnswer.Superseded(var by) -> superseded(at, by, reserving.given());
-            case NodeAnswer.Restarted(var epoch) -> again(at, reserving.given());
-            case NodeAnswer.Full full -> nextAfter(reserving);
-            case NodeAnswer.Draining() -> nextAfter(reserving);
-            case NodeAnswer.Impossible(var why) -> nextAfter(reserving);
+            case NodeAnswer.Superseded(var by) -> superseded(at, by, reserving.heldLock());
+            case NodeAnswer.Restarted(var epoch) -> retry(at, reserving.heldLock());
+            case NodeAnswer.Full full -> reserveAtNextNode(reserving);
+            case NodeAnswer.Draining() -> reserveAtNextNode(reserving);
+            case NodeAnswer.Impossible(var reason) -> reserveAtNextNode(reserving);
             case NodeAnswer.Report report -> {}
-            case NodeAnswer.Now now -> {}
+            case NodeAnswer.Current now -> {}
             case NodeAnswer.Nothing nothing -> {}
         }
     }
 
-    private void superseded(NodeName at, FencingToken by, Given given) {
+    private void superseded(NodeName at, FencingToken by, HeldLock heldLock) {
         lastToken = Math.max(lastToken, by.number());
-        again(at, given);
+        retry(at, heldLock);
     }
 
-    private void again(NodeName at, Given given) {
-        unsure.remove(at);
-        endToken(given);
+    private void retry(NodeName at, HeldLock heldLock) {
+        unconfirmed.remove(at);
+        releaseToken(heldLock);
         pause(jitter());
     }
 
-    // ---- one attempt
+    // ---- A single attempt
 
     private void lock() {
         attempts++;
-        phase = new Locking(knownNodes.lockServer(wanted.key(), now), now, now);
+        phase = new Locking(knownNodes.lockServer(placementRequest.key(), now), now, now);
     }
 
-    private void ask(Given given, Instant began) {
-        Set<NodeName> asked = new LinkedHashSet<>(knownNodes.possibleHolders(wanted));
-        given.holder().filter(this::isMember).ifPresent(asked::add);
-        unsure.stream().filter(this::isMember).forEach(asked::add);
-        phase = new Asking(given, began, now, now, asked, Map.of());
+    private void queryNodes(HeldLock heldLock, Instant startedAt) {
+        Set<NodeName> asked = new LinkedHashSet<>(knownNodes.possibleHolders(placementRequest));
+        heldLock.holder().filter(this::isMember).ifPresent(asked::add);
+        unconfirmed.stream().filter(this::isMember).forEach(asked::add);
+        phase = new Querying(heldLock, startedAt, now, now, asked, Map.of());
     }
 
-    /// All have answered, or those who have not were waited for.
-    private void decide(Asking asking) {
-        Optional<FencingToken> later = asking.reports().values().stream()
-                .flatMap(report -> report.later().stream())
+    /// Decides the next step after all queried nodes have responded or timed out.
+    private void decide(Querying querying) {
+        Optional<FencingToken> later = querying.reports().values().stream()
+                .flatMap(report -> report.laterToken().stream())
                 .max(Comparator.naturalOrder());
-        List<NodeName> silent = CapacitySurvey.silentHolders(asking, knownNodes, wanted, unsure);
-        Optional<CapacitySurvey.Held> holder = CapacitySurvey.holder(asking.reports());
+        List<NodeName> unresponsive =
+                CapacitySurvey.unresponsiveHolders(querying, knownNodes, placementRequest, unconfirmed);
+        Optional<CapacitySurvey.ExistingSession> holder = CapacitySurvey.holder(querying.reports());
         if (holder.isPresent()) {
             placed(holder.get().node(), holder.get().session(), false);
-        } else if (asking.reports().values().stream().anyMatch(Report::calledOff)) {
+        } else if (querying.reports().values().stream().anyMatch(Report::canceled)) {
             giveUp("this request was already canceled", NodeEvent.Extent.LINE);
         } else if (later.isPresent()) {
             lastToken = Math.max(lastToken, later.get().number());
-            endToken(asking.given());
+            releaseToken(querying.heldLock());
             pause(jitter());
-        } else if (!silent.isEmpty() && !elsewhere) {
-            endToken(asking.given());
-            stage = new PlacementStage.HolderSilent(silent);
-            if (silent.stream().anyMatch(knownNodes::isUp)) silences++;
-            pause(PlacementState.AGAIN);
-        } else choose(asking);
+        } else if (!unresponsive.isEmpty() && !ignoreUnresponsive) {
+            releaseToken(querying.heldLock());
+            stage = new PlacementStage.HolderUnresponsive(unresponsive);
+            if (unresponsive.stream().anyMatch(knownNodes::isUp)) timeouts++;
+            pause(PlacementState.POLL_INTERVAL);
+        } else choose(querying);
     }
 
-    private void choose(Asking asking) {
-        List<NodeName> candidates = knownNodes.candidates(wanted);
-        List<CapacitySurvey.Room> ranked = new ArrayList<>();
-        for (int from = 0; from < candidates.size(); from += KnownNodes.PROBED) {
-            List<NodeName> three = candidates.subList(from, Math.min(candidates.size(), from + KnownNodes.PROBED));
-            if (!asking.asked().containsAll(three)) {
+    private void choose(Querying querying) {
+        List<NodeName> candidates = knownNodes.candidates(placementRequest);
+        List<CapacitySurvey.AvailableNode> ranked = new ArrayList<>();
+        for (int from = 0; from < candidates.size(); from += KnownNodes.QUERY_BATCH_SIZE) {
+            List<NodeName> batch =
+                    candidates.subList(from, Math.min(candidates.size(), from + KnownNodes.QUERY_BATCH_SIZE));
+            if (!querying.queried().containsAll(batch)) {
                 if (ranked.isEmpty()) {
-                    askMore(asking, three);
+                    queryMoreNodes(querying, batch);
                     return;
                 }
                 break;
             }
-            ranked.addAll(CapacitySurvey.ranked(three, asking.reports(), wanted));
+            ranked.addAll(CapacitySurvey.ranked(batch, querying.reports(), placementRequest));
         }
-        // at once somewhere is better than later in the best place
+        // Prefer a node with a warm session, because an immediate start matters more than the best placement.
         ranked.sort(Comparator.comparing(room -> !room.warm()));
-        if (candidates.isEmpty()) nobody(asking);
-        else if (ranked.isEmpty()) full(asking, candidates);
-        else if (isPast(asking.began().plus(KeyLock.TOKEN_LIFE).minus(PlacementState.MARGIN))) {
-            endToken(asking.given());
+        if (candidates.isEmpty()) onNoCandidates(querying);
+        else if (ranked.isEmpty()) onNoCapacity(querying, candidates);
+        else if (isPast(querying.startedAt().plus(KeyLock.TOKEN_TTL).minus(PlacementState.TOKEN_EXPIRY_MARGIN))) {
+            releaseToken(querying.heldLock());
             pause(Duration.ZERO);
-        } else reserveAt(ranked, asking.given(), asking.began());
+        } else reserveAt(ranked, querying.heldLock(), querying.startedAt());
     }
 
-    private void askMore(Asking asking, List<NodeName> more) {
-        Set<NodeName> asked = new LinkedHashSet<>(asking.asked());
+    private void queryMoreNodes(Querying querying, List<NodeName> more) {
+        Set<NodeName> asked = new LinkedHashSet<>(querying.queried());
         asked.addAll(more);
-        phase = new Asking(asking.given(), asking.began(), now, now, asked, asking.reports());
+        phase = new Querying(querying.heldLock(), querying.startedAt(), now, now, asked, querying.reports());
     }
 
-    private void nobody(Asking asking) {
-        if (wanted.home() instanceof HomeLocation.Local(var home, var _)
+    private void onNoCandidates(Querying querying) {
+        if (placementRequest.home() instanceof HomeLocation.Local(var home, var _)
                 && home.isPresent()
-                && wanted.chosen().isEmpty()) {
-            endToken(asking.given());
-            String why = knownNodes
+                && placementRequest.chosen().isEmpty()) {
+            releaseToken(querying.heldLock());
+            String reason = knownNodes
                     .member(home.get())
-                    .flatMap(member -> Eligibility.of(member, wanted))
+                    .flatMap(member -> Eligibility.of(member, placementRequest))
                     .orElse("is no longer in the cluster");
-            stage = new PlacementStage.HomeAway(home.get(), why);
-            pause(PlacementState.AGAIN);
+            stage = new PlacementStage.HomeUnavailable(home.get(), reason);
+            pause(PlacementState.POLL_INTERVAL);
         } else
-            leave(
-                    new PlacementOutcome.Nowhere(Eligibility.whyNone(knownNodes, wanted)),
-                    Optional.of(asking.given()),
+            finish(
+                    new PlacementOutcome.Unplaceable(Eligibility.explainNoEligibleNode(knownNodes, placementRequest)),
+                    Optional.of(querying.heldLock()),
                     NodeEvent.Extent.LINE);
     }
 
-    private void full(Asking asking, List<NodeName> candidates) {
-        Optional<String> obstacle = CapacitySurvey.obstacle(candidates, asking.reports());
-        if (obstacle.isPresent()) {
-            leave(new PlacementOutcome.Nowhere(obstacle.get()), Optional.of(asking.given()), NodeEvent.Extent.LINE);
+    private void onNoCapacity(Querying querying, List<NodeName> candidates) {
+        Optional<String> problem = CapacitySurvey.blockingProblem(candidates, querying.reports());
+        if (problem.isPresent()) {
+            finish(
+                    new PlacementOutcome.Unplaceable(problem.get()),
+                    Optional.of(querying.heldLock()),
+                    NodeEvent.Extent.LINE);
             return;
         }
-        endToken(asking.given());
-        if (candidates.stream().noneMatch(asking.reports()::containsKey)) {
-            // nobody has said that there is no room
-            silences++;
-            pause(PlacementState.AGAIN);
+        releaseToken(querying.heldLock());
+        if (candidates.stream().noneMatch(querying.reports()::containsKey)) {
+            // No candidate responded, so it is not known that the nodes are full.
+            timeouts++;
+            pause(PlacementState.POLL_INTERVAL);
             return;
         }
-        boolean isFirst = inLine.isEmpty();
-        if (isFirst) inLine = Optional.of(now);
-        stage = new PlacementStage.InLine(CapacitySurvey.position(candidates, asking.reports()));
-        // only the second look waits in the queue
-        pause(isFirst ? Duration.ZERO : lookAgain());
+        boolean isFirst = queuedSince.isEmpty();
+        if (isFirst) queuedSince = Optional.of(now);
+        stage = new PlacementStage.Queued(CapacitySurvey.position(candidates, querying.reports()));
+        // Query again immediately, because the request joins the nodes' queues only with its second query.
+        pause(isFirst ? Duration.ZERO : pollInterval());
     }
 
-    private void reserveAt(List<CapacitySurvey.Room> ranked, Given given, Instant began) {
-        CapacitySurvey.Room best = ranked.getFirst();
-        note(touched, best.node());
-        note(unsure, best.node());
+    private void reserveAt(List<CapacitySurvey.AvailableNode> ranked, HeldLock heldLock, Instant startedAt) {
+        CapacitySurvey.AvailableNode best = ranked.getFirst();
+        addIfAbsent(touched, best.node());
+        addIfAbsent(unconfirmed, best.node());
         PlacementCall.Reserve call = new PlacementCall.Reserve(
-                wanted.key(),
-                request.once(),
-                given.token(),
+                placementRequest.key(),
+                request.requestId(),
+                heldLock.token(),
                 best.epoch(),
                 waited().orElse(Duration.ZERO),
-                wanted.selection());
-        phase = new Reserving(given, began, now, best.node(), call, ranked.subList(1, ranked.size()));
+                placementRequest.selection());
+        phase = new Reserving(heldLock, startedAt, now, best.node(), call, ranked.subList(1, ranked.size()));
     }
 
-    private void nextAfter(Reserving reserving) {
-        // it stays unsure: the same reservation, sent before or doubled on its way, may still come there and find room
+    private void reserveAtNextNode(Reserving reserving) {
+        // The node stays unconfirmed, because a delayed or duplicated reservation may still reach the node and succeed.
         if (!reserving.next().isEmpty()) {
-            reserveAt(reserving.next(), reserving.given(), reserving.began());
+            reserveAt(reserving.next(), reserving.heldLock(), reserving.startedAt());
             return;
         }
-        // they had room a moment ago: look again at once
-        endToken(reserving.given());
+        // The nodes had capacity a moment ago, so retry after only a short delay.
+        releaseToken(reserving.heldLock());
         pause(jitter());
     }
 
-    // ---- ends
+    // ---- Completion
 
     private void placed(NodeName at, Session session, boolean isNew) {
-        Optional<Given> given = given();
-        unsure.remove(at);
+        Optional<HeldLock> heldLock = heldLock();
+        unconfirmed.remove(at);
         touched.remove(at);
-        leave(new PlacementOutcome.Placed(at, session, isNew), Optional.empty(), NodeEvent.Extent.SERVED);
-        given.ifPresent(known -> remember(known.by(), endOf(known, Optional.of(at))));
+        finish(new PlacementOutcome.Placed(at, session, isNew), Optional.empty(), NodeEvent.Extent.SERVED);
+        heldLock.ifPresent(known -> addPendingCall(known.by(), releaseCall(known, Optional.of(at))));
     }
 
-    private void giveUp(String why, NodeEvent.Extent extent) {
-        if (phase instanceof Leaving) return;
+    private void giveUp(String reason, NodeEvent.Extent extent) {
+        if (phase instanceof Finishing) return;
         Phase before = phase;
-        // while a reservation may be under way, the token is better left to run out
-        leave(new PlacementOutcome.GivenUp(why), given().filter(known -> !(before instanceof Reserving)), extent);
-        // a token that is given yet is given back when it comes
-        if (before instanceof Locking taking) taking.lockServer().ifPresent(node -> remember(node, take()));
+        // If a reservation may be in progress, let the token expire instead of releasing it.
+        finish(
+                new PlacementOutcome.Abandoned(reason),
+                heldLock().filter(known -> !(before instanceof Reserving)),
+                extent);
+        // Keep the lock request pending, so that a token that is still issued is released on arrival.
+        if (before instanceof Locking locking)
+            locking.lockServer().ifPresent(node -> addPendingCall(node, acquireCall()));
     }
 
-    private void leave(PlacementOutcome outcome, Optional<Given> given, NodeEvent.Extent extent) {
-        phase = new Leaving(outcome, now.plus(PlacementState.FAREWELL), now, List.of());
-        stage = new PlacementStage.Over(outcome);
-        given.ifPresent(known -> remember(known.by(), endOf(known, Optional.empty())));
+    private void finish(PlacementOutcome outcome, Optional<HeldLock> heldLock, NodeEvent.Extent extent) {
+        phase = new Finishing(outcome, now.plus(PlacementState.CLEANUP_TIMEOUT), now, List.of());
+        stage = new PlacementStage.Finished(outcome);
+        heldLock.ifPresent(known -> addPendingCall(known.by(), releaseCall(known, Optional.empty())));
         for (NodeName node : touched) {
-            // where a reservation may still be under way while the session is known to be elsewhere
-            boolean isStray = outcome instanceof PlacementOutcome.Placed && unsure.contains(node);
-            remember(node, withdraw(isStray ? NodeEvent.Extent.UNREADY : extent));
+            // Cancel reservations that may still be in progress on nodes other than the session's node.
+            boolean isStray = outcome instanceof PlacementOutcome.Placed && unconfirmed.contains(node);
+            addPendingCall(node, withdrawCall(isStray ? NodeEvent.Extent.UNREADY : extent));
         }
     }
 
-    private void remember(NodeName to, PlacementCall call) {
-        if (!(phase instanceof Leaving leaving)) return;
-        List<Send> unheard = new ArrayList<>(leaving.unheard());
-        unheard.add(new Send(to, call));
-        phase = new Leaving(leaving.outcome(), leaving.until(), leaving.send(), List.copyOf(unheard));
+    private void addPendingCall(NodeName to, PlacementCall call) {
+        if (!(phase instanceof Finishing finishing)) return;
+        List<Send> pending = new ArrayList<>(finishing.pending());
+        pending.add(new Send(to, call));
+        phase = new Finishing(finishing.outcome(), finishing.until(), finishing.nextSendAt(), List.copyOf(pending));
     }
 
-    // ---- time
+    // ---- Timers
 
-    private void passTime() {
+    private void runTimers() {
         if (phase instanceof Pausing(var until) && isPast(until)) lock();
-        if (phase instanceof Locking taking && isPast(taking.send())) sendTake(taking);
-        if (phase instanceof Asking asking) waitForReports(asking);
+        if (phase instanceof Locking locking && isPast(locking.nextSendAt())) sendAcquire(locking);
+        if (phase instanceof Querying querying) waitForReports(querying);
         if (phase instanceof Reserving reserving) waitForReservation(reserving);
-        if (phase instanceof Leaving leaving && isPast(leaving.send())) sayFarewell(leaving);
+        if (phase instanceof Finishing finishing && isPast(finishing.nextSendAt())) sendPendingCalls(finishing);
     }
 
-    private void sendTake(Locking taking) {
-        Optional<NodeName> lockServer = knownNodes.lockServer(wanted.key(), now);
-        Instant began = lockServer.equals(taking.lockServer()) ? taking.began() : now;
-        phase = new Locking(lockServer, began, now.plus(PlacementState.RESEND));
-        lockServer.ifPresent(node -> sends.add(new Send(node, take())));
+    private void sendAcquire(Locking locking) {
+        Optional<NodeName> lockServer = knownNodes.lockServer(placementRequest.key(), now);
+        Instant startedAt = lockServer.equals(locking.lockServer()) ? locking.startedAt() : now;
+        phase = new Locking(lockServer, startedAt, now.plus(PlacementState.RESEND_INTERVAL));
+        lockServer.ifPresent(node -> sends.add(new Send(node, acquireCall())));
     }
 
-    private void waitForReports(Asking asking) {
-        if (isPast(asking.send())) asking = sendLooks(asking);
-        if (isPast(asking.asking().plus(patienceWithMissing(asking)))) decide(asking);
+    private void waitForReports(Querying querying) {
+        if (isPast(querying.nextSendAt())) querying = sendQueries(querying);
+        if (isPast(querying.queriedAt().plus(timeoutForMissingReports(querying)))) decide(querying);
     }
 
-    private Duration patienceWithMissing(Asking asking) {
-        Duration patience = Duration.ZERO;
-        for (NodeName node : asking.asked()) {
-            if (asking.reports().containsKey(node)) continue;
-            if (knownNodes.isUp(node)) return patience();
-            patience = PlacementState.PATIENCE_AWAY;
+    private Duration timeoutForMissingReports(Querying querying) {
+        Duration timeout = Duration.ZERO;
+        for (NodeName node : querying.queried()) {
+            if (querying.reports().containsKey(node)) continue;
+            if (knownNodes.isUp(node)) return queryTimeout();
+            timeout = PlacementState.UNREACHABLE_QUERY_TIMEOUT;
         }
-        return patience;
+        return timeout;
     }
 
-    private Duration patience() {
-        Duration longer = PlacementState.PATIENCE.multipliedBy(1L << Math.min(silences, 2));
-        return longer.compareTo(PlacementState.PATIENCE_MOST) < 0 ? longer : PlacementState.PATIENCE_MOST;
+    private Duration queryTimeout() {
+        Duration longer = PlacementState.QUERY_TIMEOUT.multipliedBy(1L << Math.min(timeouts, 2));
+        return longer.compareTo(PlacementState.MAX_QUERY_TIMEOUT) < 0 ? longer : PlacementState.MAX_QUERY_TIMEOUT;
     }
 
-    private Asking sendLooks(Asking asking) {
-        Asking sent = new Asking(
-                asking.given(),
-                asking.began(),
-                asking.asking(),
-                now.plus(PlacementState.RESEND_SOON),
-                asking.asked(),
-                asking.reports());
+    private Querying sendQueries(Querying querying) {
+        Querying sent = new Querying(
+                querying.heldLock(),
+                querying.startedAt(),
+                querying.queriedAt(),
+                now.plus(PlacementState.QUERY_RESEND_INTERVAL),
+                querying.queried(),
+                querying.reports());
         phase = sent;
-        Set<NodeName> candidates = inLine.isEmpty() ? Set.of() : Set.copyOf(knownNodes.candidates(wanted));
-        for (NodeName node : asking.asked()) {
-            if (asking.reports().containsKey(node)) continue;
-            boolean stands = candidates.contains(node);
-            if (stands) note(touched, node);
+        Set<NodeName> candidates =
+                queuedSince.isEmpty() ? Set.of() : Set.copyOf(knownNodes.candidates(placementRequest));
+        for (NodeName node : querying.queried()) {
+            if (querying.reports().containsKey(node)) continue;
+            boolean isQueued = candidates.contains(node);
+            if (isQueued) addIfAbsent(touched, node);
             sends.add(new Send(
                     node,
-                    new PlacementCall.Look(
-                            new NodeEvent.Ask(
-                                    wanted.key(),
-                                    wanted.demand(),
-                                    request.once(),
-                                    request.asker(),
-                                    asking.given().token(),
-                                    stands ? waited() : Optional.empty(),
-                                    lookAgain()),
-                            wanted.selection())));
+                    new PlacementCall.Query(
+                            new NodeEvent.Query(
+                                    placementRequest.key(),
+                                    placementRequest.demand(),
+                                    request.requestId(),
+                                    request.requester(),
+                                    querying.heldLock().token(),
+                                    isQueued ? waited() : Optional.empty(),
+                                    pollInterval()),
+                            placementRequest.selection())));
         }
         return sent;
     }
 
     private void waitForReservation(Reserving reserving) {
-        boolean isLate = isPast(reserving.began().plus(KeyLock.TOKEN_LIFE).minus(PlacementState.MARGIN));
+        boolean isLate =
+                isPast(reserving.startedAt().plus(KeyLock.TOKEN_TTL).minus(PlacementState.TOKEN_EXPIRY_MARGIN));
         if (isLate || !knownNodes.isUp(reserving.at())) {
-            // it may hold the session now, and nobody else may be asked before it is known. The token runs out
-            stage = new PlacementStage.HolderSilent(List.of(reserving.at()));
-            pause(PlacementState.AGAIN);
+            // The node may have started the session, so no other node may be asked to reserve until that is known. The
+            // token is left to expire.
+            stage = new PlacementStage.HolderUnresponsive(List.of(reserving.at()));
+            pause(PlacementState.POLL_INTERVAL);
             return;
         }
-        if (!isPast(reserving.send())) return;
+        if (!isPast(reserving.nextSendAt())) return;
         phase = new Reserving(
-                reserving.given(),
-                reserving.began(),
-                now.plus(PlacementState.RESEND),
+                reserving.heldLock(),
+                reserving.startedAt(),
+                now.plus(PlacementState.RESEND_INTERVAL),
                 reserving.at(),
                 reserving.call(),
                 reserving.next());
         sends.add(new Send(reserving.at(), reserving.call()));
     }
 
-    private void sayFarewell(Leaving leaving) {
-        boolean isOver = isPast(leaving.until());
-        List<Send> unheard = isOver ? List.of() : leaving.unheard();
-        phase = new Leaving(leaving.outcome(), leaving.until(), now.plus(PlacementState.RESEND), unheard);
-        sends.addAll(unheard);
+    private void sendPendingCalls(Finishing finishing) {
+        boolean isOver = isPast(finishing.until());
+        List<Send> pending = isOver ? List.of() : finishing.pending();
+        phase = new Finishing(
+                finishing.outcome(), finishing.until(), now.plus(PlacementState.RESEND_INTERVAL), pending);
+        sends.addAll(pending);
     }
 
-    private void members(KnownNodes newer) {
-        boolean roomAppeared = inLine.isPresent() && CapacitySurvey.roomAppeared(knownNodes, newer, wanted);
+    private void updateMembers(KnownNodes newer) {
+        boolean roomAppeared =
+                queuedSince.isPresent() && CapacitySurvey.roomAppeared(knownNodes, newer, placementRequest);
         knownNodes = newer;
         if (roomAppeared && phase instanceof Pausing) phase = new Pausing(now);
     }
 
-    // ---- words
+    // ---- Messages
 
-    private PlacementCall take() {
-        return new PlacementCall.ForKeyLock(new KeyLockCall.Take(wanted.key(), request.asker(), lastToken));
+    private PlacementCall acquireCall() {
+        return new PlacementCall.ForKeyLock(
+                new KeyLockCall.Acquire(placementRequest.key(), request.requester(), lastToken));
     }
 
-    private PlacementCall endOf(Given given, Optional<NodeName> at) {
-        return new PlacementCall.ForKeyLock(new KeyLockCall.End(wanted.key(), given.token(), at));
+    private PlacementCall releaseCall(HeldLock heldLock, Optional<NodeName> at) {
+        return new PlacementCall.ForKeyLock(new KeyLockCall.Release(placementRequest.key(), heldLock.token(), at));
     }
 
-    private PlacementCall withdraw(NodeEvent.Extent extent) {
-        End because = new End.Stopped(wanted.key().owner() + ", who canceled the start");
-        return new PlacementCall.Withdraw(new NodeEvent.Withdraw(wanted.key(), request.once(), extent, because));
+    private PlacementCall withdrawCall(NodeEvent.Extent extent) {
+        End reason = new End.Stopped(placementRequest.key().owner() + ", who canceled the start");
+        return new PlacementCall.Withdraw(
+                new NodeEvent.Withdraw(placementRequest.key(), request.requestId(), extent, reason));
     }
 
-    /// Said once: a token that isn't given back runs out.
-    private void endToken(Given given) {
-        sends.add(new Send(given.by(), endOf(given, Optional.empty())));
+    /// Releases the token. The call is not retried, because an unreleased token expires.
+    private void releaseToken(HeldLock heldLock) {
+        sends.add(new Send(heldLock.by(), releaseCall(heldLock, Optional.empty())));
     }
 
-    private Optional<Given> given() {
+    private Optional<HeldLock> heldLock() {
         return switch (phase) {
-            case Asking asking -> Optional.of(asking.given());
-            case Reserving reserving -> Optional.of(reserving.given());
-            case Locking taking -> Optional.empty();
+            case Querying querying -> Optional.of(querying.heldLock());
+            case Reserving reserving -> Optional.of(reserving.heldLock());
+            case Locking locking -> Optional.empty();
             case Pausing pausing -> Optional.empty();
-            case Leaving leaving -> Optional.empty();
+            case Finishing finishing -> Optional.empty();
         };
     }
 
@@ -484,22 +509,24 @@ final class PlacementChange {
     }
 
     private Optional<Duration> waited() {
-        return inLine.map(since -> Duration.between(since, now));
+        return queuedSince.map(since -> Duration.between(since, now));
     }
 
-    private Duration lookAgain() {
-        int position = stage instanceof PlacementStage.InLine(var place) ? place : 1;
-        Duration again = PlacementState.AGAIN.multipliedBy(1 + position / PlacementState.NEAR);
-        return again.compareTo(PlacementState.AGAIN_MOST) < 0 ? again : PlacementState.AGAIN_MOST;
+    private Duration pollInterval() {
+        int position = stage instanceof PlacementStage.Queued(var place) ? place : 1;
+        Duration again =
+                PlacementState.POLL_INTERVAL.multipliedBy(1 + position / PlacementState.POSITIONS_PER_POLL_STEP);
+        return again.compareTo(PlacementState.MAX_POLL_INTERVAL) < 0 ? again : PlacementState.MAX_POLL_INTERVAL;
     }
 
-    /// So that two who hinder each other don't meet again: 20 to 99 ms, more for later attempts.
+    /// Returns a pseudorandom delay, so that competing requests do not collide again. The delay is 20 to 99 ms at
+    /// first and grows with each attempt.
     private Duration jitter() {
-        long draw = StableHash.of(List.of(request.asker(), Integer.toString(attempts))) >>> 1;
+        long draw = StableHash.of(List.of(request.requester(), Integer.toString(attempts))) >>> 1;
         return Duration.ofMillis(20 + draw % 80 * Math.min(attempts, 8));
     }
 
-    private static void note(List<NodeName> nodes, NodeName node) {
+    private static void addIfAbsent(List<NodeName> nodes, NodeName node) {
         if (!nodes.contains(node)) nodes.add(node);
     }
 

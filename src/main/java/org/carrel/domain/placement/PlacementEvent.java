@@ -2,23 +2,24 @@ package org.carrel.domain.placement;
 
 import org.carrel.domain.machine.NodeName;
 
-/// What can happen to a placement. Answers may come late, twice, or never.
+/// An input to a placement's state machine. Responses may be late, duplicated or lost.
 public sealed interface PlacementEvent {
-    /// @param call which this answers, as it was sent
-    record Heard(NodeName from, PlacementCall call, PlacementReply reply) implements PlacementEvent {}
+    /// A node responded to a call.
+    /// @param call the original call, exactly as it was sent
+    record ReplyReceived(NodeName from, PlacementCall call, PlacementReply reply) implements PlacementEvent {}
 
-    /// What is known of the members has changed.
-    record Members(KnownNodes knownNodes) implements PlacementEvent {}
+    /// The information about the cluster members has changed.
+    record MembersChanged(KnownNodes knownNodes) implements PlacementEvent {}
 
-    /// The user says: don't wait for the silent one, start elsewhere.
-    record Elsewhere() implements PlacementEvent {}
+    /// The user chose to start on another node instead of waiting for an unresponsive node.
+    record StartElsewhere() implements PlacementEvent {}
 
-    /// The user is still there.
+    /// The user is still waiting.
     record Renew() implements PlacementEvent {}
 
     record Cancel() implements PlacementEvent {}
 
-    /// The user is gone without a word.
+    /// The user left without canceling the request.
     record Leave() implements PlacementEvent {}
 
     /// Time has passed.

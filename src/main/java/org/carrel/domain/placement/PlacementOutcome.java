@@ -3,16 +3,16 @@ package org.carrel.domain.placement;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.Session;
 
-/// How a placement ended.
+/// The final result of a placement.
 public sealed interface PlacementOutcome {
-    /// @param session as its node said
-    /// @param isNew   this request has begun it; else the key had it already
+    /// @param session the session as its node reported it
+    /// @param isNew true if this request started the session, false if the session already existed
     record Placed(NodeName node, Session session, boolean isNew) implements PlacementOutcome {}
 
-    /// Nothing was begun, and waiting would not help.
-    /// @param why a sentence with the next step
-    record Nowhere(String why) implements PlacementOutcome {}
+    /// No session was started, and waiting would not help.
+    /// @param reason a sentence that includes what to do next
+    record Unplaceable(String reason) implements PlacementOutcome {}
 
-    /// The user has called it off, or is gone.
-    record GivenUp(String why) implements PlacementOutcome {}
+    /// The user canceled the request or left.
+    record Abandoned(String reason) implements PlacementOutcome {}
 }

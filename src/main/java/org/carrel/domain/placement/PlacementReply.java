@@ -3,7 +3,7 @@ package org.carrel.domain.placement;
 import org.carrel.domain.node.NodeAnswer;
 import org.carrel.domain.quota.QuotaAnswer;
 
-/// What comes back to a `PlacementCall`.
+/// The response to a `PlacementCall`.
 public sealed interface PlacementReply {
     record OfKeyLock(KeyLockAnswer answer) implements PlacementReply {}
 

@@ -8,27 +8,33 @@ import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 
-/// What is to be placed, and what is asked of its node.
-/// @param demand what it is counted with
-/// @param labels a node must have all of them, with these values
-/// @param chosen the machine the user picked; no other will do
-/// @param selection what the user picked of the app's choices; `demand` and `labels` are with it
+/// A session to place, and the requirements for its node.
+/// @param demand the resources to reserve for the session
+/// @param labels the labels that the node must have, with these values
+/// @param chosen the node that the user selected, if any. No other node is then eligible
+/// @param selection the options that the user selected, which `demand` and `labels` already reflect
 public record PlacementRequest(
         SessionKey key,
         Resources demand,
         Map<String, String> labels,
         Optional<NodeName> chosen,
         HomeLocation home,
-        Strategy strategy,
+        PlacementStrategy strategy,
         Selection selection) {
     public PlacementRequest {
         labels = Map.copyOf(labels);
     }
 
-    /// Anywhere, spread.
+    /// Creates a request without constraints that uses the spread strategy.
     public static PlacementRequest of(SessionKey key, Resources demand) {
         return new PlacementRequest(
-                key, demand, Map.of(), Optional.empty(), new HomeLocation.Shared(), Strategy.SPREAD, Selection.NONE);
+                key,
+                demand,
+                Map.of(),
+                Optional.empty(),
+                new HomeLocation.Shared(),
+                PlacementStrategy.SPREAD,
+                Selection.NONE);
     }
 
     /// The owner of the home that the session uses: its user, or its app's storage.
@@ -44,11 +50,11 @@ public record PlacementRequest(
         return new PlacementRequest(key, demand, labels, chosen, other, strategy, selection);
     }
 
-    public PlacementRequest with(Strategy other) {
+    public PlacementRequest with(PlacementStrategy other) {
         return new PlacementRequest(key, demand, labels, chosen, home, other, selection);
     }
 
-    public PlacementRequest needing(Map<String, String> others) {
+    public PlacementRequest withLabels(Map<String, String> others) {
         return new PlacementRequest(key, demand, others, chosen, home, strategy, selection);
     }
 }

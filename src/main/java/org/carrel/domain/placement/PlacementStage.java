@@ -6,24 +6,24 @@ import java.util.stream.Collectors;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.quota.Limit;
 
-/// Where a placement stands, to be shown to the user who waits.
+/// The progress of a placement, as shown to the waiting user.
 public sealed interface PlacementStage {
-    /// one that programs may depend on
+    /// Returns a stable keyword on which API clients may depend.
     String word();
 
-    /// with the next step, for people
+    /// Returns a description for the user that includes what happens next.
     String sentence();
 
-    /// in the queue; 1 is next
-    default Optional<Integer> place() {
+    /// Returns the position in the queue, where 1 is next, or empty if the request is not queued.
+    default Optional<Integer> queuePosition() {
         return switch (this) {
-            case InLine(var position) -> Optional.of(position);
+            case Queued(var position) -> Optional.of(position);
             case AtLimit(var limit, var position) -> Optional.of(position);
             default -> Optional.empty();
         };
     }
 
-    /// Asking around; a matter of milliseconds.
+    /// The nodes are being queried, which normally takes milliseconds.
     record Looking() implements PlacementStage {
         @Override
         public String word() {
@@ -36,9 +36,9 @@ public sealed interface PlacementStage {
         }
     }
 
-    /// All machines that would do are full.
-    /// @param position 1: next
-    record InLine(int position) implements PlacementStage {
+    /// All eligible nodes are full.
+    /// @param position the position in the queue, where 1 is next
+    record Queued(int position) implements PlacementStage {
         @Override
         public String word() {
             return "in-line";
@@ -51,8 +51,8 @@ public sealed interface PlacementStage {
         }
     }
 
-    /// There may be room, but not for this user yet.
-    /// @param position 1: next
+    /// A session limit has been reached, although the nodes may have capacity.
+    /// @param position the position in the queue, where 1 is next
     record AtLimit(Limit limit, int position) implements PlacementStage {
         @Override
         public String word() {
@@ -61,14 +61,14 @@ public sealed interface PlacementStage {
 
         @Override
         public String sentence() {
-            return limit.taken() + (limit.most() == 1 ? " is in use" : " are in use") + ", and you are number "
+            return limit.describe() + (limit.most() == 1 ? " is in use" : " are in use") + ", and you are number "
                     + position + " in line; your session will start when another session ends";
         }
     }
 
-    /// One of these may hold the session already and does not answer. Nothing is begun until it does, or until the user
-    /// says "elsewhere".
-    record HolderSilent(List<NodeName> nodes) implements PlacementStage {
+    /// One of these unresponsive nodes may already run the session. No session starts until they respond, or until
+    /// the user chooses to start on another node.
+    record HolderUnresponsive(List<NodeName> nodes) implements PlacementStage {
         @Override
         public String word() {
             return "holder-silent";
@@ -83,9 +83,9 @@ public sealed interface PlacementStage {
         }
     }
 
-    /// The machine with the user's files can't take it now.
-    /// @param why a part of a sentence that begins with the node's name
-    record HomeAway(NodeName node, String why) implements PlacementStage {
+    /// The user's home node cannot accept the session now.
+    /// @param reason a phrase that follows the node's name in a sentence
+    record HomeUnavailable(NodeName node, String reason) implements PlacementStage {
         @Override
         public String word() {
             return "home-away";
@@ -93,12 +93,12 @@ public sealed interface PlacementStage {
 
         @Override
         public String sentence() {
-            return "your files are on " + node + ", which " + why
+            return "your files are on " + node + ", which " + reason
                     + "; your session will start on that server as soon as possible";
         }
     }
 
-    record Over(PlacementOutcome outcome) implements PlacementStage {
+    record Finished(PlacementOutcome outcome) implements PlacementStage {
         @Override
         public String word() {
             return "over";

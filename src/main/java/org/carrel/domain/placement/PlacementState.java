@@ -10,88 +10,95 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.FencingToken;
 import org.carrel.domain.node.NodeAnswer.Report;
 
-/// The asking side of one begin: finds the session of a key or a node for a new one. One for each request, kept by the
-/// gateway the request came to.
+/// The state machine for one start request, which finds the key's existing session or a node for a new session. The
+/// gateway that received the request keeps the state.
 ///
-/// Immutable: an event and the time give the next state and the calls to send. Calls are sent again until they are
-/// answered; their receivers bear that.
+/// The state is immutable. An event and the current time produce the next state and the calls to send. Calls are
+/// idempotent and are resent until they are answered.
 /// ```
-///          Yours           all asked have answered, room         Granted, Existing
-/// Locking    ----> Asking ----------------------------> Reserving ----------------> Leaving -> done
-///    ^               | a report shows the session: ------------------------------------^
-///    |               | full, or a possible holder is silent        | refused by all, no answer
-///    +---- Pausing <-+---------------------------------------------+
+///         Acquired          all responded, capacity found          Granted, Existing
+/// Locking -------> Querying ---------------------------> Reserving ----------------> Finishing -> done
+///    ^               | a report contains the session -----------------------------------^
+///    |               | full, or a possible holder is down     | all refused, or no response
+///    +---- Pausing <-+----------------------------------------+
 /// ```
-/// Held: no `Reserve` goes out before every node that may hold the key has answered this very token, unless the user
-/// said "elsewhere"; none after an unanswered one, before that node has answered a later token; nothing is begun after
-/// `Cancel`.
+/// Invariants:
+///
+/// - No `Reserve` is sent until every node that may hold the key has responded to the current token, unless the user
+///   chose to start elsewhere.
+/// - After an unanswered reservation, no other reservation is sent until that node has responded to a later token.
+/// - No session is started after `Cancel`.
 public final class PlacementState {
-    /// Calls without an answer are sent again.
-    static final Duration RESEND = Duration.ofMillis(200);
-    /// The same for looks, on which everything waits.
-    static final Duration RESEND_SOON = Duration.ofMillis(150);
-    /// How long the answer to a look is waited for; twice as long after each attempt that failed for silence, so that
-    /// busy machines are not asked faster than they answer.
-    static final Duration PATIENCE = Duration.ofMillis(600);
-    /// The longest: with it there is still time to reserve within the token.
-    static final Duration PATIENCE_MOST = Duration.ofMillis(1_800);
-    /// The same where only nodes are missing that are thought out of reach.
-    static final Duration PATIENCE_AWAY = Duration.ofMillis(100);
-    /// A token is given back so long before it would end by itself.
-    static final Duration MARGIN = Duration.ofMillis(500);
-    /// Between two looks of one who waits in the queue; longer for those far behind.
-    static final Duration AGAIN = Duration.ofMillis(400);
-    /// Of those who wait, the first so many look at that pace.
-    static final int NEAR = 16;
-    /// Between two looks at most.
-    static final Duration AGAIN_MOST = Duration.ofSeconds(4);
-    /// A user who waits and is not heard of is gone.
-    public static final Duration TICKET_LIFE = Duration.ofSeconds(60);
-    /// What is to be called back is tried for so long; later a node has forgotten by itself.
-    static final Duration FAREWELL = Duration.ofSeconds(10);
+    /// The interval at which unanswered calls are resent.
+    static final Duration RESEND_INTERVAL = Duration.ofMillis(200);
+    /// The interval at which unanswered queries are resent. It is shorter because all further steps wait for the
+    /// queries.
+    static final Duration QUERY_RESEND_INTERVAL = Duration.ofMillis(150);
+    /// The initial timeout for a query. It doubles after each attempt that times out, so that busy nodes are not
+    /// queried faster than they can respond.
+    static final Duration QUERY_TIMEOUT = Duration.ofMillis(600);
+    /// The maximum timeout for a query, which leaves enough time to reserve before the token expires.
+    static final Duration MAX_QUERY_TIMEOUT = Duration.ofMillis(1_800);
+    /// The timeout for a query if all missing responses are from nodes that are considered unreachable.
+    static final Duration UNREACHABLE_QUERY_TIMEOUT = Duration.ofMillis(100);
+    /// How long before its expiry a token is released.
+    static final Duration TOKEN_EXPIRY_MARGIN = Duration.ofMillis(500);
+    /// The interval between the queries of a queued request. Requests further back in the queue use a multiple of
+    /// this interval.
+    static final Duration POLL_INTERVAL = Duration.ofMillis(400);
+    /// The number of queue positions after which the interval between queries grows by one step.
+    static final int POSITIONS_PER_POLL_STEP = 16;
+    /// The maximum interval between the queries of a queued request.
+    static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(4);
+    /// A request is abandoned if the waiting user does not renew it within this time.
+    public static final Duration RENEWAL_TIMEOUT = Duration.ofSeconds(60);
+    /// How long the final releases and withdrawals are retried. After this time, the nodes have expired the request
+    /// themselves.
+    static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
 
-    /// What is the same from the first to the last moment.
-    /// @param once  names the request; a user's retry at another gateway repeats it
-    /// @param asker names this placement, never used again: gateway and a random part
-    record Request(PlacementRequest wanted, String once, String asker) {}
+    /// The values that stay constant during a placement.
+    /// @param requestId the idempotency key, which stays the same if the user retries at another gateway
+    /// @param requester the unique ID of this placement, made of the gateway's name and a random part
+    record Request(PlacementRequest placementRequest, String requestId, String requester) {}
 
     sealed interface Phase {
-        /// @param began earliest moment the token may have been given
-        record Locking(Optional<NodeName> lockServer, Instant began, Instant send) implements Phase {}
+        /// @param startedAt the earliest time at which the token may have been issued
+        record Locking(Optional<NodeName> lockServer, Instant startedAt, Instant nextSendAt) implements Phase {}
 
-        /// @param began   earliest moment the token may have been given
-        /// @param asking  since when the last of those asked are
-        /// @param asked   whose answers are awaited, in order
-        /// @param reports of those who answered this token
-        record Asking(
-                Given given,
-                Instant began,
-                Instant asking,
-                Instant send,
-                Set<NodeName> asked,
+        /// @param startedAt the earliest time at which the token may have been issued
+        /// @param queriedAt when the latest batch of nodes was queried
+        /// @param queried the queried nodes, in order
+        /// @param reports the responses that were received for this token
+        record Querying(
+                HeldLock heldLock,
+                Instant startedAt,
+                Instant queriedAt,
+                Instant nextSendAt,
+                Set<NodeName> queried,
                 Map<NodeName, Report> reports)
                 implements Phase {}
 
-        /// @param next who is asked when this one refuses, in order
+        /// @param next the nodes to try if this node refuses, in order
         record Reserving(
-                Given given,
-                Instant began,
-                Instant send,
+                HeldLock heldLock,
+                Instant startedAt,
+                Instant nextSendAt,
                 NodeName at,
                 PlacementCall.Reserve call,
-                List<CapacitySurvey.Room> next)
+                List<CapacitySurvey.AvailableNode> next)
                 implements Phase {}
 
         record Pausing(Instant until) implements Phase {}
 
-        /// @param unheard calls that are to be answered yet
-        record Leaving(PlacementOutcome outcome, Instant until, Instant send, List<Send> unheard) implements Phase {}
+        /// @param pending the calls that have not been answered yet
+        record Finishing(PlacementOutcome outcome, Instant until, Instant nextSendAt, List<Send> pending)
+                implements Phase {}
     }
 
-    /// @param by the lock server that gave it
-    record Given(FencingToken token, NodeName by, Optional<NodeName> holder, boolean unsettled) {}
+    /// @param by the lock server that issued the token
+    record HeldLock(FencingToken token, NodeName by, Optional<NodeName> holder, boolean unsettled) {}
 
-    /// An effect: a call to be carried to a node; its answer returns as `PlacementEvent.Heard`.
+    /// A call to send to a node. The response is reported as `PlacementEvent.ReplyReceived`.
     public record Send(NodeName to, PlacementCall call) {}
 
     public record Step(PlacementState next, List<Send> sends) {
@@ -100,26 +107,26 @@ public final class PlacementState {
         }
     }
 
-    /// What is known so far, across attempts. Its lists have each node once, and an order, so that the same events give
-    /// the same calls.
-    /// @param lastToken  the number of the latest token
-    /// @param silences   how many attempts failed since those who are thought to answer did not
-    /// @param inLine     since when the user waits for room
-    /// @param elsewhere  the user's word to go on without silent holders
-    /// @param unsure     nodes that were asked to reserve and have not answered a later token since
-    /// @param touched    nodes that may have noted something of this request
-    /// @param renewed    when the user was last heard of
-    record Notes(
+    /// The state that is kept across attempts. The lists are ordered and have no duplicates, so that the same
+    /// events always produce the same calls.
+    /// @param lastToken the number of the latest token
+    /// @param timeouts the number of attempts that failed because a supposedly reachable node did not respond
+    /// @param queuedSince when the user started waiting for capacity
+    /// @param ignoreUnresponsive whether the user chose not to wait for unresponsive nodes
+    /// @param unconfirmed the nodes that were sent a reservation and have not responded to a later token since
+    /// @param touched the nodes that may have stored state for this request
+    /// @param renewed when the user last renewed the request
+    record Progress(
             long lastToken,
             int attempts,
-            int silences,
-            Optional<Instant> inLine,
-            boolean elsewhere,
-            List<NodeName> unsure,
+            int timeouts,
+            Optional<Instant> queuedSince,
+            boolean ignoreUnresponsive,
+            List<NodeName> unconfirmed,
             List<NodeName> touched,
             Instant renewed) {
-        Notes {
-            unsure = List.copyOf(unsure);
+        Progress {
+            unconfirmed = List.copyOf(unconfirmed);
             touched = List.copyOf(touched);
         }
     }
@@ -128,87 +135,89 @@ public final class PlacementState {
     final KnownNodes knownNodes;
     final Phase phase;
     final PlacementStage stage;
-    final Notes notes;
+    final Progress progress;
 
-    PlacementState(Request request, KnownNodes knownNodes, Phase phase, PlacementStage stage, Notes notes) {
+    PlacementState(Request request, KnownNodes knownNodes, Phase phase, PlacementStage stage, Progress progress) {
         this.request = request;
         this.knownNodes = knownNodes;
         this.phase = phase;
         this.stage = stage;
-        this.notes = notes;
+        this.progress = progress;
     }
 
-    /// @param once  names the request
-    /// @param asker names this placement; never used for another
-    public static Step begin(PlacementRequest wanted, String once, String asker, KnownNodes knownNodes, Instant now) {
-        PlacementRequest settled = withHome(wanted, knownNodes);
-        Notes notes = new Notes(0, 0, 0, Optional.empty(), false, List.of(), List.of(), now);
+    /// @param requestId the idempotency key of the request
+    /// @param requester the unique ID of this placement
+    public static Step start(
+            PlacementRequest placementRequest, String requestId, String requester, KnownNodes knownNodes, Instant now) {
+        PlacementRequest settled = withHome(placementRequest, knownNodes);
+        Progress progress = new Progress(0, 0, 0, Optional.empty(), false, List.of(), List.of(), now);
         PlacementState fresh = new PlacementState(
-                new Request(settled, once, asker),
+                new Request(settled, requestId, requester),
                 knownNodes,
                 new Phase.Pausing(now),
                 new PlacementStage.Looking(),
-                notes);
+                progress);
         return fresh.on(new PlacementEvent.Tick(), now);
     }
 
-    /// @param now by a steady clock, always the same one
+    /// @param now the current time, always from the same monotonic clock
     public Step on(PlacementEvent event, Instant now) {
         PlacementChange change = new PlacementChange(this, now);
         change.apply(event);
         return change.step();
     }
 
-    /// Files may move while their user waits, as when a copy becomes the home. An attempt keeps the home it began with.
-    /// @param home as it is known now
-    public PlacementState following(HomeLocation home) {
-        if (!isResting() || !(home instanceof HomeLocation.Local(var node, var _)) || node.isEmpty()) return this;
-        Request moved = new Request(request.wanted().with(home), request.once(), request.asker());
-        return new PlacementState(moved, knownNodes, phase, stage, notes);
+    /// Updates the home location between attempts. A home can move while its user waits, for example when a replica
+    /// is promoted. An attempt in progress keeps its original location.
+    /// @param home the current location
+    public PlacementState withCurrentHome(HomeLocation home) {
+        if (!isPaused() || !(home instanceof HomeLocation.Local(var node, var _)) || node.isEmpty()) return this;
+        Request moved = new Request(request.placementRequest().with(home), request.requestId(), request.requester());
+        return new PlacementState(moved, knownNodes, phase, stage, progress);
     }
 
     public PlacementStage stage() {
         return stage;
     }
 
-    public PlacementRequest wanted() {
-        return request.wanted();
+    public PlacementRequest placementRequest() {
+        return request.placementRequest();
     }
 
-    /// When it wants to be told that time has passed, at the latest.
-    public Instant wake() {
+    /// Returns the latest time at which the next tick must be delivered.
+    public Instant nextTickAt() {
         return switch (phase) {
-            case Phase.Locking taking -> taking.send();
-            case Phase.Asking asking -> asking.send();
-            case Phase.Reserving reserving -> reserving.send();
+            case Phase.Locking locking -> locking.nextSendAt();
+            case Phase.Querying querying -> querying.nextSendAt();
+            case Phase.Reserving reserving -> reserving.nextSendAt();
             case Phase.Pausing(var until) -> until;
-            case Phase.Leaving leaving -> leaving.send();
+            case Phase.Finishing finishing -> finishing.nextSendAt();
         };
     }
 
-    /// It asks nobody for anything just now, until time passes or there is news.
-    public boolean isResting() {
+    /// Returns whether the placement is paused until a timer expires or an event arrives.
+    public boolean isPaused() {
         return phase instanceof Phase.Pausing;
     }
 
-    /// How often it has asked around.
+    /// Returns the number of attempts so far.
     public int attempts() {
-        return notes.attempts();
+        return progress.attempts();
     }
 
-    /// How many of its attempts failed since nodes that are thought to answer did not in time.
-    public int silences() {
-        return notes.silences();
+    /// Returns the number of attempts that failed because a supposedly reachable node did not respond in time.
+    public int timeouts() {
+        return progress.timeouts();
     }
 
-    /// Nothing more will come of it, and nothing is left to say.
+    /// Returns whether the placement has finished and has no calls left to send.
     public boolean isDone() {
-        return phase instanceof Phase.Leaving leaving && leaving.unheard().isEmpty();
+        return phase instanceof Phase.Finishing finishing && finishing.pending().isEmpty();
     }
 
-    private static PlacementRequest withHome(PlacementRequest wanted, KnownNodes knownNodes) {
-        if (wanted.home() instanceof HomeLocation.Local(var node, var storage) && node.isEmpty())
-            return wanted.with(new HomeLocation.Local(knownNodes.newHome(wanted), storage));
-        return wanted;
+    private static PlacementRequest withHome(PlacementRequest placementRequest, KnownNodes knownNodes) {
+        if (placementRequest.home() instanceof HomeLocation.Local(var node, var storage) && node.isEmpty())
+            return placementRequest.with(new HomeLocation.Local(knownNodes.newHome(placementRequest), storage));
+        return placementRequest;
     }
 }

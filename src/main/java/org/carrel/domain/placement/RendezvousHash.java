@@ -5,57 +5,58 @@ import java.util.Comparator;
 import java.util.List;
 import org.carrel.domain.machine.NodeName;
 
-/// Weighted rendezvous: each node draws a lot for the subject, and the lots give the order. A node that comes or goes
-/// moves only the subjects it wins or had won; a node of weight 2 is first twice as often as one of weight 1.
+/// Weighted rendezvous hashing. Each node gets a score for the subject, and the nodes are sorted by score. Adding or
+/// removing a node moves only the subjects for which that node ranks first. A node of weight 2 ranks first twice as
+/// often as a node of weight 1.
 ///
-/// The lot is an exponential variate, `-ln(u) / weight` with `u` the hash of subject and node (Thaler, Ravishankar
-/// 1998; with weights: Schindelhauer, Schomaker 2005). Reckoned in whole numbers, with log2 in place of ln, so that
-/// no two machines can round it differently.
+/// The score is an exponential variate, `-ln(u) / weight`, where `u` is the hash of the subject and the node (Thaler
+/// and Ravishankar, 1998; weights from Schindelhauer and Schomaker, 2005). The score is computed with integers and with
+/// log2 instead of ln, so that all machines round identically.
 public final class RendezvousHash {
     private static final int FRACTION_BITS = 30;
-    private static final long WEIGHT_MOST = 1L << 24;
+    private static final long MAX_WEIGHT = 1L << 24;
 
-    /// @param weight 1 to 2^24; more counts as that
-    public record Entrant(NodeName node, long weight) {
-        public Entrant {
+    /// @param weight the node's weight, at least 1. Values above 2^24 are treated as 2^24
+    public record WeightedNode(NodeName node, long weight) {
+        public WeightedNode {
             if (weight < 1)
                 throw new IllegalArgumentException("the weight of node " + node + " must be at least 1, not " + weight);
         }
     }
 
-    private record Lot(NodeName node, long value) {}
+    private record Score(NodeName node, long value) {}
 
-    private static final Comparator<Lot> LEAST =
-            Comparator.comparingLong(Lot::value).thenComparing(lot -> lot.node().value());
+    private static final Comparator<Score> LOWEST_FIRST = Comparator.comparingLong(Score::value)
+            .thenComparing(score -> score.node().value());
 
     private RendezvousHash() {}
 
-    /// @param subject what is to be placed, as texts that together name it
-    public static List<NodeName> order(List<String> subject, List<Entrant> entrants) {
-        long hashed = StableHash.hashed(subject);
-        List<Lot> lots = new ArrayList<>(entrants.size());
-        for (Entrant entrant : entrants) lots.add(new Lot(entrant.node(), lot(hashed, entrant)));
-        lots.sort(LEAST);
-        List<NodeName> order = new ArrayList<>(lots.size());
-        for (Lot lot : lots) order.add(lot.node());
+    /// @param subject the strings that together identify the item to place
+    public static List<NodeName> order(List<String> subject, List<WeightedNode> entrants) {
+        long hashed = StableHash.partialHash(subject);
+        List<Score> scores = new ArrayList<>(entrants.size());
+        for (WeightedNode entrant : entrants) scores.add(new Score(entrant.node(), score(hashed, entrant)));
+        scores.sort(LOWEST_FIRST);
+        List<NodeName> order = new ArrayList<>(scores.size());
+        for (Score score : scores) order.add(score.node());
         return order;
     }
 
-    private static long lot(long subject, Entrant entrant) {
+    private static long score(long subject, WeightedNode entrant) {
         long scaled = minusLog2(StableHash.of(subject, entrant.node().value())) << 64 - 7 - FRACTION_BITS;
-        return Long.divideUnsigned(scaled, Math.min(entrant.weight(), WEIGHT_MOST));
+        return Long.divideUnsigned(scaled, Math.min(entrant.weight(), MAX_WEIGHT));
     }
 
-    /// @param hash as a number u = hash / 2^64 between 0 and 1; 0 counts as half of 1
-    /// @return -log2(u) in units of 2^-30, at most 65 * 2^30; exact to the last bit but one
+    /// @param hash an unsigned value that represents u = hash / 2^64. A hash of 0 is treated as a hash of 0.5
+    /// @return -log2(u) in units of 2^-30, at most 65 * 2^30. Only the last bit may be inexact
     static long minusLog2(long hash) {
         if (hash == 0) return 65L << FRACTION_BITS;
         int zeros = Long.numberOfLeadingZeros(hash);
-        // the mantissa, 1 <= m < 2, with 62 bits after the point; each squaring yields one bit of its logarithm
+        // The mantissa (1 <= m < 2) has 62 fractional bits. Each squaring yields one bit of its logarithm.
         long mantissa = hash << zeros >>> 1;
         long log = 0;
         for (int bit = 0; bit < FRACTION_BITS; bit++) {
-            long square = Math.multiplyHigh(mantissa, mantissa); // 60 bits after the point
+            long square = Math.multiplyHigh(mantissa, mantissa); // The square has 60 fractional bits.
             boolean isTwoOrMore = square >= 1L << 61;
             log = log << 1 | (isTwoOrMore ? 1 : 0);
             mantissa = isTwoOrMore ? square << 1 : square << 2;

@@ -9,45 +9,48 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.NodeLoad;
 
-/// How a service gets from the copies it has to the copies it is to have, at most one on a node.
-/// @param missing    copies that are to be started
-/// @param candidates where, in this order: those that may and have room, the least busy first; more than are
-///                   missing, for where a start fails
-/// @param surplus    where copies are to be ended: on the busiest of those that run one
+/// A plan to scale a service to its target number of replicas, with at most one replica per node.
+/// @param missing the number of replicas to start
+/// @param candidates the eligible nodes with free capacity, least loaded first. The list includes spare nodes in case a
+///     start fails
+/// @param surplus the nodes on which to stop replicas, which are the most loaded nodes that run the service
 public record ServiceScaling(int missing, List<NodeName> candidates, List<NodeName> surplus) {
-    public static final int MOST = 1000;
+    public static final int MAX_REPLICAS = 1000;
 
     public ServiceScaling {
         candidates = List.copyOf(candidates);
         surplus = List.copyOf(surplus);
     }
 
-    /// Every side that knows the same gets the same.
-    /// @param placementRequest what a node must have and be
-    /// @param running nodes that are to run a copy already, as they said; those that don't answer aren't among them
-    /// @param wanted  0 to 1000
+    /// Computes the plan. All nodes with the same information compute the same plan.
+    /// @param placementRequest the requirements for a replica's node
+    /// @param running the nodes that reported that they are assigned a replica. Unresponsive nodes are not included
+    /// @param targetCount the target number of replicas, 0 to 1000
     public static ServiceScaling of(
-            KnownNodes knownNodes, PlacementRequest placementRequest, Set<NodeName> running, int wanted) {
-        require(wanted >= 0 && wanted <= MOST, "a service must have 0 to " + MOST + " replicas, not " + wanted);
-        int missing = Math.max(0, wanted - running.size());
-        int tooMany = Math.max(0, running.size() - wanted);
+            KnownNodes knownNodes, PlacementRequest placementRequest, Set<NodeName> running, int targetCount) {
+        require(
+                targetCount >= 0 && targetCount <= MAX_REPLICAS,
+                "a service must have 0 to " + MAX_REPLICAS + " replicas, not " + targetCount);
+        int missing = Math.max(0, targetCount - running.size());
+        int tooMany = Math.max(0, running.size() - targetCount);
         List<NodeName> candidates = knownNodes.candidates(placementRequest).stream()
                 .filter(node -> !running.contains(node))
                 .filter(node -> load(knownNodes, node).fits(placementRequest.demand()))
-                .sorted(Comparator.comparingLong(node -> load(knownNodes, node).fillWith(placementRequest.demand())))
+                .sorted(Comparator.comparingLong(
+                        node -> load(knownNodes, node).utilizationWith(placementRequest.demand())))
                 .toList();
         List<NodeName> surplus = running.stream()
                 .sorted(Comparator.comparing(NodeName::value))
-                .sorted(Comparator.comparingLong((NodeName node) -> fill(knownNodes, node))
+                .sorted(Comparator.comparingLong((NodeName node) -> utilization(knownNodes, node))
                         .reversed())
                 .limit(tooMany)
                 .toList();
         return new ServiceScaling(missing, candidates, surplus);
     }
 
-    /// Why a node is no candidate, for those that aren't and run no copy.
-    /// @return at most three, as parts of a sentence
-    public static List<String> hindrances(
+    /// Explains why nodes without a replica cannot run one.
+    /// @return at most three phrases, one per node
+    public static List<String> exclusionReasons(
             KnownNodes knownNodes, PlacementRequest placementRequest, Set<NodeName> running) {
         return knownNodes.members().stream()
                 .filter(member -> !running.contains(member.name()))
@@ -55,7 +58,7 @@ public record ServiceScaling(int missing, List<NodeName> candidates, List<NodeNa
                         .or(() -> member.load().fits(placementRequest.demand())
                                 ? java.util.Optional.empty()
                                 : java.util.Optional.of("has no free capacity"))
-                        .map(why -> member.name() + " " + why)
+                        .map(reason -> member.name() + " " + reason)
                         .stream())
                 .limit(3)
                 .toList();
@@ -65,11 +68,11 @@ public record ServiceScaling(int missing, List<NodeName> candidates, List<NodeNa
         return knownNodes.member(node).orElseThrow().load();
     }
 
-    /// Of one that left the cluster meanwhile nobody knows.
-    private static long fill(KnownNodes knownNodes, NodeName node) {
+    /// Returns the node's utilization, or 0 if the node has left the cluster.
+    private static long utilization(KnownNodes knownNodes, NodeName node) {
         return knownNodes
                 .member(node)
-                .map(member -> member.load().fillWith(Resources.NONE))
+                .map(member -> member.load().utilizationWith(Resources.NONE))
                 .orElse(0L);
     }
 }

@@ -2,32 +2,32 @@ package org.carrel.domain.placement;
 
 import java.util.List;
 
-/// A hash that is the same on every node and in every version of the program: all gateways must rank nodes alike.
-/// Not for secrets; nobody gains by choosing a node.
+/// A hash function that gives the same result on every node and in every version of Carrel, so that all gateways rank
+/// nodes identically. The hash is not cryptographic, because influencing the choice of a node gives no advantage.
 ///
-/// FNV-1a over 64 bits (draft-eastlake-fnv, 2.1) of each text's UTF-16 units, low byte first, with the unit 0xffff
-/// after each text (no text holds that one, so "ab","c" isn't "a","bc"), then the finaliser of SplitMix64 (Steele,
-/// Lea, Flood: "Fast splittable pseudorandom number generators", 2014), because the high bits of FNV move too
-/// little on short texts.
+/// The function applies 64-bit FNV-1a (draft-eastlake-fnv, 2.1) to the UTF-16 code units of each string, low byte
+/// first. Each string is terminated with 0xffff, which no string contains, so "ab","c" differs from "a","bc". The high
+/// bits of FNV vary too little for short strings, so the result is mixed with the SplitMix64 finalizer (Steele, Lea,
+/// Flood: "Fast splittable pseudorandom number generators", 2014).
 public final class StableHash {
     private static final long OFFSET = 0xcbf29ce484222325L;
     private static final long PRIME = 0x100000001b3L;
-    private static final char AFTER_TEXT = 0xffff;
+    private static final char TERMINATOR = 0xffff;
 
     private StableHash() {}
 
     public static long of(List<String> texts) {
-        return mixed(hashed(texts));
+        return mixed(partialHash(texts));
     }
 
-    /// The same as of all those texts and one more.
-    /// @param hashed of the texts before it
-    static long of(long hashed, String last) {
-        return mixed(with(hashed, last));
+    /// Completes a partial hash with one more string. The result equals the hash of the whole list.
+    /// @param partialHash the partial hash of the preceding strings
+    static long of(long partialHash, String last) {
+        return mixed(with(partialHash, last));
     }
 
-    /// What `of` begins with.
-    static long hashed(List<String> texts) {
+    /// Returns the hash state before finalization, which can be passed to `of`.
+    static long partialHash(List<String> texts) {
         long hash = OFFSET;
         for (String text : texts) hash = with(hash, text);
         return hash;
@@ -36,7 +36,7 @@ public final class StableHash {
     private static long with(long before, String text) {
         long hash = before;
         for (int i = 0; i < text.length(); i++) hash = with(hash, text.charAt(i));
-        return with(hash, AFTER_TEXT);
+        return with(hash, TERMINATOR);
     }
 
     private static long with(long hash, char unit) {

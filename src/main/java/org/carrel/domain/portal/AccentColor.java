@@ -5,72 +5,72 @@ import static org.carrel.domain.Require.require;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// A house's colour, and the shades that pages make of it so that words in it are read with ease.
-/// @param rgb 0 to 0xffffff
+/// An organization's accent color, from which the portal derives shades that keep text readable.
+/// @param rgb the color, 0 to 0xffffff
 public record AccentColor(int rgb) {
-    /// contrast of text with its ground. Source: WCAG 2.2, 1.4.3
-    static final double LEAST_CONTRAST = 4.5;
-    /// what the shade for dark pages is lightened to
-    private static final double CONTRAST_IN_THE_DARK = 7;
-    /// of the pages' grounds (tokens.css) those on which the colour is read worst
-    static final int LIGHT_GROUND = 0xefeae1;
-    static final int DARK_GROUND = 0x1b1f23;
+    /// The minimum contrast ratio between text and its background. Source: WCAG 2.2, 1.4.3.
+    static final double MIN_CONTRAST = 4.5;
+    /// The contrast ratio to which the color is lightened for the dark theme.
+    private static final double DARK_THEME_CONTRAST = 7;
+    /// The page backgrounds (tokens.css) against which the accent color has the lowest contrast.
+    static final int LIGHT_BACKGROUND = 0xefeae1;
+    static final int DARK_BACKGROUND = 0x1b1f23;
 
     private static final int WHITE = 0xffffff;
     private static final int BLACK = 0x000000;
     private static final int PERCENT = 100;
-    private static final Pattern FORM = Pattern.compile("#[0-9a-fA-F]{6}");
+    private static final Pattern PATTERN = Pattern.compile("#[0-9a-fA-F]{6}");
 
-    /// @param accent   links, buttons and marks
-    /// @param strong   a button below the pointer
-    /// @param wash     a ground for words in `accent`
-    /// @param onAccent words on a button
+    /// @param accent the color of links, buttons and markers
+    /// @param strong the color of a hovered button
+    /// @param wash a tinted background for text in the `accent` color
+    /// @param onAccent the color of text on a button
     public record Shades(AccentColor accent, AccentColor strong, AccentColor wash, AccentColor onAccent) {}
 
     public AccentColor {
         require(rgb >= BLACK && rgb <= WHITE, "invalid color: " + rgb);
     }
 
-    /// `#14634a`
+    /// Parses a color such as `#14634a`.
     public static Optional<AccentColor> of(String text) {
-        return FORM.matcher(text).matches()
+        return PATTERN.matcher(text).matches()
                 ? Optional.of(new AccentColor(Integer.parseInt(text.substring(1), 16)))
                 : Optional.empty();
     }
 
     public boolean isReadable() {
-        return contrast(rgb, LIGHT_GROUND) >= LEAST_CONTRAST;
+        return contrast(rgb, LIGHT_BACKGROUND) >= MIN_CONTRAST;
     }
 
-    /// The same hue, as much darker as it takes.
+    /// Returns the same hue, darkened just enough to be readable on a light background.
     public AccentColor readable() {
-        return towards(BLACK, LIGHT_GROUND, LEAST_CONTRAST);
+        return towards(BLACK, LIGHT_BACKGROUND, MIN_CONTRAST);
     }
 
-    /// @return of a readable colour
+    /// Returns the shades for the light theme. This color must be readable.
     public Shades onLight() {
         return new Shades(this, mixed(BLACK, 25), wash(WHITE, 12), new AccentColor(WHITE));
     }
 
     public Shades onDark() {
-        AccentColor light = towards(WHITE, DARK_GROUND, CONTRAST_IN_THE_DARK);
-        return new Shades(light, light.mixed(WHITE, 35), light.wash(DARK_GROUND, 12), new AccentColor(0x0f1214));
+        AccentColor light = towards(WHITE, DARK_BACKGROUND, DARK_THEME_CONTRAST);
+        return new Shades(light, light.mixed(WHITE, 35), light.wash(DARK_BACKGROUND, 12), new AccentColor(0x0f1214));
     }
 
-    private AccentColor towards(int end, int ground, double contrast) {
+    private AccentColor towards(int end, int background, double contrast) {
         AccentColor shade = this;
-        for (int percent = 1; contrast(shade.rgb, ground) < contrast; percent++) shade = mixed(end, percent);
+        for (int percent = 1; contrast(shade.rgb, background) < contrast; percent++) shade = mixed(end, percent);
         return shade;
     }
 
-    /// As much of this colour in the ground as leaves it readable there.
-    private AccentColor wash(int ground, int mostPercent) {
-        int percent = mostPercent;
-        while (percent > 0 && contrast(rgb, mixed(ground, PERCENT - percent).rgb) < LEAST_CONTRAST) percent--;
-        return mixed(ground, PERCENT - percent);
+    /// Tints the background with as much of this color as still leaves the color readable on it.
+    private AccentColor wash(int background, int maxPercent) {
+        int percent = maxPercent;
+        while (percent > 0 && contrast(rgb, mixed(background, PERCENT - percent).rgb) < MIN_CONTRAST) percent--;
+        return mixed(background, PERCENT - percent);
     }
 
-    /// @param percent of the other
+    /// @param percent the percentage of the other color in the mix
     private AccentColor mixed(int other, int percent) {
         int mixed = 0;
         for (int shift = 16; shift >= 0; shift -= 8)
@@ -79,7 +79,7 @@ public record AccentColor(int rgb) {
         return new AccentColor(mixed);
     }
 
-    /// 1 to 21. Source: WCAG 2.2, "contrast ratio"
+    /// Returns the contrast ratio, from 1 to 21. Source: WCAG 2.2, "contrast ratio".
     static double contrast(int one, int other) {
         double first = luminance(one);
         double second = luminance(other);
@@ -95,7 +95,7 @@ public record AccentColor(int rgb) {
         return share <= 0.04045 ? share / 12.92 : Math.pow((share + 0.055) / 1.055, 2.4);
     }
 
-    /// as in a style sheet
+    /// Returns the color in CSS notation.
     @Override
     public String toString() {
         return String.format("#%06x", rgb);

@@ -5,17 +5,17 @@ import java.util.List;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.user.Owner;
 
-/// What one user may have of one app, all rules taken together. See `GroupRules` for which one wins.
-/// @param idle    when a session may be stopped by itself
-/// @param limits  of sessions at once; all of them hold
-/// @param budgets of time; all of them hold
+/// The effective quota of one user for one app, after all rules are combined. `GroupRules` describes the precedence.
+/// @param idle the policy for stopping sessions automatically
+/// @param limits the limits on concurrent sessions, all of which apply
+/// @param budgets the limits on session time, all of which apply
 public record Allowance(IdlePolicy idle, List<Limit> limits, List<Budget> budgets) {
     public Allowance {
         limits = List.copyOf(limits);
         budgets = List.copyOf(budgets);
     }
 
-    /// With more for the user alone; what is shared with others stays.
+    /// Adds a grant to the user's personal limits. Limits that are shared with other users are unchanged.
     public Allowance with(Grant grant) {
         return new Allowance(
                 idle,
@@ -29,10 +29,10 @@ public record Allowance(IdlePolicy idle, List<Limit> limits, List<Budget> budget
                         .toList());
     }
 
-    /// With all that was granted to this user and holds now.
+    /// Adds all of the user's grants that have not expired.
     public Allowance with(List<Grant> grants, Owner user, Instant now) {
         Allowance more = this;
-        for (Grant grant : grants) if (grant.user().equals(user) && grant.holds(now)) more = more.with(grant);
+        for (Grant grant : grants) if (grant.user().equals(user) && grant.isValidAt(now)) more = more.with(grant);
         return more;
     }
 }

@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.Optional;
 import org.carrel.domain.app.AppId;
 
-/// How long one user may have sessions in a calendar week; of two at once both count.
-/// @param app    of this app alone; empty: of all together
-/// @param weekly more than 0
+/// A limit on one user's session time per calendar week. Concurrent sessions are counted separately.
+/// @param app the app to which the limit applies, or empty for all apps together
+/// @param weekly the time per week, greater than 0
 public record Budget(Optional<AppId> app, Duration weekly) {
     public Budget {
         require(weekly.isPositive(), "the weekly limit on session time must be greater than 0");

@@ -6,10 +6,10 @@ import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.temporal.TemporalAdjusters;
 
-/// From Monday's first moment to the next Monday's, as people there count: an hour shorter or longer when clocks
-/// change.
-/// @param from  its first moment
-/// @param until the first moment of the next
+/// A week that starts on Monday at midnight, local time. The week is an hour shorter or longer when daylight saving
+/// time starts or ends.
+/// @param from the start of the week
+/// @param until the start of the next week
 public record CalendarWeek(Instant from, Instant until) {
     public static CalendarWeek of(Instant now, ZoneId zone) {
         LocalDate monday = LocalDate.ofInstant(now, zone).with(TemporalAdjusters.previousOrSame(DayOfWeek.MONDAY));

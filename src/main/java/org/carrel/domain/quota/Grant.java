@@ -13,17 +13,17 @@ import org.carrel.domain.user.UserId;
 /// @param until    when the increase expires
 /// @param by       the administrator's name
 public record Grant(String id, UserId user, Duration time, int sessions, Instant until, String by) {
-    public static final Duration TIME_MOST = Duration.ofDays(60);
-    public static final int SESSIONS_MOST = 1000;
+    public static final Duration MAX_TIME = Duration.ofDays(60);
+    public static final int MAX_SESSIONS = 1000;
 
     public Grant {
         require(id.matches("[a-z0-9]{1,16}"), "invalid grant ID: " + id);
         require(
-                !time.isNegative() && time.compareTo(TIME_MOST) <= 0,
+                !time.isNegative() && time.compareTo(MAX_TIME) <= 0,
                 "a quota increase can add at most 60 days of session time per week");
         require(
-                sessions >= 0 && sessions <= SESSIONS_MOST,
-                "a quota increase can add at most " + SESSIONS_MOST + " sessions");
+                sessions >= 0 && sessions <= MAX_SESSIONS,
+                "a quota increase can add at most " + MAX_SESSIONS + " sessions");
         require(time.isPositive() || sessions > 0, "a quota increase must add session time, sessions, or both");
     }
 
@@ -31,7 +31,7 @@ public record Grant(String id, UserId user, Duration time, int sessions, Instant
         return new Grant(id, name, time, sessions, until, by);
     }
 
-    public boolean holds(Instant now) {
+    public boolean isValidAt(Instant now) {
         return now.isBefore(until);
     }
 }

@@ -4,8 +4,8 @@ import java.util.Comparator;
 import org.carrel.domain.user.AccountId;
 
 /// A [Grant] in the replicated store. A grant is never changed, only revoked.
-/// @param account who has the increase, whatever happens to the name in `grant`
-/// @param revoked is final
+/// @param account the account that has the increase, even if the user name in `grant` changes hands
+/// @param revoked whether the grant was revoked, which is permanent
 public record GrantRecord(Grant grant, AccountId account, boolean revoked) {
     public GrantRecord revoke() {
         return new GrantRecord(grant, account, true);

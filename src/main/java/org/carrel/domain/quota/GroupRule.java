@@ -4,7 +4,8 @@ import java.time.Duration;
 import java.util.Optional;
 import org.carrel.domain.app.Quota;
 
-/// What the settings say of the members of a group, whatever app they use. Empty: nothing.
-/// @param idle    without use for so long a session is stopped; `Quota.ALWAYS`: never
-/// @param maxLife of a session; `Quota.ALWAYS`: any
+/// The settings that apply to a group's members in all apps. An empty value means that the group does not specify the
+/// setting.
+/// @param idle the idle timeout, or `Quota.UNLIMITED_TIME` for no timeout
+/// @param maxLife the maximum lifetime of a session, or `Quota.UNLIMITED_TIME` for no limit
 public record GroupRule(Optional<Duration> idle, Optional<Duration> maxLife, Quota quota) {}

@@ -13,12 +13,12 @@ import org.carrel.domain.app.Quota;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.user.Owner;
 
-/// What the settings say of groups, and which rule wins where several speak of the same thing:
+/// The quota settings of all groups. If several rules specify the same setting, they are combined as follows:
 ///
-/// 1. **Of a user's groups the most generous.** Groups that say nothing of it don't count.
-/// 2. **Beside it the app's own word: both hold**, so the stricter decides. What the app leaves to the default
-///    gives way to what a group says.
-/// @param rules by name of the group
+/// - Among a user's groups, the most generous value applies. Groups that do not specify the setting are ignored.
+/// - The app's own setting applies as well, so the stricter of the two takes effect. If the app uses the default value,
+///   the group's value replaces it.
+/// @param rules the rules, keyed by group name
 public record GroupRules(Map<String, GroupRule> rules) {
     public static final GroupRules NONE = new GroupRules(Map.of());
 
@@ -26,14 +26,14 @@ public record GroupRules(Map<String, GroupRule> rules) {
         rules = Map.copyOf(rules);
     }
 
-    /// @param groups of the user
+    /// @param groups the user's groups
     public Allowance of(App app, Owner user, Set<String> groups) {
         return new Allowance(idle(app.idle(), groups), limits(app, user, groups), budgets(app, groups));
     }
 
     private IdlePolicy idle(IdlePolicy own, Set<String> groups) {
-        Optional<Duration> after = best(groups, GroupRule::idle);
-        Optional<Duration> life = best(groups, GroupRule::maxLife);
+        Optional<Duration> after = highest(groups, GroupRule::idle);
+        Optional<Duration> life = highest(groups, GroupRule::maxLife);
         if (after.isEmpty() && life.isEmpty()) return own;
         return new IdlePolicy(
                 after.isPresent() && own.usual() ? finite(after.get()) : shorter(own.after(), after),
@@ -48,9 +48,9 @@ public record GroupRules(Map<String, GroupRule> rules) {
         add(
                 limits,
                 new LimitScope.OfUser(user),
-                best(groups, rule -> rule.quota().perUser()));
+                highest(groups, rule -> rule.quota().perUser()));
         add(limits, new LimitScope.OfApp(app.id()), app.quota().sessions());
-        countedWith(groups).ifPresent(group -> add(limits, new LimitScope.OfGroup(group), sessions(group)));
+        accountingGroup(groups).ifPresent(group -> add(limits, new LimitScope.OfGroup(group), sessions(group)));
         return limits;
     }
 
@@ -60,15 +60,15 @@ public record GroupRules(Map<String, GroupRule> rules) {
                 .weekly()
                 .flatMap(GroupRules::finite)
                 .ifPresent(weekly -> budgets.add(new Budget(Optional.of(app.id()), weekly)));
-        best(groups, rule -> rule.quota().weekly())
+        highest(groups, rule -> rule.quota().weekly())
                 .flatMap(GroupRules::finite)
                 .ifPresent(weekly -> budgets.add(new Budget(Optional.empty(), weekly)));
         return budgets;
     }
 
-    /// The group in which a user's sessions are counted: of those that limit their members together the one that lets
-    /// most run. So each session counts once.
-    public Optional<String> countedWith(Set<String> groups) {
+    /// Returns the group against whose shared limit a user's sessions count. This is the user's group with the
+    /// highest such limit, so each session counts only once.
+    public Optional<String> accountingGroup(Set<String> groups) {
         return groups.stream()
                 .filter(group -> sessions(group).isPresent())
                 .max(Comparator.comparing((String group) -> sessions(group).orElse(0))
@@ -80,18 +80,19 @@ public record GroupRules(Map<String, GroupRule> rules) {
                 .flatMap(rule -> rule.quota().sessions());
     }
 
-    private static void add(List<Limit> limits, LimitScope limitScope, Optional<Integer> most) {
-        most.filter(number -> number != Quota.ANY_NUMBER)
+    private static void add(List<Limit> limits, LimitScope limitScope, Optional<Integer> max) {
+        max.filter(number -> number != Quota.UNLIMITED_SESSIONS)
                 .ifPresent(number -> limits.add(new Limit(limitScope, number)));
     }
 
-    private <T extends Comparable<T>> Optional<T> best(Set<String> groups, Function<GroupRule, Optional<T>> word) {
+    private <T extends Comparable<T>> Optional<T> highest(
+            Set<String> groups, Function<GroupRule, Optional<T>> setting) {
         return groups.stream()
-                .flatMap(group -> Optional.ofNullable(rules.get(group)).flatMap(word).stream())
+                .flatMap(group -> Optional.ofNullable(rules.get(group)).flatMap(setting).stream())
                 .max(Comparator.naturalOrder());
     }
 
-    /// @param own empty: never, as in an `IdlePolicy`
+    /// @param own the app's timeout, or empty for no timeout, as in an `IdlePolicy`
     private static Optional<Duration> shorter(Optional<Duration> own, Optional<Duration> ofGroups) {
         Optional<Duration> other = ofGroups.flatMap(GroupRules::finite);
         if (own.isEmpty() || other.isEmpty()) return own.or(() -> other);
@@ -99,6 +100,6 @@ public record GroupRules(Map<String, GroupRule> rules) {
     }
 
     private static Optional<Duration> finite(Duration duration) {
-        return Optional.of(duration).filter(some -> !some.equals(Quota.ALWAYS));
+        return Optional.of(duration).filter(some -> !some.equals(Quota.UNLIMITED_TIME));
     }
 }

@@ -2,14 +2,15 @@ package org.carrel.domain.quota;
 
 import static org.carrel.domain.Require.require;
 
-/// @param most sessions at once, at least 1
+/// A limit on the number of concurrent sessions in a scope.
+/// @param most the maximum number of concurrent sessions, at least 1
 public record Limit(LimitScope counted, int most) {
     public Limit {
         require(most >= 1, "a session limit must be at least 1, not " + most);
     }
 
-    /// Whose places are all taken, as a part of a sentence.
-    public String taken() {
+    /// Describes the sessions that this limit allows, as a phrase for use in a message.
+    public String describe() {
         String all = most == 1 ? "the only session" : "all " + most + " sessions";
         return switch (counted) {
             case LimitScope.OfUser(var user) -> all + " allowed for your account";

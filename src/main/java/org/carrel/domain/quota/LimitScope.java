@@ -6,20 +6,20 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 
-/// Whose sessions a limit counts together.
+/// The set of sessions to which a limit applies.
 public sealed interface LimitScope {
-    /// of all apps
+    /// One user's sessions of all apps.
     record OfUser(Owner user) implements LimitScope {}
 
     record OfUserInApp(Owner user, AppId app) implements LimitScope {}
 
-    /// of all its users
+    /// All users' sessions of one app.
     record OfApp(AppId app) implements LimitScope {}
 
-    /// of all its members
+    /// The sessions of all members of a group.
     record OfGroup(String group) implements LimitScope {}
 
-    /// @param groups in which a user's sessions are counted
+    /// @param groups maps a user to the group against which the user's sessions count
     default boolean includes(SessionKey key, Function<Owner, Optional<String>> groups) {
         return switch (this) {
             case OfUser(var user) -> key.owner().equals(user);
@@ -30,7 +30,7 @@ public sealed interface LimitScope {
         };
     }
 
-    /// Whether the user alone can make room, by ending a session.
+    /// Returns whether the scope covers only one user, who can therefore get below the limit by stopping a session.
     default boolean isOneUsers() {
         return this instanceof OfUser || this instanceof OfUserInApp;
     }

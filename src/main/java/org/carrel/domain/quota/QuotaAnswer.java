@@ -1,18 +1,18 @@
 package org.carrel.domain.quota;
 
-/// What the quota server says.
+/// The quota server's response to a `QuotaCall`.
 public sealed interface QuotaAnswer {
-    /// It may begin, and is counted from now on.
+    /// The session may start, and counts toward the limits from now on.
     record Permitted() implements QuotaAnswer {}
 
-    /// @param limit  that is reached
-    /// @param used   sessions that count for it, or are about to
-    /// @param ending one of them is ending just now
-    /// @param before who also want to begin within this limit, and have waited longer
-    record Reached(Limit limit, int used, boolean ending, int before) implements QuotaAnswer {}
+    /// A limit has been reached.
+    /// @param used the number of running or permitted sessions that count toward the limit
+    /// @param ending whether one of those sessions is stopping
+    /// @param waitersAhead the number of requests that have waited longer for the same limit
+    record LimitReached(Limit limit, int used, boolean ending, int waitersAhead) implements QuotaAnswer {}
 
-    /// More begins than can be kept apart.
-    record Crowded() implements QuotaAnswer {}
+    /// The quota server has reached its limit on outstanding permits.
+    record Overloaded() implements QuotaAnswer {}
 
-    record Noted() implements QuotaAnswer {}
+    record Acknowledged() implements QuotaAnswer {}
 }

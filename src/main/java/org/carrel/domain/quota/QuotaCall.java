@@ -5,26 +5,34 @@ import java.util.List;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 
-/// What the quota server is asked. Every call may be sent again: the second one changes nothing.
+/// A request to the quota server. All calls are idempotent and may be resent.
 public sealed interface QuotaCall {
     SessionKey key();
 
-    /// May a session of this key begin? Asked again while its user waits, for room too.
-    /// @param once   names the request
-    /// @param limits all that hold for it
-    /// @param waits  it waits in the queue when it may not yet
-    /// @param waited how long its user has waited
-    /// @param again  when in the queue: it asks again within this, at most 10 s
-    record Ask(SessionKey key, String once, List<Limit> limits, boolean waits, Duration waited, Duration again)
+    /// Requests a permit to start a session. The call is repeated while the user waits, including while the user
+    /// waits for capacity.
+    /// @param requestId the idempotency key of the request
+    /// @param limits all limits that apply to the session
+    /// @param waits whether to queue the request if a limit has been reached
+    /// @param waited how long the user has waited
+    /// @param retryInterval the time within which a queued request is repeated, at most 10 seconds
+    record Acquire(
+            SessionKey key,
+            String requestId,
+            List<Limit> limits,
+            boolean waits,
+            Duration waited,
+            Duration retryInterval)
             implements QuotaCall {
-        public Ask {
+        public Acquire {
             limits = List.copyOf(limits);
         }
     }
 
-    /// It has begun this session. Until that is heard of from its node, too, the permit stands for it.
-    record Begun(SessionKey key, String once, SessionId session) implements QuotaCall {}
+    /// Reports that the request started this session. The permit keeps counting until the session's node also
+    /// reports the session.
+    record Started(SessionKey key, String requestId, SessionId session) implements QuotaCall {}
 
-    /// Nothing came of this request, and nothing will.
-    record GiveBack(SessionKey key, String once) implements QuotaCall {}
+    /// Releases the permit of a request that will not start a session.
+    record Release(SessionKey key, String requestId) implements QuotaCall {}
 }

@@ -16,103 +16,106 @@ import org.carrel.domain.session.IdempotencyKey;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 
-/// Counts, for the whole cluster, whose sessions are limited. One node does it, so that two begins at the same moment
-/// can't both take the last place.
+/// Enforces session limits for the whole cluster. A single node does this, so that two concurrent starts cannot both
+/// get the last allowed session.
 ///
-/// What runs, it hears from the nodes (`SessionCount`); what it has permitted and has not heard of yet counts as
-/// well. So it never permits too many while it goes on and hears from all. Who takes its place knows what runs, but
-/// not what was permitted in the last moment: then there may be too many by as much as was under way.
+/// The count includes the sessions that nodes report (`SessionCount`) and the permits whose sessions have not been
+/// reported yet. A limit is therefore never exceeded while the quota server runs and receives reports from all nodes. A
+/// successor does not know the outstanding permits, so after a failover a limit can be exceeded by the starts that were
+/// in progress.
 ///
-/// Where a limit is shared, those who may not begin wait in the queue, in the order in which they began to wait.
-/// Nobody is passed over for a place that one who has waited longer could use.
+/// Requests that reach a shared limit are queued in order of arrival. A request never gets a permit that an earlier
+/// request could use.
 ///
-/// Immutable, kept in memory only.
+/// The state is immutable and is kept only in memory.
 public final class QuotaDecider {
-    /// Longer than the user of a placement may be silent: until then it may begin a session.
-    static final Duration PERMIT_LIFE = Duration.ofSeconds(75);
-    /// Permits at once, and as many in the queue; about a quarter of a kilobyte each.
-    static final int MOST = 4096;
+    /// The lifetime of a permit. It exceeds the renewal timeout of a placement, which can start a session until
+    /// that timeout expires.
+    static final Duration PERMIT_TTL = Duration.ofSeconds(75);
+    /// The maximum number of permits, and also of queued requests. Each uses about 250 bytes.
+    static final int MAX_PERMITS = 4096;
 
-    /// a page that loads itself again takes a moment
-    private static final Duration LATE = Duration.ofSeconds(3);
+    /// The grace period for a late retry, which allows time for a page to reload.
+    private static final Duration RETRY_GRACE = Duration.ofSeconds(3);
 
-    /// Of one request. Two of the same key count once.
-    /// @param begun the session that came of it
-    private record Permit(Instant until, Optional<SessionId> begun) {}
+    /// The permit of one request. Permits for the same session key count once.
+    /// @param started the session that the request started, if any
+    private record Permit(Instant until, Optional<SessionId> started) {}
 
     public record Step(QuotaDecider next, QuotaAnswer answer) {}
 
-    public static final QuotaDecider NEW = new QuotaDecider(Map.of(), new FairQueue<>(MOST, LATE));
+    public static final QuotaDecider NEW = new QuotaDecider(Map.of(), new FairQueue<>(MAX_PERMITS, RETRY_GRACE));
 
     private final Map<IdempotencyKey, Permit> permits;
-    private final FairQueue<List<Limit>> line;
+    private final FairQueue<List<Limit>> queue;
 
-    private QuotaDecider(Map<IdempotencyKey, Permit> permits, FairQueue<List<Limit>> line) {
+    private QuotaDecider(Map<IdempotencyKey, Permit> permits, FairQueue<List<Limit>> queue) {
         this.permits = Collections.unmodifiableMap(permits);
-        this.line = line;
+        this.queue = queue;
     }
 
-    /// @param now by a steady clock
+    /// @param now the current time from a monotonic clock
     public Step on(QuotaCall call, SessionCount sessionCount, Instant now) {
-        QuotaDecider present = at(sessionCount, now);
+        QuotaDecider present = pruned(sessionCount, now);
         return switch (call) {
-            case QuotaCall.Ask ask -> present.ask(ask, sessionCount, now);
-            case QuotaCall.Begun(var key, var id, var session) ->
+            case QuotaCall.Acquire acquire -> present.acquire(acquire, sessionCount, now);
+            case QuotaCall.Started(var key, var id, var session) ->
                 new Step(
-                        present.begun(new IdempotencyKey(key, id), session).at(sessionCount, now),
-                        new QuotaAnswer.Noted());
-            case QuotaCall.GiveBack(var key, var id) ->
-                new Step(present.without(new IdempotencyKey(key, id)), new QuotaAnswer.Noted());
+                        present.started(new IdempotencyKey(key, id), session).pruned(sessionCount, now),
+                        new QuotaAnswer.Acknowledged());
+            case QuotaCall.Release(var key, var id) ->
+                new Step(present.without(new IdempotencyKey(key, id)), new QuotaAnswer.Acknowledged());
         };
     }
 
-    /// What time and news have settled is gone.
-    private QuotaDecider at(SessionCount sessionCount, Instant now) {
+    /// Removes expired entries, and the permits whose sessions the nodes have reported.
+    private QuotaDecider pruned(SessionCount sessionCount, Instant now) {
         Map<IdempotencyKey, Permit> open = new LinkedHashMap<>(permits);
         open.values().removeIf(permit -> !now.isBefore(permit.until()));
-        Set<SessionId> heardOf =
+        Set<SessionId> reported =
                 sessionCount.sessions().stream().map(SessionCount.Known::id).collect(Collectors.toSet());
         open.values()
-                .removeIf(permit -> permit.begun().filter(heardOf::contains).isPresent());
-        return new QuotaDecider(open, line.at(now));
+                .removeIf(permit -> permit.started().filter(reported::contains).isPresent());
+        return new QuotaDecider(open, queue.withoutExpired(now));
     }
 
-    private Step ask(QuotaCall.Ask ask, SessionCount sessionCount, Instant now) {
-        IdempotencyKey once = new IdempotencyKey(ask.key(), ask.once());
-        Set<SessionKey> promised =
+    private Step acquire(QuotaCall.Acquire acquire, SessionCount sessionCount, Instant now) {
+        IdempotencyKey request = new IdempotencyKey(acquire.key(), acquire.requestId());
+        Set<SessionKey> permitted =
                 permits.keySet().stream().map(IdempotencyKey::key).collect(Collectors.toSet());
-        // whoever returns to a session is permitted one all the same: it may have ended, and then another one begins
-        if (!promised.contains(ask.key()) && !sessionCount.hasLive(ask.key())) {
-            List<Waiter<List<Limit>>> before = line.before(once, ask.waited(), now);
-            Optional<QuotaAnswer.Reached> reached =
-                    reached(ask, new Headcount(sessionCount, promised), before, sessionCount);
+        // A user who returns to an existing session also gets a permit, because the session may have ended and need to
+        // be replaced.
+        if (!permitted.contains(acquire.key()) && !sessionCount.hasLive(acquire.key())) {
+            List<Waiter<List<Limit>>> before = queue.waitersAhead(request, acquire.waited(), now);
+            Optional<QuotaAnswer.LimitReached> reached =
+                    reached(acquire, new LimitUsage(sessionCount, permitted), before, sessionCount);
             if (reached.isPresent()) {
-                FairQueue<List<Limit>> next =
-                        ask.waits() ? line.asked(once, ask.limits(), ask.waited(), ask.again(), now) : line;
+                FairQueue<List<Limit>> next = acquire.waits()
+                        ? queue.addOrRenew(request, acquire.limits(), acquire.waited(), acquire.retryInterval(), now)
+                        : queue;
                 return new Step(new QuotaDecider(permits, next), reached.get());
             }
         }
-        Permit known = permits.get(once);
-        if (known == null && permits.size() >= MOST) return new Step(this, new QuotaAnswer.Crowded());
-        Permit permit = new Permit(now.plus(PERMIT_LIFE), known == null ? Optional.empty() : known.begun());
-        return new Step(without(once).with(once, permit), new QuotaAnswer.Permitted());
+        Permit known = permits.get(request);
+        if (known == null && permits.size() >= MAX_PERMITS) return new Step(this, new QuotaAnswer.Overloaded());
+        Permit permit = new Permit(now.plus(PERMIT_TTL), known == null ? Optional.empty() : known.started());
+        return new Step(without(request).with(request, permit), new QuotaAnswer.Permitted());
     }
 
-    private QuotaDecider begun(IdempotencyKey once, SessionId session) {
-        Permit permit = permits.get(once);
-        return permit == null ? this : with(once, new Permit(permit.until(), Optional.of(session)));
+    private QuotaDecider started(IdempotencyKey request, SessionId session) {
+        Permit permit = permits.get(request);
+        return permit == null ? this : with(request, new Permit(permit.until(), Optional.of(session)));
     }
 
-    private Optional<QuotaAnswer.Reached> reached(
-            QuotaCall.Ask ask, Headcount headcount, List<Waiter<List<Limit>>> before, SessionCount sessionCount) {
+    private Optional<QuotaAnswer.LimitReached> reached(
+            QuotaCall.Acquire acquire, LimitUsage usage, List<Waiter<List<Limit>>> before, SessionCount sessionCount) {
         Map<LimitScope, Integer> used = new HashMap<>();
-        for (Limit limit : ask.limits()) used.put(limit.counted(), headcount.of(limit.counted()));
+        for (Limit limit : acquire.limits()) used.put(limit.counted(), usage.of(limit.counted()));
         for (Waiter<List<Limit>> waiter : before)
-            if (headcount.reached(waiter.wants()).isEmpty())
-                headcount.add(waiter.request().key());
-        return headcount
-                .reached(ask.limits())
-                .map(limit -> new QuotaAnswer.Reached(
+            if (usage.reached(waiter.wants()).isEmpty())
+                usage.add(waiter.request().key());
+        return usage.reached(acquire.limits())
+                .map(limit -> new QuotaAnswer.LimitReached(
                         limit, used.getOrDefault(limit.counted(), 0), sessionCount.isEnding(limit.counted()), (int)
                                 before.stream()
                                         .filter(waiter -> waiter.wants().stream()
@@ -121,15 +124,15 @@ public final class QuotaDecider {
                                         .count()));
     }
 
-    private QuotaDecider with(IdempotencyKey once, Permit permit) {
+    private QuotaDecider with(IdempotencyKey request, Permit permit) {
         Map<IdempotencyKey, Permit> next = new LinkedHashMap<>(permits);
-        next.put(once, permit);
-        return new QuotaDecider(next, line);
+        next.put(request, permit);
+        return new QuotaDecider(next, queue);
     }
 
-    private QuotaDecider without(IdempotencyKey once) {
+    private QuotaDecider without(IdempotencyKey request) {
         Map<IdempotencyKey, Permit> next = new LinkedHashMap<>(permits);
-        next.remove(once);
-        return new QuotaDecider(next, line.without(once));
+        next.remove(request);
+        return new QuotaDecider(next, queue.without(request));
     }
 }

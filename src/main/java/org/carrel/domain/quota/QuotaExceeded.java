@@ -6,15 +6,16 @@ import java.util.Optional;
 import org.carrel.domain.DurationFormat;
 import org.carrel.domain.app.AppId;
 
-/// Why a user may not have one more session. Waiting in the queue doesn't help: it is the user's own to do something.
+/// The reason why a user may not start another session. The limit is personal, so the user must act instead of waiting
+/// in the queue.
 public sealed interface QuotaExceeded {
-    /// with the next step, for people
+    /// Returns a message for the user that includes what to do next.
     String sentence();
 
-    /// Sessions of which app count; empty: of all.
+    /// Returns the app to which the quota applies, or empty if it applies to all apps.
     Optional<AppId> app();
 
-    /// @param limit one that counts this user alone
+    /// @param limit a limit that applies only to this user
     record Sessions(Limit limit, int used) implements QuotaExceeded {
         @Override
         public Optional<AppId> app() {
@@ -32,9 +33,9 @@ public sealed interface QuotaExceeded {
         }
     }
 
-    /// @param used  this week
-    /// @param again when the next week begins
-    record Time(Budget budget, Duration used, Instant again) implements QuotaExceeded {
+    /// @param used the session time used this week
+    /// @param resetsAt the start of the next week
+    record Time(Budget budget, Duration used, Instant resetsAt) implements QuotaExceeded {
         @Override
         public Optional<AppId> app() {
             return budget.app();
@@ -43,8 +44,8 @@ public sealed interface QuotaExceeded {
         @Override
         public String sentence() {
             return "you have used up your weekly time quota"
-                    + app().map(app -> " for " + app).orElse("") + ": " + DurationFormat.words(used) + " of "
-                    + DurationFormat.words(budget.weekly())
+                    + app().map(app -> " for " + app).orElse("") + ": " + DurationFormat.format(used) + " of "
+                    + DurationFormat.format(budget.weekly())
                     + "; wait until it resets on Monday, or ask an administrator for more time";
         }
     }

@@ -9,12 +9,12 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 
-/// The sessions of the whole cluster, as one node knows them just now.
-/// @param sessions live ones and those that ended lately; none of services
-/// @param groups in which a user's sessions are counted
+/// The sessions of the whole cluster, as one node currently knows them.
+/// @param sessions the live and recently ended sessions, excluding services
+/// @param groups maps a user to the group against which the user's sessions count
 public record SessionCount(List<Known> sessions, Function<Owner, Optional<String>> groups) {
-    /// @param live   it takes a place
-    /// @param ending it does, but not for long
+    /// @param live whether the session counts toward limits
+    /// @param ending whether the session still counts but is stopping
     public record Known(SessionId id, SessionKey key, boolean live, boolean ending) {}
 
     public SessionCount {

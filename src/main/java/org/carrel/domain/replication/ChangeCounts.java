@@ -9,7 +9,7 @@ import java.util.Map;
 public record ChangeCounts(Map<String, Map<String, Long>> parts) {
     public static final ChangeCounts NONE = new ChangeCounts(Map.of());
 
-    /// stands for no writer; see [#atLeast]
+    /// The placeholder writer under which [#atLeast] stores its adjustment.
     private static final String OFFSET = "";
 
     public ChangeCounts {
@@ -20,7 +20,7 @@ public record ChangeCounts(Map<String, Map<String, Long>> parts) {
         return writersOf(part).values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /// The highest stamp that this node has sent to an earlier version, or has received from one.
+    /// Returns the highest revision of the part that this node has exchanged with an earlier Carrel version.
     public LegacyRevision revisionOf(String part) {
         return new LegacyRevision(of(part));
     }
@@ -29,7 +29,7 @@ public record ChangeCounts(Map<String, Map<String, Long>> parts) {
         return add(part, by, 1);
     }
 
-    /// Raises a count to the given number. Several nodes may do this at once without adding up.
+    /// Raises a count to at least the given number. Concurrent raises on several nodes are not added together.
     public ChangeCounts atLeast(String part, long count) {
         return count > of(part) ? add(part, OFFSET, count - of(part)) : this;
     }

@@ -16,7 +16,8 @@ public record Latest<T>(long revision, String writer, T value) {
         return next.equals(value) ? this : new Latest<>(revision + 1, by, next);
     }
 
-    /// Like [#set], but the change also wins over every revision up to this one, even if it has not been seen.
+    /// Like [#set], but the change also overrides every revision up to `unseenRevision`, including revisions that
+    /// this node has not received.
     public Latest<T> setAbove(long unseenRevision, T next, String by) {
         return next.equals(value) ? this : new Latest<>(Math.max(revision, unseenRevision) + 1, by, next);
     }

@@ -11,10 +11,11 @@ import java.util.Set;
 public record LegacyRevision(long value) {
     /// All nodes of earlier versions count as this one writer.
     public static final String WRITER = "legacy";
-    /// A counter is this multiple of the revision, plus 1 if revoked, or plus 2 if this version lifted the revocation.
+    /// The scale factor between revisions and revocation counters. A counter is the scaled revision, plus 1 if the
+    /// right is revoked, or plus 2 if the current Carrel version lifted the revocation.
     public static final int COUNTERS_PER_REVISION = 4;
 
-    /// A right as a copy with this revision shows it.
+    /// Returns the right that corresponds to a legacy record with this revision.
     public Right right(boolean inForce) {
         return new Right(inForce, Map.of(WRITER, COUNTERS_PER_REVISION * value + (inForce ? 0 : 1)));
     }

@@ -5,9 +5,9 @@ import java.util.Map;
 
 /// A right that any node may grant or revoke. A grant lifts only the revocations that its writer has seen, so a
 /// revocation wins over every concurrent grant.
-/// @param given       whether the right was ever granted
-/// @param revocations a counter for each writer that has revoked the right: odd while that writer's last revocation is
-///                    in force, and even after it was lifted
+/// @param given whether the right was ever granted
+/// @param revocations a counter for each writer that has revoked the right. An odd value means that the writer's last
+///     revocation is in force. An even value means that it was lifted
 public record Right(boolean given, Map<String, Long> revocations) {
     public static final Right NEVER_GIVEN = new Right(false, Map.of());
     public static final Right GIVEN = new Right(true, Map.of());
@@ -26,14 +26,15 @@ public record Right(boolean given, Map<String, Long> revocations) {
         return new Right(true, lifted);
     }
 
-    /// Counts even if the right is already revoked, because another node may be granting it at the same time.
+    /// Revokes the right. The revocation is recorded even if the right is already revoked, because another node may
+    /// be granting it concurrently.
     public Right revoke(String by) {
         Map<String, Long> revoked = new HashMap<>(revocations);
         revoked.merge(by, 1L, (counter, _) -> counter + 1 + counter % 2);
         return new Right(given, revoked);
     }
 
-    /// Grants or revokes the right, unless it already is as wanted.
+    /// Grants or revokes the right, unless it is already in the requested state.
     public Right set(boolean wanted, String by) {
         if (wanted == inForce()) return this;
         return wanted ? grant() : revoke(by);

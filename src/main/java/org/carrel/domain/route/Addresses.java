@@ -6,26 +6,28 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.session.SessionId;
 
-/// Which host names and paths are whose. Pure; the one place that knows the shape of our addresses.
+/// Maps host names and paths to their destinations. This record is the only definition of Carrel's URL layout, and it
+/// has no side effects.
 ///
-/// - own origin: `<id>.<content domain>`, everything below `/` is the session's, but `/.carrel/`
-/// - service: its own host name, everything below `/` but `/.carrel/`; without one, everything below `/service/<app>/`
-/// on the portal's host
-/// - front: `/rserve/<app>` on the portal's host, for WebSockets only
-/// - machine of a pool, for older clients: `/<machine>_<user>/` on the portal's host; see `MachinePath`
-/// - path mode: `/s/<id>/` on the portal's host; the only mode when the host is a bare IP address or no content domain
-/// is set
-/// @param hosts         portal host names, lower case; bare addresses of this machine included
-/// @param contentDomain of own origins, without the star, for example `localhost`; empty: path mode only
-/// @param services      those with names of their own; a name that is the portal's or a session's stays that
+/// - Session origin: `<id>.<content domain>`. All paths except `/.carrel/` belong to the session.
+/// - Service: all paths except `/.carrel/` on the service's own host or, if it has none, `/service/<app>/` on the
+///   portal's host.
+/// - Front: `/rserve/<app>` on the portal's host, for WebSockets only.
+/// - Pool machine, for legacy clients: `/<machine>_<user>/` on the portal's host; see `MachinePath`.
+/// - Path mode: `/s/<id>/` on the portal's host. This is the only mode if the host is an IP address or no content
+///   domain is set.
+/// @param hosts the portal's host names in lower case, including this machine's IP addresses
+/// @param contentDomain the wildcard domain for session origins without the asterisk, such as `localhost`, or empty for
+///     path mode only
+/// @param services the services' host names. The host names of the portal and of sessions take precedence
 public record Addresses(Set<String> hosts, Optional<String> contentDomain, ServiceAddresses services) {
-    /// path segment of everything that is ours on a session's origin
-    public static final String BESIDE = "/.carrel";
+    /// The path prefix of Carrel's own resources on a session origin.
+    public static final String RESERVED_PREFIX = "/.carrel";
 
-    public static final String SESSIONS = "/s/";
-    public static final String SERVICES = "/service/";
-    /// fronts, in a WebSocket
-    public static final String FRONTS = "/rserve/";
+    public static final String SESSION_PREFIX = "/s/";
+    public static final String SERVICE_PREFIX = "/service/";
+    /// The path prefix for WebSocket connections to TCP fronts.
+    public static final String FRONT_PREFIX = "/rserve/";
 
     public Addresses {
         hosts = Set.copyOf(hosts);
@@ -39,77 +41,79 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
         return new Addresses(hosts, contentDomain, other);
     }
 
-    /// Whether anything is served by this name.
-    /// @param host lower case, without port
-    public boolean serve(String host) {
+    /// Returns whether Carrel serves the given host name.
+    /// @param host the host name in lower case, without a port
+    public boolean servesHost(String host) {
         return hosts.contains(host)
                 || originOf(host).isPresent()
-                || services.at(host).isPresent();
+                || services.serviceAt(host).isPresent();
     }
 
-    /// Where sessions have origins of their own, the portal's host never serves a byte of theirs: `/s/<id>/` only leads
-    /// there. So it is with a service that has a host of its own.
-    /// @param host lower case, without port
-    /// @param authority host and port, as the browser knows them
-    /// @param path as sent; the parser has already refused `..` and control bytes
-    /// @param query without `?`
+    /// Resolves a request URL to its destination. If sessions have their own origins, the portal's host never
+    /// serves session content, and `/s/<id>/` only redirects. The same applies to a service with its own host.
+    /// @param host the host name in lower case, without a port
+    /// @param authority the host and port that the browser uses
+    /// @param path the path as sent. The parser has already rejected `..` and control characters
+    /// @param query the query string without `?`
     public Destination locate(String host, String authority, String path, String query) {
         Optional<SessionId> own = originOf(host);
         if (own.isPresent()) return onOwnOrigin(own.get(), path);
         if (!hosts.contains(host))
-            return services.at(host)
+            return services.serviceAt(host)
                     .map(app -> onServiceHost(app, path))
-                    .orElseGet(
-                            () -> new Destination.Nowhere(421, "this server does not serve the requested host name"));
-        if (path.startsWith(SERVICES)) return ofService(authority, path, query);
-        if (path.startsWith(FRONTS)) return atFront(path.substring(FRONTS.length()));
-        if (!path.startsWith(SESSIONS))
-            return MachinePath.in(path)
+                    .orElseGet(() ->
+                            new Destination.Unroutable(421, "this server does not serve the requested host name"));
+        if (path.startsWith(SERVICE_PREFIX)) return ofService(authority, path, query);
+        if (path.startsWith(FRONT_PREFIX)) return atFront(path.substring(FRONT_PREFIX.length()));
+        if (!path.startsWith(SESSION_PREFIX))
+            return MachinePath.parse(path)
                     .map(machine -> ofMachine(machine, host, authority, path, query))
                     .orElseGet(Destination.Portal::new);
-        int end = path.indexOf('/', SESSIONS.length());
-        String id = end < 0 ? path.substring(SESSIONS.length()) : path.substring(SESSIONS.length(), end);
-        if (!SessionId.isWellFormed(id)) return new Destination.Nowhere(404, "session not found");
-        if (end < 0) return new Destination.Elsewhere(308, path + "/" + (query.isEmpty() ? "" : "?" + query));
-        if (hasOwnOrigins(host)) return atHome(new SessionId(id), authority, path.substring(end), query);
-        return within(new SessionId(id), SESSIONS + id, false, path);
+        int end = path.indexOf('/', SESSION_PREFIX.length());
+        String id = end < 0 ? path.substring(SESSION_PREFIX.length()) : path.substring(SESSION_PREFIX.length(), end);
+        if (!SessionId.isWellFormed(id)) return new Destination.Unroutable(404, "session not found");
+        if (end < 0) return new Destination.Redirect(308, path + "/" + (query.isEmpty() ? "" : "?" + query));
+        if (hasOwnOrigins(host)) return redirectToOrigin(new SessionId(id), authority, path.substring(end), query);
+        return locateInSession(new SessionId(id), SESSION_PREFIX + id, false, path);
     }
 
     private Destination ofMachine(MachinePath machine, String host, String authority, String path, String query) {
         String rest = path.substring(machine.prefix().length());
-        if (rest.isEmpty()) return new Destination.Elsewhere(308, path + "/" + (query.isEmpty() ? "" : "?" + query));
-        if (hasOwnOrigins(host)) return atHome(machine.session(), authority, rest, query);
-        return within(machine.session(), machine.prefix(), false, path);
+        if (rest.isEmpty()) return new Destination.Redirect(308, path + "/" + (query.isEmpty() ? "" : "?" + query));
+        if (hasOwnOrigins(host)) return redirectToOrigin(machine.session(), authority, rest, query);
+        return locateInSession(machine.session(), machine.prefix(), false, path);
     }
 
     private static Destination atFront(String name) {
         return AppId.isWellFormed(name)
                 ? new Destination.AtFront(name)
-                : new Destination.Nowhere(404, "service not found; the address must have the form " + FRONTS + "<app>");
+                : new Destination.Unroutable(
+                        404, "service not found; the address must have the form " + FRONT_PREFIX + "<app>");
     }
 
     private static Destination onServiceHost(AppId app, String path) {
-        if (path.equals(BESIDE)) return new Destination.Elsewhere(308, BESIDE + "/");
-        if (path.startsWith(BESIDE + "/")) return new Destination.BesideService(app, path.substring(BESIDE.length()));
+        if (path.equals(RESERVED_PREFIX)) return new Destination.Redirect(308, RESERVED_PREFIX + "/");
+        if (path.startsWith(RESERVED_PREFIX + "/"))
+            return new Destination.ServiceResource(app, path.substring(RESERVED_PREFIX.length()));
         return new Destination.OfService(app, "", true, false);
     }
 
     private Destination ofService(String authority, String path, String query) {
-        int end = path.indexOf('/', SERVICES.length());
-        String app = end < 0 ? path.substring(SERVICES.length()) : path.substring(SERVICES.length(), end);
-        if (!AppId.isWellFormed(app)) return new Destination.Nowhere(404, "service not found");
-        if (end < 0) return new Destination.Elsewhere(308, path + "/" + (query.isEmpty() ? "" : "?" + query));
+        int end = path.indexOf('/', SERVICE_PREFIX.length());
+        String app = end < 0 ? path.substring(SERVICE_PREFIX.length()) : path.substring(SERVICE_PREFIX.length(), end);
+        if (!AppId.isWellFormed(app)) return new Destination.Unroutable(404, "service not found");
+        if (end < 0) return new Destination.Redirect(308, path + "/" + (query.isEmpty() ? "" : "?" + query));
         AppId id = new AppId(app);
         Optional<String> own = services.hostOf(id);
         if (own.isPresent()) {
             String target = path.substring(end) + (query.isEmpty() ? "" : "?" + query);
-            return new Destination.Elsewhere(307, "//" + own.get() + portIn(authority) + target);
+            return new Destination.Redirect(307, "//" + own.get() + portIn(authority) + target);
         }
         return new Destination.OfService(
-                id, SERVICES + app, false, !services.trusted().contains(id));
+                id, SERVICE_PREFIX + app, false, !services.trusted().contains(id));
     }
 
-    /// @return the session that this host name belongs to alone
+    /// Returns the session whose origin has this host name, if any.
     public Optional<SessionId> originOf(String host) {
         return contentDomain
                 .filter(domain -> host.length() == SessionId.LENGTH + 1 + domain.length()
@@ -119,22 +123,24 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
                 .map(domain -> new SessionId(host.substring(0, SessionId.LENGTH)));
     }
 
-    /// The address of a session for somebody who uses the portal by this name.
-    /// @param authority host and port by which the portal is used
+    /// Returns the URL of a session for a user who reaches the portal at the given authority.
+    /// @param authority the host and port that the user's browser uses for the portal
     public String addressOf(SessionId id, ProxyRules rules, String scheme, String authority) {
-        String keptPath = rules.prefix() == ProxyRules.Prefix.KEEP ? SESSIONS + id + "/" : "/";
-        if (!hasOwnOrigins(hostIn(authority))) return SESSIONS + id + "/";
+        String keptPath = rules.prefix() == ProxyRules.Prefix.KEEP ? SESSION_PREFIX + id + "/" : "/";
+        if (!hasOwnOrigins(hostIn(authority))) return SESSION_PREFIX + id + "/";
         return originFor(id, scheme, authority) + keptPath;
     }
 
-    /// scheme, host and port of a session's own origin; ask `hasOwnOrigins` first
+    /// Returns the scheme, host and port of a session's origin. Call this method only if `hasOwnOrigins` returns
+    /// true.
     public String originFor(SessionId id, String scheme, String authority) {
         return scheme + "://" + id + "." + contentDomain.orElseThrow() + portIn(authority);
     }
 
-    /// A portal used by its bare address gets path mode: `<id>.localhost` would lead to another machine.
+    /// Returns whether sessions get their own origins. A portal that is accessed by IP address uses path mode,
+    /// because `<id>.localhost` would resolve to another machine.
     public boolean hasOwnOrigins(String portalHost) {
-        return contentDomain.isPresent() && !isBareAddress(portalHost);
+        return contentDomain.isPresent() && !isIpAddress(portalHost);
     }
 
     /// Whether only Carrel's own scripts run on the portal's origin (ADR 61).
@@ -147,13 +153,13 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
         return colon < 0 ? authority : authority.substring(0, colon);
     }
 
-    /// with its colon; empty when there is none
+    /// Returns the port with its leading colon, or an empty string if the authority has no port.
     public static String portIn(String authority) {
         int colon = portColon(authority);
         return colon < 0 ? "" : authority.substring(colon);
     }
 
-    public static boolean isBareAddress(String host) {
+    public static boolean isIpAddress(String host) {
         if (host.startsWith("[")) return true;
         for (int i = 0; i < host.length(); i++) {
             char c = host.charAt(i);
@@ -162,9 +168,9 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
         return true;
     }
 
-    private Destination atHome(SessionId id, String authority, String rest, String query) {
+    private Destination redirectToOrigin(SessionId id, String authority, String rest, String query) {
         String origin = "//" + id + "." + contentDomain.orElseThrow() + portIn(authority);
-        return new Destination.Elsewhere(307, origin + rest + (query.isEmpty() ? "" : "?" + query));
+        return new Destination.Redirect(307, origin + rest + (query.isEmpty() ? "" : "?" + query));
     }
 
     private static int portColon(String authority) {
@@ -173,18 +179,18 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
     }
 
     private Destination onOwnOrigin(SessionId id, String path) {
-        String prefix = SESSIONS + id;
-        if (path.equals(prefix)) return new Destination.Elsewhere(308, prefix + "/");
-        if (path.startsWith(prefix + "/")) return within(id, prefix, true, path);
-        return within(id, "", true, path);
+        String prefix = SESSION_PREFIX + id;
+        if (path.equals(prefix)) return new Destination.Redirect(308, prefix + "/");
+        if (path.startsWith(prefix + "/")) return locateInSession(id, prefix, true, path);
+        return locateInSession(id, "", true, path);
     }
 
-    private static Destination within(SessionId id, String prefix, boolean ownOrigin, String path) {
-        if (!path.startsWith(BESIDE, prefix.length())) return new Destination.InSession(id, prefix, ownOrigin);
+    private static Destination locateInSession(SessionId id, String prefix, boolean ownOrigin, String path) {
+        if (!path.startsWith(RESERVED_PREFIX, prefix.length())) return new Destination.InSession(id, prefix, ownOrigin);
         String rest = path.substring(prefix.length());
-        if (rest.equals(BESIDE)) return new Destination.Elsewhere(308, prefix + BESIDE + "/");
-        if (rest.startsWith(BESIDE + "/"))
-            return new Destination.Beside(id, prefix, ownOrigin, rest.substring(BESIDE.length()));
+        if (rest.equals(RESERVED_PREFIX)) return new Destination.Redirect(308, prefix + RESERVED_PREFIX + "/");
+        if (rest.startsWith(RESERVED_PREFIX + "/"))
+            return new Destination.SessionResource(id, prefix, ownOrigin, rest.substring(RESERVED_PREFIX.length()));
         return new Destination.InSession(id, prefix, ownOrigin);
     }
 }

@@ -3,53 +3,54 @@ package org.carrel.domain.route;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.SessionId;
 
-/// Where an address leads, before anybody asked who is there.
+/// The target to which a URL resolves, before the request is authenticated.
 public sealed interface Destination {
-    /// pages and API of Carrel itself
+    /// Carrel's own pages and API.
     record Portal() implements Destination {}
 
-    /// The session's own web.
-    /// @param prefix what of the path is ours: empty on the session's own origin, else `/s/<id>`
-    /// @param ownOrigin the host name belongs to this session alone
+    /// The content that a session serves.
+    /// @param prefix Carrel's path prefix, which is empty on a session origin and `/s/<id>` otherwise
+    /// @param ownOrigin whether the host name belongs only to this session
     record InSession(SessionId id, String prefix, boolean ownOrigin) implements Destination {
         public Origin origin() {
             return ownOrigin ? new Origin.OfSession(id) : Origin.BELOW_PORTAL;
         }
 
-        /// A path without what is ours.
-        public String below(String path) {
+        /// Returns the path without Carrel's prefix.
+        public String stripPrefix(String path) {
             return path.startsWith(prefix) ? path.substring(prefix.length()) : path;
         }
     }
 
-    /// A service: one of its copies, wherever that is.
-    /// @param prefix    what of the path is ours: empty on a host of its own, else `/service/<app>`
-    /// @param ownOrigin the host name belongs to this service alone
-    /// @param sandboxed its pages must not act as those of the host that serves them
+    /// Any replica of a service, on any node.
+    /// @param prefix Carrel's path prefix, which is empty on the service's own host and `/service/<app>` otherwise
+    /// @param ownOrigin whether the host name belongs only to this service
+    /// @param sandboxed whether the service's pages must be isolated from the origin that serves them
     record OfService(AppId app, String prefix, boolean ownOrigin, boolean sandboxed) implements Destination {
         public Origin origin() {
             return ownOrigin ? new Origin.OfService(app) : Origin.PORTAL;
         }
     }
 
-    /// A service that doesn't speak HTTP, for those who come in a WebSocket.
-    /// @param name of the app, or its kind
+    /// A non-HTTP service that a client reaches through a WebSocket.
+    /// @param name the ID or the kind of the app
     record AtFront(String name) implements Destination {}
 
-    /// Our own small resources on a service's host: the hand-over, and what our pages there are made of.
-    /// @param path what follows `/.carrel`, begins with `/`
-    record BesideService(AppId app, String path) implements Destination {}
+    /// Carrel's own resources on a service's host, which are the sign-in handover and the assets of Carrel's pages.
+    /// @param path the path after `/.carrel`, starting with `/`
+    record ServiceResource(AppId app, String path) implements Destination {}
 
-    /// Our own small resources beside the session: the bar, the hand-over, its state. Never the workload's.
-    /// @param path what follows `/.carrel`, begins with `/`
-    record Beside(SessionId id, String prefix, boolean ownOrigin, String path) implements Destination {
+    /// Carrel's own resources for a session, such as the toolbar, the sign-in handover and the session's status.
+    /// These requests never reach the workload.
+    /// @param path the path after `/.carrel`, starting with `/`
+    record SessionResource(SessionId id, String prefix, boolean ownOrigin, String path) implements Destination {
         public Origin origin() {
             return ownOrigin ? new Origin.OfSession(id) : Origin.BELOW_PORTAL;
         }
     }
 
-    /// @param location a path, or `//host:port/path` for the same scheme
-    record Elsewhere(int status, String location) implements Destination {}
+    /// @param location a path, or a scheme-relative URL such as `//host:port/path`
+    record Redirect(int status, String location) implements Destination {}
 
-    record Nowhere(int status, String why) implements Destination {}
+    record Unroutable(int status, String reason) implements Destination {}
 }

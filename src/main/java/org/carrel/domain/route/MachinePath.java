@@ -9,29 +9,28 @@ import java.util.regex.Pattern;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
 
-/// Where the older pool service's clients reach a user's machine: `/<machine>_<user>/…` on the portal's host. To
-/// gateways that is a session like others; its id follows from the two, so that every gateway finds it without being
-/// told. It is no secret: whose the machine is, is asked at each admission.
-/// @param machine as its engine calls it, such as `i-0abc`; never with a `_`
-/// @param user    as the older service's clients call them; see `UserId.ofClient`
+/// The path at which clients of the legacy pool service reach a user's machine: `/<machine>_<user>/…` on the portal's
+/// host. Gateways treat the machine as a session. The session ID is derived from the machine and the user, so every
+/// gateway can compute it. The ID is not secret, because ownership is checked on every access.
+/// @param machine the provider's machine ID, such as `i-0abc`, which never contains `_`
+/// @param user the user name as legacy clients write it; see `UserId.fromExternalName`
 public record MachinePath(String machine, String user) {
-    /// no engine calls a machine `app`: `/app_direct/` and its like are addresses of ShinyProxy's
-    private static final Pattern SHAPE =
+    /// The pattern excludes ShinyProxy paths such as `/app_direct/`. No provider uses `app` as a machine ID.
+    private static final Pattern PATTERN =
             Pattern.compile("/(?!app_)([A-Za-z0-9.-]{1,64})_([a-z0-9_][a-z0-9_.@-]{0,63})(?:/.*)?");
 
-    /// @param path of the portal
-    /// @return empty when it is another one's
-    public static Optional<MachinePath> in(String path) {
+    /// Parses a path on the portal's host. Returns empty if the path does not address a machine.
+    public static Optional<MachinePath> parse(String path) {
         if (path.indexOf('_') < 0) return Optional.empty();
-        Matcher parts = SHAPE.matcher(path);
+        Matcher parts = PATTERN.matcher(path);
         return parts.matches() ? Optional.of(new MachinePath(parts.group(1), parts.group(2))) : Optional.empty();
     }
 
     public static MachinePath of(String machine, UserId user) {
-        return new MachinePath(machine, user.forClients());
+        return new MachinePath(machine, user.externalName());
     }
 
-    /// without a `/` at its end
+    /// Returns the path prefix without a trailing slash.
     public String prefix() {
         return "/" + machine + "_" + user;
     }

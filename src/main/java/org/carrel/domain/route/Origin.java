@@ -3,24 +3,24 @@ package org.carrel.domain.route;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.SessionId;
 
-/// Whose origin a request was addressed to. What proves somebody at one proves nothing at another.
+/// The origin to which a request was addressed. A credential for one origin is not valid for any other origin.
 public sealed interface Origin {
     Origin PORTAL = new OfPortal();
     Origin BELOW_PORTAL = new BelowPortal();
 
-    /// Browsers send the portal's cookies there.
+    /// Returns whether the origin uses the portal's host, to which browsers send the portal's cookies.
     default boolean isOnPortalsHost() {
         return this instanceof OfPortal || this instanceof BelowPortal;
     }
 
     record OfPortal() implements Origin {}
 
-    /// the portal's, where sessions lie below `/s/<id>/`: one for all of them, as it is to a browser
+    /// The sessions under `/s/<id>/` on the portal's host. They all share one origin, as they do in a browser.
     record BelowPortal() implements Origin {}
 
-    /// a host name that belongs to this session alone
+    /// A host name that belongs only to this session.
     record OfSession(SessionId id) implements Origin {}
 
-    /// a host name that belongs to this service alone
+    /// A host name that belongs only to this service.
     record OfService(AppId app) implements Origin {}
 }

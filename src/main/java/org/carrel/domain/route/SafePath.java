@@ -1,14 +1,14 @@
 package org.carrel.domain.route;
 
-/// A place on this very origin that a request may name as the next one (`next=`).
+/// Validates that a redirect target (`next=`) is a path on the same origin.
 public final class SafePath {
     public static final int MAX_LENGTH = 2000;
 
     private SafePath() {}
 
-    /// Visible ASCII, at most 2,000 characters, begins with exactly one `/`, holds no `\` before its query. Browsers
-    /// read `/\` and a lost tab or line break as `//`, so each of those would lead to another host.
-    /// @return `next` when it is safe, else `/`
+    /// Returns `next` if it is safe, and `/` otherwise. A safe path has at most 2,000 visible ASCII characters,
+    /// starts with exactly one slash, and has no backslash before its query. Browsers treat a backslash as a slash
+    /// and drop tabs and line breaks, so these characters could form `//` and lead to another host.
     public static String orRoot(String next) {
         return isSafe(next) ? next : "/";
     }

@@ -11,10 +11,10 @@ import java.util.Set;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 
-/// The host names that services have for themselves, and which services are trusted with the portal's. Pure.
-/// @param owners  whose each host name is; lower case, without port
-/// @param hosts   the names of each service that has some, one at least; the first is where others lead to
-/// @param trusted on the portal's host their pages may act as the portal's own
+/// The services' own host names, and the services that may share the portal's origin.
+/// @param owners maps each host name, in lower case and without a port, to its service
+/// @param hosts the host names of each service that has any. The first name is the target of redirects
+/// @param trusted the services whose pages on the portal's host may act as the portal's pages
 public record ServiceAddresses(Map<String, AppId> owners, Map<AppId, List<String>> hosts, Set<AppId> trusted) {
     public static final ServiceAddresses NONE = new ServiceAddresses(Map.of(), Map.of(), Set.of());
 
@@ -24,7 +24,7 @@ public record ServiceAddresses(Map<String, AppId> owners, Map<AppId, List<String
         trusted = Set.copyOf(trusted);
     }
 
-    /// @param apps where two claim a host, the first has it
+    /// @param apps the apps. If two apps claim the same host, the first app gets it
     public static ServiceAddresses of(Collection<App> apps) {
         Map<String, AppId> owners = new HashMap<>();
         Map<AppId, List<String>> hosts = new HashMap<>();
@@ -39,12 +39,12 @@ public record ServiceAddresses(Map<String, AppId> owners, Map<AppId, List<String
         return new ServiceAddresses(owners, hosts, trusted);
     }
 
-    /// @param host lower case, without port
-    public Optional<AppId> at(String host) {
+    /// @param host the host name in lower case, without a port
+    public Optional<AppId> serviceAt(String host) {
         return Optional.ofNullable(owners.get(host));
     }
 
-    /// where a service is, if it has a host of its own
+    /// Returns the service's primary host name, if it has its own host.
     public Optional<String> hostOf(AppId app) {
         return Optional.ofNullable(hosts.get(app)).map(List::getFirst);
     }

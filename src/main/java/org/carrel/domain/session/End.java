@@ -2,12 +2,12 @@ package org.carrel.domain.session;
 
 import java.util.List;
 
-/// Why a session ended; kept for a while, so that its user learns why.
+/// The reason why a session ended. The reason is kept for a while, so that the user can see it.
 public sealed interface End {
-    /// a sentence for people
+    /// Returns a description for the user.
     String sentence();
 
-    /// Whether something went wrong, which nobody and no rule had asked for.
+    /// Returns whether the session ended because of a failure, and not by request or by policy.
     default boolean isFault() {
         return switch (this) {
             case Exited exited -> exited.status() != 0;
@@ -17,18 +17,20 @@ public sealed interface End {
     }
 
     record Stopped(String by) implements End {
-        private static final String SAYS = ", who says: ";
+        private static final String REASON_SEPARATOR = ", who says: ";
 
-        public static final Stopped ACCOUNT_REMOVED = saying("an administrator", "the account was removed or renamed");
+        public static final Stopped ACCOUNT_REMOVED =
+                withReason("an administrator", "the account was removed or renamed");
 
-        /// One text, so that nodes of every version keep and show it.
-        public static Stopped saying(String who, String reason) {
-            return new Stopped(who + SAYS + reason);
+        /// Creates a stop with a reason. The actor and the reason are combined into one string, so that nodes
+        /// of every version can store and display them.
+        public static Stopped withReason(String who, String reason) {
+            return new Stopped(who + REASON_SEPARATOR + reason);
         }
 
-        /// without the reason
+        /// Returns who stopped the session, without the reason.
         public String who() {
-            return by.split(SAYS, 2)[0];
+            return by.split(REASON_SEPARATOR, 2)[0];
         }
 
         @Override
@@ -44,8 +46,8 @@ public sealed interface End {
         }
     }
 
-    /// The program ended by itself.
-    /// @param status exit code, or 128 + signal
+    /// The program exited by itself.
+    /// @param status the exit code, or 128 plus the signal number
     record Exited(int status, List<String> lastLines) implements End {
         private static final int KILLED = 128 + 9;
 
@@ -58,7 +60,8 @@ public sealed interface End {
             return status == 0 ? "the process exited normally" : how(status);
         }
 
-        /// What Carrel ends it says itself, so what was killed is mostly the kernel's work.
+        /// Describes an exit status. Carrel reports its own stops separately, so a SIGKILL usually comes from
+        /// the kernel.
         public static String how(int status) {
             return status == KILLED
                     ? "the process was killed (exit status 137), probably because it exceeded its memory limit"
@@ -66,7 +69,7 @@ public sealed interface End {
         }
     }
 
-    /// It never became ready.
+    /// The session never became ready.
     record Failed(String cause, List<String> lastLines) implements End {
         public Failed {
             lastLines = List.copyOf(lastLines);
@@ -78,7 +81,7 @@ public sealed interface End {
         }
     }
 
-    /// It was running when the agent last looked, and is not any more.
+    /// The session was running at the agent's last check, but no longer exists.
     record Lost(String how) implements End {
         @Override
         public String sentence() {

@@ -2,11 +2,11 @@ package org.carrel.domain.session;
 
 import java.util.List;
 
-/// An `End` as it is written down and sent.
-/// @param kind      `stopped`, `idle`, `exited`, `failed` or `lost`
-/// @param text      by whom, why or how; empty of `exited`
-/// @param status    of `exited`, else 0
-/// @param lastLines of its log, where it ended by itself
+/// The form in which an `End` is stored and sent to other nodes.
+/// @param kind `stopped`, `idle`, `exited`, `failed` or `lost`
+/// @param text the actor or the cause, or an empty string for `exited`
+/// @param status the exit status for `exited`, and 0 otherwise
+/// @param lastLines the last lines of the log, if the session exited or failed
 public record EndParts(String kind, String text, int status, List<String> lastLines) {
     public EndParts {
         lastLines = List.copyOf(lastLines);
@@ -15,14 +15,14 @@ public record EndParts(String kind, String text, int status, List<String> lastLi
     public static EndParts of(End end) {
         return switch (end) {
             case End.Stopped(var by) -> new EndParts("stopped", by, 0, List.of());
-            case End.Idle(var why) -> new EndParts("idle", why, 0, List.of());
+            case End.Idle(var reason) -> new EndParts("idle", reason, 0, List.of());
             case End.Exited(var status, var lines) -> new EndParts("exited", "", status, lines);
             case End.Failed(var cause, var lines) -> new EndParts("failed", cause, 0, lines);
             case End.Lost(var how) -> new EndParts("lost", how, 0, List.of());
         };
     }
 
-    /// A kind that isn't known here is one of a newer version.
+    /// Converts this form to an `End`. An unknown kind comes from a newer version and is treated as `lost`.
     public End end() {
         return switch (kind) {
             case "stopped" -> new End.Stopped(text);

@@ -10,24 +10,24 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Those who wait for something of which there isn't enough, in the order in which they began to wait, wherever
-/// that was. Who waits asks again and again; who stays away stands in nobody's way any more, but keeps the place
-/// for a while.
+/// A queue of requests for a scarce resource, ordered by when they started waiting on any node. A waiter must repeat
+/// its request periodically. A waiter that is overdue no longer blocks others, but keeps its position for a while.
 ///
-/// Immutable. Lost at a restart: the next question restores it, because it says how long its user has waited.
-/// @param most those who come when it is so long are not noted; they ask again
-/// @param late who asks later than promised by more than this stands in nobody's way
-/// @param waiters the oldest first, each request once
-/// @param <W>  what each of them wants
-public record FairQueue<W>(int most, Duration late, List<Waiter<W>> waiters) {
-    /// The place of who stays away.
-    private static final Duration KEPT = Duration.ofSeconds(60);
-    private static final Duration AGAIN_MOST = Duration.ofSeconds(10);
+/// The queue is immutable. It is lost on restart and is rebuilt from the repeated requests, which include their waiting
+/// times.
+/// @param maxSize the maximum length. Further requests are not recorded and must be repeated
+/// @param gracePeriod how long a repeat may be overdue before the waiter stops blocking others
+/// @param waiters the waiters, oldest first, with one entry per request
+/// @param <W> the type of the requested resource
+public record FairQueue<W>(int maxSize, Duration gracePeriod, List<Waiter<W>> waiters) {
+    /// How long a waiter keeps its position without repeating its request.
+    private static final Duration RETENTION = Duration.ofSeconds(60);
+    private static final Duration MAX_RETRY_INTERVAL = Duration.ofSeconds(10);
 
-    /// @param since      when it began to wait, by this node's clock
-    /// @param freshUntil when it stops standing in the way of others
+    /// @param since when the request started waiting, by this node's clock
+    /// @param freshUntil when the request stops blocking others unless it is repeated
     public record Waiter<W>(IdempotencyKey request, W wants, Instant since, Instant freshUntil, Instant keptUntil) {
-        static final Comparator<Waiter<?>> OLDEST = Comparator.<Waiter<?>, Instant>comparing(Waiter::since)
+        static final Comparator<Waiter<?>> OLDEST_FIRST = Comparator.<Waiter<?>, Instant>comparing(Waiter::since)
                 .thenComparing(waiter -> waiter.request().id())
                 .thenComparing(waiter -> waiter.request().key().toString());
 
@@ -41,28 +41,31 @@ public record FairQueue<W>(int most, Duration late, List<Waiter<W>> waiters) {
         waiters = Collections.unmodifiableList(waiters);
     }
 
-    /// Nobody waits.
-    public FairQueue(int most, Duration late) {
-        this(most, late, List.of());
+    /// Creates an empty queue.
+    public FairQueue(int maxSize, Duration gracePeriod) {
+        this(maxSize, gracePeriod, List.of());
     }
 
-    /// @param waited how long its user has waited up to now
-    /// @param again  when it will ask again, at most 10 s
-    public FairQueue<W> asked(IdempotencyKey request, W wants, Duration waited, Duration again, Instant now) {
-        List<Waiter<W>> next = new ArrayList<>(at(now).waiters);
+    /// Adds a request to the queue, or renews it.
+    /// @param waited how long the user has waited so far
+    /// @param retryInterval the time until the request is repeated, at most 10 seconds
+    public FairQueue<W> addOrRenew(
+            IdempotencyKey request, W wants, Duration waited, Duration retryInterval, Instant now) {
+        List<Waiter<W>> next = new ArrayList<>(withoutExpired(now).waiters);
         next.removeIf(waiter -> waiter.request().equals(request));
-        if (next.size() < most) {
-            Instant fresh = now.plus(again.compareTo(AGAIN_MOST) > 0 ? AGAIN_MOST : again)
-                    .plus(late);
-            Waiter<W> waiter = new Waiter<>(request, wants, since(request, waited, now), fresh, now.plus(KEPT));
-            int found = Collections.binarySearch(next, waiter, Waiter.OLDEST);
+        if (next.size() < maxSize) {
+            Instant fresh = now.plus(
+                            retryInterval.compareTo(MAX_RETRY_INTERVAL) > 0 ? MAX_RETRY_INTERVAL : retryInterval)
+                    .plus(gracePeriod);
+            Waiter<W> waiter = new Waiter<>(request, wants, since(request, waited, now), fresh, now.plus(RETENTION));
+            int found = Collections.binarySearch(next, waiter, Waiter.OLDEST_FIRST);
             next.add(found < 0 ? -found - 1 : found, waiter);
         }
-        return new FairQueue<>(most, late, next);
+        return new FairQueue<>(maxSize, gracePeriod, next);
     }
 
-    /// Without those who have stayed away for too long.
-    public FairQueue<W> at(Instant now) {
+    /// Returns the queue without the waiters that have expired.
+    public FairQueue<W> withoutExpired(Instant now) {
         for (Waiter<W> waiter : waiters)
             if (!now.isBefore(waiter.keptUntil())) return without(other -> !now.isBefore(other.keptUntil()));
         return this;
@@ -72,19 +75,20 @@ public record FairQueue<W>(int most, Duration late, List<Waiter<W>> waiters) {
         return without(waiter -> waiter.request().equals(request));
     }
 
-    /// The key has its session: nobody waits for it any more.
+    /// Removes all requests for a key that now has its session.
     public FairQueue<W> without(SessionKey key) {
         return without(waiter -> waiter.request().key().equals(key));
     }
 
-    private FairQueue<W> without(Predicate<Waiter<W>> goes) {
+    private FairQueue<W> without(Predicate<Waiter<W>> shouldRemove) {
         List<Waiter<W>> next = new ArrayList<>(waiters);
-        return next.removeIf(goes) ? new FairQueue<>(most, late, next) : this;
+        return next.removeIf(shouldRemove) ? new FairQueue<>(maxSize, gracePeriod, next) : this;
     }
 
-    /// Those who still ask and have waited longer, one of each key: two clicks of one user need one place.
-    /// @param waited how long the user of this request has waited up to now
-    public List<Waiter<W>> before(IdempotencyKey request, Duration waited, Instant now) {
+    /// Returns the active waiters that are ahead of the request. Each session key appears only once, because
+    /// duplicate requests need only one session.
+    /// @param waited how long the request's user has waited so far
+    public List<Waiter<W>> waitersAhead(IdempotencyKey request, Duration waited, Instant now) {
         Instant since = since(request, waited, now);
         Set<SessionKey> keys = HashSet.newHashSet(waiters.size() + 1);
         keys.add(request.key());
@@ -96,11 +100,11 @@ public record FairQueue<W>(int most, Duration late, List<Waiter<W>> waiters) {
         return before;
     }
 
-    /// When the wait of this one began: what was noted counts when it is longer.
+    /// Returns when the request started waiting, which is the earlier of the recorded time and the reported time.
     private Instant since(IdempotencyKey request, Duration waited, Instant now) {
-        Instant said = now.minus(waited);
+        Instant reported = now.minus(waited);
         for (Waiter<W> known : waiters)
-            if (known.request().equals(request)) return known.since().isBefore(said) ? known.since() : said;
-        return said;
+            if (known.request().equals(request)) return known.since().isBefore(reported) ? known.since() : reported;
+        return reported;
     }
 }

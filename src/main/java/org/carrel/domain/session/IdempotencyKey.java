@@ -1,5 +1,5 @@
 package org.carrel.domain.session;
 
-/// Of a request to begin a session, which may be asked again: it is answered as before. Its id counts only together
-/// with the session's key, so that nobody can learn of another's session by guessing it.
+/// Identifies a request to start a session, so that a repeated request gets the same response. The ID is scoped to the
+/// session key, so guessing an ID reveals nothing about another user's session.
 public record IdempotencyKey(SessionKey key, String id) {}

@@ -6,10 +6,11 @@ import java.time.Instant;
 import java.util.Comparator;
 
 /// The errors that ended pages of a session while its process kept running. The component names are a storage format.
-/// @param first   when the first error was noticed
-/// @param last    when the latest error was noticed
-/// @param message of the latest error; it comes from the session's log, and has the same readers
-/// @param mark    identifies the latest error's log line, so that reading the log again does not report it twice
+/// @param first when the first error was detected
+/// @param last when the latest error was detected
+/// @param message the message of the latest error. It comes from the session's log, so only users who may read the log
+///     may see it
+/// @param mark identifies the latest error's log line, so that reading the log again does not report it twice
 public record PageError(Instant first, Instant last, String message, int mark) {
     public static final int MAX_MESSAGE_LENGTH = 300;
     private static final Comparator<PageError> BY_TIME =

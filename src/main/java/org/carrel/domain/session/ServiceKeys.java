@@ -4,25 +4,27 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner.Role;
 
-/// The keys of services' copies: numbered copies of an app on each node, of an owner who is nobody's user. So keys
-/// stay unique in the whole cluster, and two services never share an owner (nor what a launcher gives to one).
+/// Builds the session keys of service replicas. A key contains the node name and a replica number, so it is unique in
+/// the cluster. Each service has its own owner, which is not a user, so services never share the resources that a
+/// launcher assigns per owner.
 public final class ServiceKeys {
-    private static final int NAME_MOST = 40;
+    private static final int MAX_NAME_LENGTH = 40;
 
     private ServiceKeys() {}
 
-    /// the only one of that node, or the first
+    /// Returns the key of the first replica on the node.
     public static SessionKey of(AppId app, NodeName node) {
         return of(app, node, 1);
     }
 
-    /// @param node   names the copy; where its name is too long for that, its beginning and a hash
-    /// @param number of the copy on that node, from 1
+    /// @param node the node, whose name becomes the session name. A long name is truncated and gets a hash suffix
+    /// @param number the replica's number on that node, starting at 1
     public static SessionKey of(AppId app, NodeName node, int number) {
         String suffix = number == 1 ? "" : "." + number;
         String name = node.value();
-        int most = NAME_MOST - suffix.length();
-        if (name.length() > most) name = name.substring(0, most - 9) + "-" + String.format("%08x", name.hashCode());
+        int maxLength = MAX_NAME_LENGTH - suffix.length();
+        if (name.length() > maxLength)
+            name = name.substring(0, maxLength - 9) + "-" + String.format("%08x", name.hashCode());
         return new SessionKey(Role.SERVICE.of(app.value()), app, name + suffix);
     }
 }

@@ -14,16 +14,16 @@ import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 
-/// One instance of an app, from reservation to end.
-/// @param kind   of the app when the session began; the app may change later, the session doesn't
-/// @param demand what it is counted with on its node
-/// @param since  when it was reserved
-/// @param sharing who may use it beside its owner
-/// @param chosen what it was begun with, of the choices that its app offers
-/// @param gpus   names of those that are its own, from its start on
+/// One instance of an app, from its reservation to its end.
+/// @param kind the app's kind when the session started. Later changes to the app do not affect the session
+/// @param demand the resources that are reserved for the session on its node
+/// @param since when the session was reserved
+/// @param sharing the users who may use the session besides its owner
+/// @param chosen the options with which the session was started
+/// @param gpus the names of the GPUs that were assigned when the session started
 /// @param account the owner's account; empty if the owner is not a user, or an earlier version started the session
-/// @param publishedApp the GUID, if the app is a published one. Its address can pass to another app, but its
-///                     GUID cannot.
+/// @param publishedApp the GUID, if the app is a published app. Unlike the app's address, the GUID can never pass to
+///     another app
 /// @param release the published app's release that the session runs; empty if an earlier version started the session
 public record Session(
         SessionId id,
@@ -43,7 +43,7 @@ public record Session(
         gpus = List.copyOf(gpus);
     }
 
-    /// Without an account; see `boundTo`.
+    /// Creates a session without an account; see `boundTo`.
     public Session(
             SessionId id,
             SessionKey key,
@@ -71,7 +71,7 @@ public record Session(
                 Optional.empty());
     }
 
-    /// Its owner's alone, of an app without choices, and without GPUs.
+    /// Creates a session without sharing, selected options or GPUs.
     public Session(
             SessionId id,
             SessionKey key,
@@ -91,7 +91,7 @@ public record Session(
         return key.app();
     }
 
-    /// A warm one that gets its user.
+    /// Returns this warm session assigned to a user.
     public Session claimed(SessionKey by, Instant at, SessionState.Starting next) {
         return new Session(
                 id,
@@ -109,17 +109,17 @@ public record Session(
                 release);
     }
 
-    public Session in(SessionState next) {
+    public Session withState(SessionState next) {
         return new Session(
                 id, key, kind, demand, node, since, next, sharing, chosen, gpus, account, publishedApp, release);
     }
 
-    public Session shared(Sharing next) {
+    public Session withSharing(Sharing next) {
         return new Session(
                 id, key, kind, demand, node, since, state, next, chosen, gpus, account, publishedApp, release);
     }
 
-    public Session with(List<String> others) {
+    public Session withGpus(List<String> others) {
         return new Session(
                 id, key, kind, demand, node, since, state, sharing, chosen, others, account, publishedApp, release);
     }
@@ -132,7 +132,7 @@ public record Session(
     }
 
     /// Records which published app the session runs, if any.
-    public Session of(App app) {
+    public Session withPublishedApp(App app) {
         Optional<String> guid = app.launching().published().map(Published::guid);
         Optional<String> name = app.launching().published().map(Published::release);
         return new Session(id, key, kind, demand, node, since, state, sharing, chosen, gpus, account, guid, name);

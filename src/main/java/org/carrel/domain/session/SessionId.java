@@ -3,15 +3,15 @@ package org.carrel.domain.session;
 import java.util.regex.Pattern;
 import org.carrel.domain.Require;
 
-/// Names one session for ever. Opaque, random, and fit for a host name, a path and a file name.
-/// @param value 16 of `a-z 2-7`: 80 random bits in base 32
+/// The permanent ID of a session. The ID is opaque and random, and is safe to use in host names, paths and file names.
+/// @param value 80 random bits in base 32, as 16 characters from `a-z 2-7`
 public record SessionId(String value) implements Comparable<SessionId> {
     public static final int LENGTH = 16;
-    private static final Pattern SHAPE = Pattern.compile("[a-z2-7]{16}");
+    private static final Pattern PATTERN = Pattern.compile("[a-z2-7]{16}");
     private static final String ALPHABET = "abcdefghijklmnopqrstuvwxyz234567";
 
     public SessionId {
-        if (!isWellFormed(value)) Require.matching(SHAPE, value, "a session ID");
+        if (!isWellFormed(value)) Require.matching(PATTERN, value, "a session ID");
     }
 
     /// @param random 10 random bytes
@@ -31,7 +31,7 @@ public record SessionId(String value) implements Comparable<SessionId> {
         return new SessionId(text.toString());
     }
 
-    /// By hand: asked for every request.
+    /// Checks the format without a regular expression, because this method runs for every request.
     public static boolean isWellFormed(String text) {
         if (text.length() != LENGTH) return false;
         for (int i = 0; i < LENGTH; i++) {

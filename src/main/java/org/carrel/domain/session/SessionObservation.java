@@ -3,12 +3,12 @@ package org.carrel.domain.session;
 import java.time.Instant;
 import java.util.Optional;
 
-/// What an agent knows of a session beyond its state.
-/// @param launched  when its launcher was asked to start it; empty when an earlier program did that
-/// @param ready     when it first answered, as it stands in the agent's journal
-/// @param lastUse   when its user last did something, or it last computed
-/// @param cpuMillis used since the start of its workload; never falls, but may begin lower after a restart
-/// @param launcher  of its workload; empty before the launch
+/// The timestamps and measurements that an agent has for a session.
+/// @param launched when the launcher was asked to start the session; empty if a previous Carrel process launched it
+/// @param ready when the session first responded, according to the agent's journal
+/// @param lastUse the time of the last user activity or computation
+/// @param cpuMillis the CPU time since the workload started; it can decrease only across a restart of Carrel
+/// @param launcher the name of the workload's launcher; empty before the launch
 public record SessionObservation(
         Optional<Instant> launched,
         Optional<Instant> ready,
@@ -16,7 +16,7 @@ public record SessionObservation(
         long cpuMillis,
         long memoryBytes,
         String launcher) {
-    /// of one that never came to its launch
+    /// The observation for a session that was never launched.
     public static final SessionObservation NOTHING =
             new SessionObservation(Optional.empty(), Optional.empty(), Instant.EPOCH, 0, 0, "");
 }

@@ -4,20 +4,22 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
 
+/// The lifecycle state of a session.
 /// ```
 /// Reserved -> Starting -> Ready -> Draining -> Ended
 ///    |            |         |                    ^
 ///    |            ^ claimed |                    |
 ///    +------------+---------+--------------------+
 /// ```
-/// A state offers only the moves that exist. The list may grow (suspended); clients must bear it.
+/// Each state has methods only for its valid transitions. Clients must tolerate new states, such as a future suspended
+/// state.
 public sealed interface SessionState {
-    /// one word, as in the API
+    /// Returns the state's keyword in the API.
     String word();
 
-    /// Capacity is promised, nothing runs yet.
-    /// @param expires when the promise ends by itself
-    /// @param ahead   starts that come before this one
+    /// Capacity is reserved, but nothing is running yet.
+    /// @param expires when the reservation expires
+    /// @param ahead the number of sessions ahead of this one in the start queue
     record Reserved(Instant expires, int ahead) implements SessionState {
         @Override
         public String word() {
@@ -29,9 +31,9 @@ public sealed interface SessionState {
         }
     }
 
-    /// @param deadline by which it must answer
-    /// @param workload from the moment it was launched
-    /// @param fetched  percent of its image, while that is being fetched: then nothing starts yet
+    /// @param deadline the time by which the session must respond
+    /// @param workload the workload, once it has been launched
+    /// @param fetched the progress in percent while the container image is being downloaded, before the launch
     record Starting(Instant deadline, Optional<Workload> workload, OptionalInt fetched) implements SessionState {
         public Starting(Instant deadline, Optional<Workload> workload) {
             this(deadline, workload, OptionalInt.empty());
@@ -57,18 +59,19 @@ public sealed interface SessionState {
             return "ready";
         }
 
-        public Draining drain(Instant deadline, End because) {
-            return new Draining(workload, deadline, because);
+        public Draining drain(Instant deadline, End reason) {
+            return new Draining(workload, deadline, reason);
         }
 
-        /// Of a warm session that gets its user: nobody enters before that is written down.
+        /// Returns the state of a warm session that a user has claimed. The session is not usable until the
+        /// claim is persisted.
         public Starting claimed(Instant deadline) {
             return new Starting(deadline, Optional.of(workload));
         }
     }
 
-    /// Being stopped.
-    /// @param because what it will have ended of
+    /// The session is being stopped.
+    /// @param because the reason that is recorded when the session ends
     record Draining(Workload workload, Instant deadline, End because) implements SessionState {
         @Override
         public String word() {

@@ -4,10 +4,10 @@ import static org.carrel.domain.Require.require;
 
 import java.util.Optional;
 
-/// As whom a session's user is known to a server that asks for proof. Fixed when the session begins: what its app says
-/// later changes nothing.
-/// @param account of the machine
-/// @param key     path of the file by which the proof is made; empty: the session's own secret is the key
+/// The identity with which a session's user is signed on to a server that requires credentials. The identity is fixed
+/// when the session starts, and later changes to the app do not affect it.
+/// @param account the system account
+/// @param key the path of the key file from which the credential is created, or empty to use the session's own secret
 public record SignOn(String account, Optional<String> key) {
     public SignOn {
         require(!account.isBlank() && account.length() <= 256, "an account name must have 1 to 256 characters");

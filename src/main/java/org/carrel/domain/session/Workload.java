@@ -3,7 +3,7 @@ package org.carrel.domain.session;
 import java.util.OptionalLong;
 import org.carrel.domain.machine.Endpoint;
 
-/// What a launcher started and a session sits in: a process group, later a container, a pod, a machine.
-/// @param endpoint where it listens, or will
-/// @param pid      of its main process, when it is one of this node; to be shown, never acted on
+/// The unit that a launcher started for a session, such as a process group or a container.
+/// @param endpoint the address on which the workload listens or will listen
+/// @param pid the ID of the main process if it runs on this node, for display only
 public record Workload(Handle handle, Endpoint endpoint, OptionalLong pid) {}

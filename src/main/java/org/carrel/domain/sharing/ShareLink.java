@@ -7,29 +7,30 @@ import java.util.HashSet;
 import java.util.Set;
 import org.carrel.domain.user.UserId;
 
-/// A link by which users come into a session, without the secret in it.
-/// @param digest SHA-256 of that secret, in hex
-/// @param until  when it ends, and with it the stay of who came by it
-/// @param places how many people may come by it
-/// @param taken  who has. Somebody whom the owner sent away still counts, and so doesn't come again
+/// A link with which users join a session. The link's secret is not stored.
+/// @param digest the SHA-256 hash of the secret, in hex
+/// @param until when the link expires, along with the access of the users who joined through it
+/// @param places the maximum number of users who may use the link
+/// @param taken the users who have used the link. A user whom the owner removed stays in this set and therefore cannot
+///     rejoin
 public record ShareLink(String digest, ShareRole role, Instant until, int places, Set<UserId> taken) {
-    public static final int PLACES_MOST = 20;
+    public static final int MAX_USERS = 20;
     private static final int ID_LENGTH = 12;
 
     public ShareLink {
         require(digest.matches("[0-9a-f]{64}"), "the digest of a share link must have 64 hex digits");
         require(
-                places >= 1 && places <= PLACES_MOST,
-                "a share link must allow 1 to " + PLACES_MOST + " people, not " + places);
+                places >= 1 && places <= MAX_USERS,
+                "a share link must allow 1 to " + MAX_USERS + " people, not " + places);
         taken = Set.copyOf(taken);
     }
 
-    /// a new one
+    /// Creates an unused link.
     public ShareLink(String digest, ShareRole role, Instant until, int places) {
         this(digest, role, until, places, Set.of());
     }
 
-    /// by which its owner names it
+    /// Returns the ID by which the session's owner refers to the link.
     public String id() {
         return digest.substring(0, ID_LENGTH);
     }

@@ -3,11 +3,11 @@ package org.carrel.domain.sharing;
 import java.util.Locale;
 import java.util.Optional;
 
-/// What a participant may do in somebody else's session.
+/// The access level of a participant in another user's session.
 public enum ShareRole {
-    /// see what its owner sees, and change nothing
+    /// The participant sees what the owner sees, but cannot change anything.
     VIEW,
-    /// do all that its owner can do
+    /// The participant can do everything that the owner can do.
     WORK;
 
     public String word() {

@@ -11,19 +11,19 @@ import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 
-/// Whom the owner of a session lets in beside themselves, and by what.
-/// @param participants who may come in now
-/// @param requests     that the owner hasn't answered yet
+/// The sharing state of a session, which consists of its share links, participants and join requests.
+/// @param participants the users who currently have access besides the owner
+/// @param requests the join requests that the owner has not answered yet
 public record Sharing(List<ShareLink> links, List<Participant> participants, List<JoinRequest> requests) {
     public static final Sharing NONE = new Sharing(List.of(), List.of(), List.of());
 
-    public static final int LINKS_MOST = 8;
-    public static final int PARTICIPANTS_MOST = 30;
-    public static final int REQUESTS_MOST = 4;
-    /// of a link, and so of a stay
-    public static final Duration LONGEST = Duration.ofDays(1);
-    /// of a link, when nothing is said, and of an administrator's stay
-    public static final Duration USUAL = Duration.ofHours(1);
+    public static final int MAX_LINKS = 8;
+    public static final int MAX_PARTICIPANTS = 30;
+    public static final int MAX_REQUESTS = 4;
+    /// The maximum lifetime of a link, and therefore of a participant's access.
+    public static final Duration MAX_DURATION = Duration.ofDays(1);
+    /// The default lifetime of a link, which is also the duration of an administrator's access.
+    public static final Duration DEFAULT_DURATION = Duration.ofHours(1);
 
     public Sharing {
         links = List.copyOf(links);
@@ -34,26 +34,27 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
     public sealed interface Outcome {
         record Changed(Sharing sharing) implements Outcome {}
 
-        /// @param why a sentence with the next step
-        record Refused(String why) implements Outcome {}
+        /// @param reason a sentence that includes what to do next
+        record Refused(String reason) implements Outcome {}
     }
 
-    /// @return empty for everybody who isn't let in, the owner too
+    /// Returns the user's entry as a participant. Returns empty for the owner and for users without access.
     public Optional<Participant> participant(Owner user) {
-        if (participants.isEmpty()) return Optional.empty(); // asked for every request
+        // This shortcut matters because every request runs this check.
+        if (participants.isEmpty()) return Optional.empty();
         return participants.stream().filter(it -> it.user().equals(user)).findFirst();
     }
 
-    /// Without what has ended by then. @return this very one when nothing has
-    public Sharing at(Instant now) {
-        if (this == NONE || ends().noneMatch(end -> !now.isBefore(end))) return this;
+    /// Removes expired links, participants and requests. Returns this same instance if nothing has expired.
+    public Sharing withoutExpired(Instant now) {
+        if (this == NONE || expiryTimes().noneMatch(end -> !now.isBefore(end))) return this;
         return new Sharing(
                 links.stream().filter(it -> now.isBefore(it.until())).toList(),
                 participants.stream().filter(it -> now.isBefore(it.until())).toList(),
                 requests.stream().filter(it -> now.isBefore(it.until())).toList());
     }
 
-    private Stream<Instant> ends() {
+    private Stream<Instant> expiryTimes() {
         return Stream.of(
                         links.stream().map(ShareLink::until),
                         participants.stream().map(Participant::until),
@@ -61,8 +62,8 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
                 .flatMap(it -> it);
     }
 
-    /// Whose page is open.
-    public Sharing seen(Set<UserId> here) {
+    /// Records which participants have a page open.
+    public Sharing withPresent(Set<UserId> here) {
         if (participants.stream().allMatch(it -> it.here() == here.contains(it.user()))) return this;
         return new Sharing(
                 links,
@@ -85,21 +86,25 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
                         .toList());
     }
 
-    /// @param by who wants it
+    /// @param by the user who requests the change
     public Outcome on(SharingChange change, UserId by, Owner owner, Instant now) {
-        boolean own = owner.equals(by);
+        boolean isOwner = owner.equals(by);
         return switch (change) {
             case SharingChange.Join(var digest) ->
-                own ? refused("this is a link to your own session") : join(digest, by);
-            case SharingChange.Ask(var role, var welcome) ->
-                own
+                isOwner ? refused("this is a link to your own session") : join(digest, by);
+            case SharingChange.Ask(var role, var autoApprove) ->
+                isOwner
                         ? refused("this is your own session")
-                        : ask(new JoinRequest(by, role, now.plus(JoinRequest.LIFE), Optional.empty()), welcome, now);
-            case SharingChange.Dismiss(var who) when who.equals(by) -> new Outcome.Changed(leftBy(who));
-            case SharingChange _ when !own -> refused("only " + owner + " can change who has access to this session");
-            case SharingChange.Dismiss(var who) -> new Outcome.Changed(without(who));
-            case SharingChange.Offer offer -> offer(offer, now);
-            case SharingChange.Answer(var to, var yes) -> answer(to, yes, now);
+                        : requestToJoin(
+                                new JoinRequest(by, role, now.plus(JoinRequest.TTL), Optional.empty()),
+                                autoApprove,
+                                now);
+            case SharingChange.Dismiss(var user) when user.equals(by) -> new Outcome.Changed(leftBy(user));
+            case SharingChange _
+            when !isOwner -> refused("only " + owner + " can change who has access to this session");
+            case SharingChange.Dismiss(var user) -> new Outcome.Changed(without(user));
+            case SharingChange.Offer offer -> addLink(offer, now);
+            case SharingChange.Answer(var to, var approved) -> answer(to, approved, now);
             case SharingChange.Withdraw(var link) ->
                 new Outcome.Changed(withLinks(
                         links.stream().filter(it -> !it.id().equals(link)).toList()));
@@ -107,41 +112,41 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
         };
     }
 
-    private Outcome offer(SharingChange.Offer offer, Instant now) {
-        if (offer.life().compareTo(LONGEST) > 0) return refused("a share link can be valid for at most one day");
-        if (links.size() >= LINKS_MOST)
-            return refused("this session already has " + LINKS_MOST + " share links; revoke a link first");
+    private Outcome addLink(SharingChange.Offer offer, Instant now) {
+        if (offer.life().compareTo(MAX_DURATION) > 0) return refused("a share link can be valid for at most one day");
+        if (links.size() >= MAX_LINKS)
+            return refused("this session already has " + MAX_LINKS + " share links; revoke a link first");
         ShareLink link = new ShareLink(offer.digest(), offer.role(), now.plus(offer.life()), offer.places());
         return new Outcome.Changed(
                 withLinks(Stream.concat(links.stream(), Stream.of(link)).toList()));
     }
 
-    private Outcome join(String digest, UserId who) {
+    private Outcome join(String digest, UserId user) {
         Optional<ShareLink> found =
                 links.stream().filter(it -> it.digest().equals(digest)).findFirst();
         if (found.isEmpty()) return refused("this link has expired or was revoked; ask for a new link");
         ShareLink link = found.get();
-        if (link.taken().contains(who))
-            return participant(who).isPresent()
+        if (link.taken().contains(user))
+            return participant(user).isPresent()
                     ? new Outcome.Changed(this)
                     : refused("your access to this session has ended; ask for a new link");
         if (link.taken().size() >= link.places())
             return refused("this link has reached its limit of participants; ask for a new link");
         Participant participant =
-                new Participant(who, link.role(), link.until(), false, Optional.of(link.id()), Optional.empty());
+                new Participant(user, link.role(), link.until(), false, Optional.of(link.id()), Optional.empty());
         return withLinks(links.stream()
-                        .map(it -> it.equals(link) ? link.takenBy(who) : it)
+                        .map(it -> it.equals(link) ? link.takenBy(user) : it)
                         .toList())
                 .with(participant);
     }
 
-    private Outcome ask(JoinRequest request, boolean welcome, Instant now) {
+    private Outcome requestToJoin(JoinRequest request, boolean autoApprove, Instant now) {
         Optional<Participant> already = participant(request.by()).filter(it -> it.role() == request.role());
         if (already.isPresent()) return new Outcome.Changed(this);
-        if (welcome) return with(request.granted(now));
+        if (autoApprove) return with(request.granted(now));
         List<JoinRequest> others =
                 requests.stream().filter(it -> !it.by().equals(request.by())).toList();
-        if (others.size() >= REQUESTS_MOST)
+        if (others.size() >= MAX_REQUESTS)
             return refused("too many requests to join this session are pending; try again in a few minutes");
         return new Outcome.Changed(new Sharing(
                 links,
@@ -149,7 +154,7 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
                 Stream.concat(others.stream(), Stream.of(request)).toList()));
     }
 
-    private Outcome answer(UserId to, boolean yes, Instant now) {
+    private Outcome answer(UserId to, boolean approved, Instant now) {
         Optional<JoinRequest> asked =
                 requests.stream().filter(it -> it.by().equals(to)).findFirst();
         if (asked.isEmpty())
@@ -158,13 +163,13 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
                 links,
                 participants,
                 requests.stream().filter(it -> !it.by().equals(to)).toList());
-        return yes ? answered.with(asked.get().granted(now)) : new Outcome.Changed(answered);
+        return approved ? answered.with(asked.get().granted(now)) : new Outcome.Changed(answered);
     }
 
     private Outcome with(Participant participant) {
         Sharing others = without(participant.user());
-        if (others.participants.size() >= PARTICIPANTS_MOST)
-            return refused("this session has reached its limit of " + PARTICIPANTS_MOST + " participants");
+        if (others.participants.size() >= MAX_PARTICIPANTS)
+            return refused("this session has reached its limit of " + MAX_PARTICIPANTS + " participants");
         return new Outcome.Changed(new Sharing(
                 links,
                 Stream.concat(others.participants.stream(), Stream.of(participant))
@@ -172,28 +177,28 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
                 requests));
     }
 
-    private Sharing without(UserId who) {
+    private Sharing without(UserId user) {
         return new Sharing(
                 links,
-                participants.stream().filter(it -> !it.user().equals(who)).toList(),
+                participants.stream().filter(it -> !it.user().equals(user)).toList(),
                 requests);
     }
 
-    /// A guest who leaves may come back by the link that they last used. Other links that they once used stay closed
-    /// to them, because the owner removed them or gave them another role.
-    private Sharing leftBy(UserId who) {
-        Optional<String> used = participant(who).flatMap(Participant::link);
+    /// Removes a participant who leaves voluntarily. The participant may rejoin with the link that they last used.
+    /// Links that they used earlier stay invalid for them, because the owner removed them or changed their role.
+    private Sharing leftBy(UserId user) {
+        Optional<String> used = participant(user).flatMap(Participant::link);
         return withLinks(links.stream()
-                        .map(link -> used.equals(Optional.of(link.id())) ? link.without(who) : link)
+                        .map(link -> used.equals(Optional.of(link.id())) ? link.without(user) : link)
                         .toList())
-                .without(who);
+                .without(user);
     }
 
     private Sharing withLinks(List<ShareLink> next) {
         return new Sharing(next, participants, requests);
     }
 
-    private static Outcome refused(String why) {
-        return new Outcome.Refused(why);
+    private static Outcome refused(String reason) {
+        return new Outcome.Refused(reason);
     }
 }

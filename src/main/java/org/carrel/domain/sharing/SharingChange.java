@@ -3,32 +3,32 @@ package org.carrel.domain.sharing;
 import java.time.Duration;
 import org.carrel.domain.user.UserId;
 
-/// What somebody wants of a session's `Sharing`.
+/// A requested change to a session's `Sharing`.
 public sealed interface SharingChange {
-    /// The owner makes a link.
-    /// @param digest of its secret, as in `ShareLink`
-    /// @param life   until it ends, and with it the stay of who came by it
-    /// @param places how many people may come by it
+    /// The owner creates a sharing link.
+    /// @param digest the digest of the link's secret, as in `ShareLink`
+    /// @param life the time until the link expires, which also ends the access of the users who joined through it
+    /// @param places how many users may join through the link
     record Offer(String digest, ShareRole role, Duration life, int places) implements SharingChange {}
 
-    /// Somebody has a link.
-    /// @param digest of its secret
+    /// A user joins through a sharing link.
+    /// @param digest the digest of the link's secret
     record Join(String digest) implements SharingChange {}
 
-    /// An administrator wants in.
-    /// @param welcome the app's rules let them in without a question
+    /// An administrator requests access.
+    /// @param welcome whether the app's rules admit the administrator without the owner's approval
     record Ask(ShareRole role, boolean welcome) implements SharingChange {}
 
-    /// The owner answers an administrator.
+    /// The owner approves or denies an administrator's request.
     record Answer(UserId to, boolean yes) implements SharingChange {}
 
-    /// The owner sends somebody away, or they go by themselves.
+    /// The owner removes a participant, or the participant leaves.
     record Dismiss(UserId who) implements SharingChange {}
 
-    /// The owner ends a link; who came by it stays.
-    /// @param link its id
+    /// The owner revokes a link. Participants who already joined through the link keep their access.
+    /// @param link the ID of the link
     record Withdraw(String link) implements SharingChange {}
 
-    /// The owner is alone again: no links, nobody else, no questions.
+    /// The owner stops sharing, which removes all links, participants and pending requests.
     record EndAll() implements SharingChange {}
 }

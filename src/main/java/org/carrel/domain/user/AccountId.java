@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import org.carrel.domain.Require;
 
 /// Identifies one user account forever. A user name can pass to somebody else, but an account ID is never reused.
-/// @param value the account's first name, a `~` and up to 32 letters or digits; safe to use as a file name
+/// @param value the account's original user name, a `~` and up to 32 letters or digits; safe to use as a file name
 public record AccountId(String value) implements Comparable<AccountId> {
     private static final Pattern SHAPE = Pattern.compile("(" + UserId.SHAPE + ")~(?:([0-9]{1,9})|[a-z0-9]{10,32})");
 
@@ -21,7 +21,7 @@ public record AccountId(String value) implements Comparable<AccountId> {
     }
 
     /// The name under which the account was created.
-    public UserId firstName() {
+    public UserId originalName() {
         return new UserId(value.substring(0, value.indexOf('~')));
     }
 

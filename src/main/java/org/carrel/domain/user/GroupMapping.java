@@ -7,30 +7,30 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Which groups of a provider count, and what they are called here. No others do: else whoever may found a group
-/// `admin` in the directory is an administrator of Carrel.
-/// @param theirs for each group of ours the provider's names for it; who is in one of them is in ours
-public record GroupMapping(Map<String, Set<String>> theirs) {
+/// Maps an identity provider's groups to Carrel groups. Unmapped groups are ignored. Otherwise, anyone who can create a
+/// group called `admin` in the directory could become a Carrel administrator.
+/// @param providerGroups for each Carrel group, the provider groups whose members belong to it
+public record GroupMapping(Map<String, Set<String>> providerGroups) {
     public static final GroupMapping NONE = new GroupMapping(Map.of());
 
-    /// Directories don't tell upper from lower case.
+    /// Converts the provider's group names to lower case, because directories are case-insensitive.
     public GroupMapping {
         Map<String, Set<String>> lower = new HashMap<>();
-        theirs.forEach((ours, names) ->
-                lower.put(ours, names.stream().map(GroupMapping::folded).collect(Collectors.toUnmodifiableSet())));
-        theirs = Map.copyOf(lower);
+        providerGroups.forEach((local, names) ->
+                lower.put(local, names.stream().map(GroupMapping::normalize).collect(Collectors.toUnmodifiableSet())));
+        providerGroups = Map.copyOf(lower);
     }
 
-    public Set<String> ours(Set<String> told) {
-        Set<String> folded = told.stream().map(GroupMapping::folded).collect(Collectors.toSet());
-        Set<String> ours = new TreeSet<>();
-        theirs.forEach((group, names) -> {
-            if (names.stream().anyMatch(folded::contains)) ours.add(group);
+    public Set<String> toLocalGroups(Set<String> reported) {
+        Set<String> normalized = reported.stream().map(GroupMapping::normalize).collect(Collectors.toSet());
+        Set<String> local = new TreeSet<>();
+        providerGroups.forEach((group, names) -> {
+            if (names.stream().anyMatch(normalized::contains)) local.add(group);
         });
-        return ours;
+        return local;
     }
 
-    private static String folded(String name) {
+    private static String normalize(String name) {
         return name.strip().toLowerCase(Locale.ROOT);
     }
 }

@@ -4,12 +4,12 @@ import static org.carrel.domain.Require.require;
 
 import java.util.regex.Pattern;
 
-/// Where somebody gets mail, such as `ada@lab.example`. What only quotes make an address (RFC 5321, section 4.1.2) is
-/// none here, nor is one with letters beyond ASCII, which not every server takes (RFC 6531).
+/// An email address, such as `ada@lab.example`. Addresses that need quoting (RFC 5321, section 4.1.2) are rejected.
+/// Non-ASCII addresses (RFC 6531) are also rejected, because not every server accepts them.
 public record MailAddress(String value) {
-    private static final int MOST = 254;
+    private static final int MAX_LENGTH = 254;
     private static final String ATOM = "[A-Za-z0-9!#$%&'*+/=?^_`{|}~-]++";
-    private static final Pattern FORM =
+    private static final Pattern PATTERN =
             Pattern.compile(ATOM + "(\\." + ATOM + ")*+@[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?");
 
     public MailAddress {
@@ -17,7 +17,7 @@ public record MailAddress(String value) {
     }
 
     public static boolean isWellFormed(String value) {
-        return value.length() <= MOST && FORM.matcher(value).matches();
+        return value.length() <= MAX_LENGTH && PATTERN.matcher(value).matches();
     }
 
     @Override

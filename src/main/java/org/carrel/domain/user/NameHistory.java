@@ -9,11 +9,13 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// All accounts that were created under one user name, and which of them has the name now.
+/// Records all accounts that were created under one user name, and which of them has the name now.
 ///
-/// Normally each account was removed before the next was created. During a partition, both sides can create one. Then
-/// the account that was created first keeps the name, even after its removal, and the others get a suffix.
-/// @param accounts       in the user registry, including removed ones; the one with the best claim to the name is first
+/// Normally, each account is removed before the next is created. During a network partition, both sides can create an
+/// account. The account that was created first then keeps the name, even after its removal, and the others get a
+/// suffix.
+/// @param accounts the accounts in the user registry, including removed ones; the account with the best claim to the
+///     name is first
 /// @param fileGeneration the last generation in which the name was seen in a users file, or -1
 public record NameHistory(UserId name, List<RegisteredUser> accounts, int fileGeneration) {
     private static final int SUFFIX_LENGTH = 6;
@@ -52,7 +54,8 @@ public record NameHistory(UserId name, List<RegisteredUser> accounts, int fileGe
                 && holder().map(RegisteredUser::isRemoved).orElse(true);
     }
 
-    /// The account that has the name, or had it last. For an unused name, an ID that the first account will own.
+    /// Returns the ID of the account that has the name or had it last. For an unused name, returns an ID that will
+    /// refer to the first account.
     public AccountId currentId() {
         if (belongsToUsersFile()) return AccountId.derived(name, fileGeneration);
         return holder().map(RegisteredUser::id).orElseGet(() -> AccountId.derived(name, 0));
@@ -80,7 +83,7 @@ public record NameHistory(UserId name, List<RegisteredUser> accounts, int fileGe
                 });
     }
 
-    /// The generation of a newcomer, who inherits nothing.
+    /// Returns the generation for a new account, which inherits nothing from earlier accounts with this name.
     public int nextGeneration() {
         return Math.max(fileGeneration, lastRegisteredGeneration()) + 1;
     }
@@ -90,8 +93,8 @@ public record NameHistory(UserId name, List<RegisteredUser> accounts, int fileGe
         return belongsToUsersFile() ? fileGeneration : nextGeneration();
     }
 
-    /// The registered account with this ID. A derived ID that has no record of its own stands for the first account
-    /// of its generation: it was used for the name before this node knew who would get it.
+    /// Finds the registered account with this ID. A derived ID without its own record resolves to the first account
+    /// of its generation, because such an ID was issued before this node knew which account would get the name.
     public Optional<RegisteredUser> find(AccountId id) {
         return accounts.stream()
                 .filter(it -> it.id().equals(id))
@@ -103,7 +106,8 @@ public record NameHistory(UserId name, List<RegisteredUser> accounts, int fileGe
     }
 
     public boolean isRemoved(AccountId id) {
-        // A user of a users file has no record to mark. That account ends when the name passes to a newcomer.
+        // A user from a users file has no registry record. The account counts as removed once a new account takes the
+        // name.
         return find(id).map(RegisteredUser::isRemoved)
                 .orElseGet(() -> id.derivedGeneration()
                         .filter(generation -> generation < nextGeneration() - 1)
@@ -120,10 +124,14 @@ public record NameHistory(UserId name, List<RegisteredUser> accounts, int fileGe
 
     /// The accounts that lost the name to another account, under their new names.
     public List<RegisteredUser> renamed(Predicate<UserId> isUsed) {
-        return accounts.stream().skip(1).map(it -> it.named(nameOf(it, isUsed))).toList();
+        return accounts.stream()
+                .skip(1)
+                .map(it -> it.withName(nameOf(it, isUsed)))
+                .toList();
     }
 
-    /// A node that does not know of the conflict yet can give the name with the suffix to somebody else.
+    /// Returns the account's current name. Suffixed names that are in use are skipped, because a node that was
+    /// unaware of the conflict may have given such a name to another user.
     private UserId nameOf(RegisteredUser account, Predicate<UserId> isUsed) {
         if (account.id().equals(accounts.getFirst().id())) return name;
         int number = account.id().value().hashCode();

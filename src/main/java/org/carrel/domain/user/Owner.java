@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.Require;
 
-/// Whose a session, a home or a process is, and who asks for something. Wherever that is kept or sent, `value` stands
-/// there, and `parse` reads it. All but persons have names that no person can sign in with.
+/// The owner of a session, home directory or process, or the sender of a request. An owner is stored and transmitted as
+/// its `value`, and read back with `parse`. Owners other than users have reserved names that cannot be used to sign in.
 public sealed interface Owner extends Comparable<Owner> permits UserId, Visitor, Owner.OfApp, Owner.Unnamed {
-    /// 1 to 64 characters, as in a `UserId`
+    /// Returns the owner's name, which has 1 to 64 characters and the same syntax as a `UserId`.
     String value();
 
-    /// The app owns what is no user's, or not yet.
-    /// @param app of a rented machine the pool
+    /// An app as the owner of resources that are not assigned to a user.
+    /// @param app the app's ID, or the pool's ID for a cloud instance
     record OfApp(String app, Role role) implements Owner {
         public OfApp {
             Require.matching(UserId.SHAPE, role.prefix + app, "an owner name");
@@ -29,15 +29,15 @@ public sealed interface Owner extends Comparable<Owner> permits UserId, Visitor,
     }
 
     enum Role {
-        /// copies of a service
+        /// Owns the replicas of a service.
         SERVICE("_service."),
-        /// the parents that sessions are forked from, files fetched for the app, machines that nobody has
+        /// Owns the parent processes of forked sessions, files fetched for the app, and unassigned instances.
         ITSELF("_app."),
-        /// the lasting directory of an app with `storage`; owns no sessions
+        /// Owns the persistent directory of an app with `storage`. This role owns no sessions.
         STORAGE("_data."),
-        /// warm sessions, until users claim them
+        /// Owns warm sessions until users claim them.
         WARM("_warm."),
-        /// sessions that several users sit in
+        /// Owns processes that serve several users.
         SHARED("_shared.");
 
         private final String prefix;
@@ -51,11 +51,11 @@ public sealed interface Owner extends Comparable<Owner> permits UserId, Visitor,
         }
     }
 
-    /// Many people under one name.
+    /// An owner that represents many anonymous people.
     record Unnamed(String value) implements Owner {
-        /// whoever isn't signed in, where an app lets such people in
+        /// Represents anyone who is not signed in, for apps that allow anonymous access.
         public static final Unnamed ANYBODY = new Unnamed("_anybody");
-        /// all visitors together, in what is kept for long
+        /// Represents all visitors in long-term records.
         public static final Unnamed VISITORS = new Unnamed("_visitors");
 
         @Override
@@ -65,11 +65,11 @@ public sealed interface Owner extends Comparable<Owner> permits UserId, Visitor,
     }
 
     static Owner parse(String name) {
-        return withoutAccount(name).or(() -> UserId.ofTyped(name)).orElseGet(() -> new UserId(name));
+        return parseReserved(name).or(() -> UserId.ofTyped(name)).orElseGet(() -> new UserId(name));
     }
 
-    /// @return empty for the name of a person
-    static Optional<Owner> withoutAccount(String name) {
+    /// Parses a reserved owner name. Returns empty for an ordinary user name.
+    static Optional<Owner> parseReserved(String name) {
         for (Unnamed unnamed : List.of(Unnamed.ANYBODY, Unnamed.VISITORS))
             if (name.equals(unnamed.value)) return Optional.of(unnamed);
         for (Role role : Role.values())
@@ -85,7 +85,7 @@ public sealed interface Owner extends Comparable<Owner> permits UserId, Visitor,
     }
 
     /// Whether this owner's home is replicated and checked.
-    default boolean hasLastingHome() {
+    default boolean hasPersistentHome() {
         return this instanceof UserId || is(Role.STORAGE);
     }
 
@@ -93,8 +93,9 @@ public sealed interface Owner extends Comparable<Owner> permits UserId, Visitor,
         return this instanceof OfApp owned && owned.role() == role;
     }
 
-    /// Under which name the ledger keeps them: a visitor never comes again, and leaves nothing behind.
-    default Owner remembered() {
+    /// Returns the owner to record in the ledger. All visitors share one owner, because a visitor's identity is
+    /// temporary and is not retained.
+    default Owner ledgerOwner() {
         return this instanceof Visitor ? Unnamed.VISITORS : this;
     }
 }

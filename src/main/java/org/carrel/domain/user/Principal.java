@@ -5,27 +5,28 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Who is asking, as proved by a cookie, a token or a password.
-/// @param groups names of groups, for the audience of apps; at most 64
-/// @param scopes what this proof allows; never more than the user may
+/// The sender of a request, authenticated by a cookie, token or password.
+/// @param groups the names of at most 64 groups, which determine access to apps
+/// @param scopes the permissions of this credential, which never exceed those of the user
 public record Principal(Owner user, Set<String> groups, Set<Scope> scopes) {
     public Principal {
         groups = Set.copyOf(groups);
         scopes = Set.copyOf(scopes);
     }
 
-    /// For what only people have who signed in, such as tokens: it is asked where nobody else is let in.
+    /// Returns the ID of the signed-in user. Call this only from features that require a user account, such as
+    /// tokens.
     public UserId person() {
         if (user instanceof UserId person) return person;
         throw new IllegalStateException(user + " cannot sign in");
     }
 
-    public boolean may(Scope scope) {
+    public boolean hasScope(Scope scope) {
         return scopes.contains(scope);
     }
 
     public boolean isAdmin() {
-        return may(Scope.ADMIN);
+        return hasScope(Scope.ADMIN);
     }
 
     /// How many of these users are in each group, sorted by group name.

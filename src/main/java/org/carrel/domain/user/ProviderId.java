@@ -3,8 +3,8 @@ package org.carrel.domain.user;
 import java.util.regex.Pattern;
 import org.carrel.domain.Require;
 
-/// A way to sign in beside the users file, by its word in the settings. It is part of who somebody is, so it stays.
-/// @param value 1 to 32 of `a-z 0-9 -`, first a letter
+/// The name of an identity provider in the settings. The name is part of each user's identity, so it must not change.
+/// @param value 1 to 32 characters from `a-z 0-9 -`, starting with a letter
 public record ProviderId(String value) implements Comparable<ProviderId> {
     private static final Pattern SHAPE = Pattern.compile("[a-z][a-z0-9-]{0,31}");
 

@@ -17,12 +17,12 @@ import org.carrel.domain.replication.Rights;
 /// An account in the user registry: a user who signed in through an identity provider, or was added in Carrel.
 ///
 /// This is a record of the replicated store, so its component names are a storage format. Every field is merged
-/// separately. A removal, a disabling or a lost group wins over any concurrent change.
-/// @param user       the current name, which differs from the ID's first name only after a name conflict
-/// @param generation how many accounts had the first name before
-/// @param since      when the user was added or first signed in
-/// @param subject    the user's ID at an identity provider; empty if the user signs in with a password in Carrel
-/// @param seen       the last sign-in, rounded down to the hour
+/// separately. Removing the user, disabling the user or revoking a group membership wins over any concurrent change.
+/// @param user the current name, which differs from the original name in the ID only after a name conflict
+/// @param generation how many earlier accounts had the same original name
+/// @param since when the user was added or first signed in
+/// @param subject the user's ID at an identity provider; empty if the user signs in with a password in Carrel
+/// @param seen the last sign-in, rounded down to the hour
 public record RegisteredUser(
         AccountId id,
         UserId user,
@@ -32,13 +32,14 @@ public record RegisteredUser(
         Provided provided,
         Administered administered,
         Instant seen) {
-    public static final int GROUPS_MOST = 64;
-    public static final int REFRESH_TOKEN_MOST = 8_192;
+    public static final int MAX_GROUPS = 64;
+    public static final int MAX_REFRESH_TOKEN_LENGTH = 8_192;
 
     private static final int MAX_HASH_LENGTH = 256;
     private static final Pattern GROUP = Pattern.compile("[A-Za-z0-9_.@-]{1,64}");
-    /// Earlier versions hold a part under its `legacyRevision` plus a count of changes that is far below this margin.
-    /// A new password or token must win over their copy, which they import when they are upgraded.
+    /// The amount by which the revision of a new password or token exceeds `legacyRevision`. Nodes that run earlier
+    /// versions add a much smaller change count to `legacyRevision`. The margin ensures that the new value wins
+    /// over the copy that those nodes import when they are upgraded.
     private static final long LEGACY_MARGIN = 10_000;
 
     private static final Latest<String> NO_TEXT = Latest.initial("");
@@ -49,14 +50,16 @@ public record RegisteredUser(
         if (administered.removed) provided = Provided.NOTHING;
     }
 
-    /// What the identity provider reports.
-    /// @param allowed        revoked while the provider reports the user as disabled or unknown
-    /// @param reason         why `allowed` was last revoked
-    /// @param sealedToken    the encrypted refresh token, or `""`; only gateways have it
-    /// @param legacyRevision orders this part among nodes of earlier versions; see `legacy.LegacyRights`
+    /// The attributes that the identity provider reports.
+    /// @param allowed revoked while the provider reports the user as disabled or unknown
+    /// @param reason why `allowed` was last revoked
+    /// @param sealedToken the encrypted refresh token, or `""`; only gateways have it
+    /// @param legacyRevision the revision of these attributes for nodes that run earlier versions; see
+    ///     `legacy.LegacyRights`
     public record Provided(
             Rights memberships, Right allowed, Latest<String> reason, Latest<String> sealedToken, long legacyRevision) {
-        /// Starts the `reason` of a user who only has to sign in again. Earlier versions see an ordinary suspension.
+        /// The prefix of `reason` for a user who only has to sign in again. Earlier versions see an ordinary
+        /// suspension.
         public static final String SIGN_IN_REQUIRED = "the user must sign in again: ";
 
         public static final Provided NOTHING = new Provided(Rights.NONE, Right.GIVEN, NO_TEXT, NO_TEXT, 0);
@@ -64,32 +67,33 @@ public record RegisteredUser(
         public Provided {
             requireGroupNames(memberships);
             require(
-                    sealedToken.value().length() <= REFRESH_TOKEN_MOST,
-                    "the refresh token is longer than " + REFRESH_TOKEN_MOST + " characters");
+                    sealedToken.value().length() <= MAX_REFRESH_TOKEN_LENGTH,
+                    "the refresh token is longer than " + MAX_REFRESH_TOKEN_LENGTH + " characters");
         }
 
-        /// The provider has confirmed the user, with these groups.
+        /// Returns a copy that records that the provider has confirmed the user with these groups.
         public Provided confirmed(Set<String> groups, Optional<String> refreshToken, String by) {
             Latest<String> token = sealedToken.setAbove(legacyRevision + LEGACY_MARGIN, refreshToken.orElse(""), by);
             return new Provided(
-                    memberships.set(limited(groups), by),
+                    memberships.set(requireWithinGroupLimit(groups), by),
                     allowed.set(true, by),
                     reason,
                     token,
                     legacyRevision + (token.equals(sealedToken) ? 0 : 1));
         }
 
-        public Provided suspended(String why, String by) {
-            return new Provided(memberships, allowed.revoke(by), reason.set(why, by), sealedToken, legacyRevision);
+        public Provided suspended(String explanation, String by) {
+            return new Provided(
+                    memberships, allowed.revoke(by), reason.set(explanation, by), sealedToken, legacyRevision);
         }
 
-        /// The groups that the settings map, by their names in Carrel.
+        /// Returns the Carrel groups to which the user's provider groups are mapped.
         public Set<String> groups() {
             return memberships.inForce();
         }
 
-        /// @return why the user is suspended; empty if the user is not
-        public Optional<String> out() {
+        /// Returns the reason for the suspension, or empty if the user is not suspended.
+        public Optional<String> suspensionReason() {
             return allowed.inForce() ? Optional.empty() : Optional.of(reason.value());
         }
 
@@ -107,9 +111,10 @@ public record RegisteredUser(
         }
     }
 
-    /// What administrators and the users themselves have set.
-    /// @param password       its hash, or `""`; only gateways have it
-    /// @param legacyRevision orders this part among nodes of earlier versions; see `legacy.LegacyRights`
+    /// The attributes that administrators and the users themselves have set.
+    /// @param password the password hash, or `""`; only gateways have it
+    /// @param legacyRevision the revision of these attributes for nodes that run earlier versions; see
+    ///     `legacy.LegacyRights`
     public record Administered(
             boolean removed, Right enabled, Rights memberships, Latest<String> password, long legacyRevision) {
         public static final Administered NEW = new Administered(false, Right.GIVEN, Rights.NONE, NO_TEXT, 0);
@@ -125,7 +130,8 @@ public record RegisteredUser(
         }
 
         public Administered withGroups(Set<String> groups, String by) {
-            return new Administered(removed, enabled, memberships.set(limited(groups), by), password, legacyRevision);
+            return new Administered(
+                    removed, enabled, memberships.set(requireWithinGroupLimit(groups), by), password, legacyRevision);
         }
 
         public Administered withPassword(String hash, String by) {
@@ -179,17 +185,18 @@ public record RegisteredUser(
     /// An enabled user without groups or a password, who has never signed in.
     public static RegisteredUser of(AccountId id, int generation, Instant since, Optional<Subject> subject) {
         return new RegisteredUser(
-                id, id.firstName(), generation, since, subject, Provided.NOTHING, Administered.NEW, Instant.EPOCH);
+                id, id.originalName(), generation, since, subject, Provided.NOTHING, Administered.NEW, Instant.EPOCH);
     }
 
-    /// @param other has the same ID
+    /// @param other another version of the account with the same ID
     public RegisteredUser merged(RegisteredUser other) {
         RegisteredUser first = isOlderThan(other) ? this : other;
-        // Nodes of earlier versions may have given one name, and so one derived ID, to two people. The first keeps it.
-        if (!subject.equals(other.subject)) return first.named(id.firstName());
+        // Earlier versions may have given two people the same name, and thus the same derived ID. The older account
+        // wins.
+        if (!subject.equals(other.subject)) return first.withName(id.originalName());
         return new RegisteredUser(
                 id,
-                id.firstName(),
+                id.originalName(),
                 generation,
                 first.since,
                 subject,
@@ -209,14 +216,15 @@ public record RegisteredUser(
 
     /// Whether the user may sign in.
     public boolean isActive() {
-        return administered.state() == State.ACTIVE && provided.out().isEmpty();
+        return administered.state() == State.ACTIVE
+                && provided.suspensionReason().isEmpty();
     }
 
     /// Whether the user is suspended only until the next sign-in at the provider.
     public boolean mustSignInAgain() {
         return administered.state() == State.ACTIVE
-                && provided.out()
-                        .filter(why -> why.startsWith(Provided.SIGN_IN_REQUIRED))
+                && provided.suspensionReason()
+                        .filter(explanation -> explanation.startsWith(Provided.SIGN_IN_REQUIRED))
                         .isPresent();
     }
 
@@ -225,15 +233,15 @@ public record RegisteredUser(
         return isActive() && subject.isEmpty() && administered.passwordHash().isEmpty();
     }
 
-    /// At most `GROUPS_MOST` groups: first those given in Carrel, then those of the provider.
+    /// At most `MAX_GROUPS` groups: first those given in Carrel, then those of the provider.
     public Set<String> groups() {
         return Stream.concat(new TreeSet<>(administered.groups()).stream(), new TreeSet<>(provided.groups()).stream())
                 .distinct()
-                .limit(GROUPS_MOST)
+                .limit(MAX_GROUPS)
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /// For nodes at which nobody signs in.
+    /// Returns a copy without the password hash and refresh token, for nodes that do not handle sign-ins.
     public RegisteredUser withoutSecrets() {
         return with(new Provided(
                         provided.memberships, provided.allowed, provided.reason, NO_TEXT, provided.legacyRevision))
@@ -245,7 +253,7 @@ public record RegisteredUser(
                         administered.legacyRevision));
     }
 
-    public RegisteredUser named(UserId name) {
+    public RegisteredUser withName(UserId name) {
         return new RegisteredUser(id, name, generation, since, subject, provided, administered, seen);
     }
 
@@ -261,9 +269,10 @@ public record RegisteredUser(
         return new RegisteredUser(id, user, generation, since, subject, provided, administered, at);
     }
 
-    /// Applies to a change only, because merging two changes can exceed the limit.
-    private static Set<String> limited(Set<String> groups) {
-        require(groups.size() <= GROUPS_MOST, "a user can be in at most " + GROUPS_MOST + " groups");
+    /// Checks the limit on the number of groups. Only individual changes are checked, because merging two changes
+    /// can exceed the limit.
+    private static Set<String> requireWithinGroupLimit(Set<String> groups) {
+        require(groups.size() <= MAX_GROUPS, "a user can be in at most " + MAX_GROUPS + " groups");
         return groups;
     }
 

@@ -3,20 +3,21 @@ package org.carrel.domain.user;
 import java.util.Locale;
 import java.util.Optional;
 
-/// What a bearer of proof may do. A signed-in browser holds USE (and ADMIN, for administrators); a token holds what it
-/// was made with.
+/// A permission that a credential grants. A signed-in browser has USE, and also ADMIN if the user is an administrator.
+/// A token has the scopes that it was created with.
 public enum Scope {
-    /// see and start apps; see, extend and stop one's own sessions
+    /// Allows listing and starting apps, and viewing, extending and stopping the user's own sessions.
     USE,
-    /// see and stop everybody's sessions, drain the node
+    /// Allows viewing and stopping all sessions, and draining the node.
     ADMIN,
-    /// read `/metrics` from another machine
+    /// Allows reading `/metrics` from another machine.
     METRICS,
-    /// the words of the older cluster: see its nodes, and say what services this one works
+    /// Allows listing nodes and setting this node's services through the legacy cluster API.
     NODES,
-    /// the words of the older pool service: get and give back machines for any user
+    /// Allows acquiring and releasing instances for any user through the legacy pool API.
     POOL,
-    /// publish apps and change those one owns; `Publishing` says at each call whether the user may
+    /// Allows publishing apps and changing the user's own apps. `Publishing` also checks the user's permission on
+    /// each call.
     PUBLISH;
 
     public String word() {

@@ -5,13 +5,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/// The name here of somebody who is spelt otherwise at their provider: `Jörg Müller` becomes `joerg-mueller`. Two
-/// people may come out alike; whoever gives the names away sees to that.
+/// Converts a name from an identity provider to a valid user name, for example `Jörg Müller` to `joerg-mueller`.
+/// Different names can give the same result, and the caller must resolve such collisions.
 public final class Transliteration {
-    private static final int LONGEST = 64;
-    private static final int OF_ID = 12;
-    /// Letters that have no simpler one below their accent, or are written out where they are at home.
-    private static final Map<Character, String> WRITTEN_OUT = Map.ofEntries(
+    private static final int MAX_LENGTH = 64;
+    private static final int ID_SUFFIX_LENGTH = 12;
+    /// The replacements for letters that have no unaccented form, or that have a conventional ASCII spelling in
+    /// their language.
+    private static final Map<Character, String> REPLACEMENTS = Map.ofEntries(
             Map.entry('ä', "ae"),
             Map.entry('ö', "oe"),
             Map.entry('ü', "ue"),
@@ -28,27 +29,28 @@ public final class Transliteration {
 
     private Transliteration() {}
 
-    /// Where nothing of the name can be written in Latin letters, the end of the provider's id stands for it.
-    /// @return empty when it would be a name of the system's own
+    /// Derives a user name. If no part of `name` can be transliterated, the end of the user's ID at the provider is
+    /// used instead.
+    /// @return empty if the result is a reserved name
     public static Optional<UserId> userId(String name, Subject subject) {
-        String latin = latin(name);
+        String latin = toAscii(name);
         if (latin.isEmpty()) {
-            String id = latin(subject.id()).replaceAll("[^a-z0-9]", "");
-            latin = "user-" + id.substring(Math.max(0, id.length() - OF_ID));
+            String id = toAscii(subject.id()).replaceAll("[^a-z0-9]", "");
+            latin = "user-" + id.substring(Math.max(0, id.length() - ID_SUFFIX_LENGTH));
         }
-        return UserId.ofClient(latin);
+        return UserId.fromExternalName(latin);
     }
 
-    /// @return of `a-z 0-9 _ . @ -`; `""` when nothing of it can be written so
-    public static String latin(String name) {
+    /// Converts the name to the characters `a-z 0-9 _ . @ -`. Returns `""` if no part of the name can be converted.
+    public static String toAscii(String name) {
         StringBuilder letters = new StringBuilder();
         String lower = Normalizer.normalize(name, Normalizer.Form.NFKC).toLowerCase(Locale.ROOT);
         for (char letter : lower.toCharArray())
-            letters.append(WRITTEN_OUT.getOrDefault(letter, String.valueOf(letter)));
+            letters.append(REPLACEMENTS.getOrDefault(letter, String.valueOf(letter)));
         String plain = Normalizer.normalize(letters, Normalizer.Form.NFD)
                 .replaceAll("\\p{M}", "")
                 .replaceAll("[^a-z0-9_.@-]+", "-")
                 .replaceAll("^[.@-]+|-+$", "");
-        return plain.substring(0, Math.min(plain.length(), LONGEST - 1)); // a digit gets a sign in front
+        return plain.substring(0, Math.min(plain.length(), MAX_LENGTH - 1)); // Leave room for a `_` prefix.
     }
 }

@@ -6,8 +6,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What a class list says about a person. A value that is not known is `""`. The component names are a storage format.
-/// @param name   the real name, first name first
+/// A person's details from a class list. An unknown value is `""`. The component names are a storage format.
+/// @param name the real name, first name first
 /// @param number the student number
 public record UserProfile(String name, String email, String number) {
     public static final int MAX_LENGTH = 254;
@@ -21,7 +21,7 @@ public record UserProfile(String name, String email, String number) {
         return value.length() <= MAX_LENGTH;
     }
 
-    /// This profile, with its gaps filled from the other one.
+    /// Returns a copy in which missing values are taken from `other`.
     public UserProfile or(UserProfile other) {
         return new UserProfile(
                 name.isEmpty() ? other.name : name,
@@ -45,7 +45,7 @@ public record UserProfile(String name, String email, String number) {
                 || differsIn(UserProfile::number, other);
     }
 
-    /// For messages: `Ada Müller, ada@uni.example`.
+    /// Formats the profile for messages, for example `Ada Müller, ada@uni.example`.
     public String describe() {
         return Stream.of(name, email, number).filter(it -> !it.isEmpty()).collect(Collectors.joining(", "));
     }

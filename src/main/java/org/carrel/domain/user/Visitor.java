@@ -2,9 +2,9 @@ package org.carrel.domain.user;
 
 import org.carrel.domain.Require;
 
-/// Somebody without an account: one browser, as long as it keeps its cookie.
-/// @param name begins with what stands for the address they came from, up to the first dot: so whoever sees the
-///             sessions of the cluster can count those of one address, also after any restart
+/// A person without an account, identified by a browser cookie.
+/// @param name the visitor's ID. The part before the first dot is derived from the client's IP address, so that any
+///     node can count the sessions per address, even after a restart.
 public record Visitor(String name) implements Owner {
     static final String PREFIX = "_visitor.";
 
@@ -12,7 +12,8 @@ public record Visitor(String name) implements Owner {
         Require.matching(UserId.SHAPE, PREFIX + name, "a visitor name");
     }
 
-    /// says nothing of the address to whoever lacks the key
+    /// Returns an opaque ID for the visitor's IP address. The ID reveals nothing about the address without the
+    /// secret key.
     public String network() {
         return name.split("\\.", 2)[0];
     }

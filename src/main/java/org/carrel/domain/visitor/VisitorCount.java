@@ -10,11 +10,10 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.user.Visitor;
 
-/// The visitors of the whole cluster who have a session, as far as one node knows, and how long those stayed who left
-/// lately.
-/// @param present  with a session, or about to get one
-/// @param stay     the mean of those who left; empty when nobody has yet
-public record VisitorCount(Set<Visit> present, Optional<Duration> stay) {
+/// One node's count of the visitors in the cluster, with the average duration of recent visits.
+/// @param present the visitors who have a session or are about to get one
+/// @param meanDuration the mean duration of the visits that ended recently; empty if there are none
+public record VisitorCount(Set<Visit> present, Optional<Duration> meanDuration) {
     /// One visitor at one app.
     public record Visit(Visitor visitor, AppId app) {}
 
@@ -22,9 +21,9 @@ public record VisitorCount(Set<Visit> present, Optional<Duration> stay) {
         present = Set.copyOf(present);
     }
 
-    /// @param coming who were let in, and whose sessions can't be seen yet
-    static VisitorCount of(Collection<Session> sessions, Set<Visit> coming) {
-        Set<Visit> present = new HashSet<>(coming);
+    /// @param admitted the admitted visitors whose sessions are not visible yet
+    static VisitorCount of(Collection<Session> sessions, Set<Visit> admitted) {
+        Set<Visit> present = new HashSet<>(admitted);
         long millis = 0;
         int left = 0;
         for (Session session : sessions) {
@@ -40,26 +39,27 @@ public record VisitorCount(Set<Visit> present, Optional<Duration> stay) {
     VisitorCount with(Visit entering) {
         Set<Visit> more = new HashSet<>(present);
         more.add(entering);
-        return new VisitorCount(more, stay);
+        return new VisitorCount(more, meanDuration);
     }
 
-    int all() {
+    int total() {
         return present.size();
     }
 
-    int at(AppId app) {
+    int countForApp(AppId app) {
         return (int) present.stream().filter(it -> it.app().equals(app)).count();
     }
 
-    int from(String network) {
+    int countForNetwork(String network) {
         return (int) present.stream()
                 .filter(it -> it.visitor().network().equals(network))
                 .count();
     }
 
-    /// @param place  in the queue, from 1
-    /// @param places for which one waits
-    Optional<Duration> wait(int place, int places) {
-        return stay.map(mean -> mean.multipliedBy(place).dividedBy(Math.max(1, places)));
+    /// Estimates the waiting time.
+    /// @param position the position in the queue, starting at 1
+    /// @param capacity the number of visitors who can have a session at the same time
+    Optional<Duration> estimateWait(int position, int capacity) {
+        return meanDuration.map(mean -> mean.multipliedBy(position).dividedBy(Math.max(1, capacity)));
     }
 }

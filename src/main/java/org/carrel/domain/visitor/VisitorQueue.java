@@ -14,28 +14,28 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.user.Visitor;
 import org.carrel.domain.visitor.VisitorCount.Visit;
 
-/// Which visitor may begin a session now, and who waits. One queue for each gateway, in the order in which they came;
-/// whoever can't enter because of their own address stands in nobody's way. Not for several threads at once.
+/// Decides whether a visitor may start a session or must wait. Each gateway has its own first-come, first-served queue.
+/// A visitor who is blocked by the per-address limit does not hold up other visitors. This class is not thread-safe.
 ///
-/// Gateways count by what they see of each other, which is a moment old: several may let in one more each.
+/// Each gateway may exceed a limit by one visitor, because its information from other gateways is slightly out of date.
 public final class VisitorQueue {
-    /// Whoever hasn't asked again for so long has left the queue.
-    public static final Duration PATIENCE = Duration.ofSeconds(20);
+    /// A visitor who has not polled for this long is removed from the queue.
+    public static final Duration POLL_TIMEOUT = Duration.ofSeconds(20);
 
-    /// A session that was let in is seen by then, or was refused.
-    static final Duration COMING = Duration.ofSeconds(10);
+    /// The time within which an admitted visitor's session either becomes visible or is refused.
+    static final Duration ADMISSION_TIMEOUT = Duration.ofSeconds(10);
 
-    static final int WAITING_MOST = 2_000;
+    static final int MAX_WAITING = 2_000;
 
-    /// So many times as may enter of one address may wait of it: else one fills the queue, and nobody else's place is
-    /// kept.
-    static final int TURNS_MOST = 10;
+    /// The number of waiting visitors from one address is limited to this multiple of the per-address limit.
+    /// Otherwise, one address could fill the whole queue.
+    static final int PER_ADDRESS_QUEUE_FACTOR = 10;
 
     private final VisitorLimits limits;
-    private final Map<Visit, Instant> line = new LinkedHashMap<>();
-    private final Map<Visit, Instant> coming = new HashMap<>();
-    /// visitors of an app at once, as was last said
-    private final Map<AppId, Integer> places = new HashMap<>();
+    private final Map<Visit, Instant> waiting = new LinkedHashMap<>();
+    private final Map<Visit, Instant> admitted = new HashMap<>();
+    /// The last known limit on concurrent visitors for each app.
+    private final Map<AppId, Integer> appLimits = new HashMap<>();
 
     public VisitorQueue(VisitorLimits limits) {
         this.limits = limits;
@@ -44,78 +44,84 @@ public final class VisitorQueue {
     public sealed interface Answer {
         record Enter() implements Answer {}
 
-        /// @param place    in the queue, from 1
-        /// @param expected by how long visitors stay; empty when that isn't known yet
-        /// @param address  it is their own address that has no more places
+        /// The visitor must wait.
+        /// @param place the position in the queue, starting at 1
+        /// @param expected the waiting time, estimated from the mean visit duration; empty if not known yet
+        /// @param address whether the visitor is blocked by the per-address limit
         record Wait(int place, Optional<Duration> expected, boolean address) implements Answer {}
     }
 
-    /// @param most     visitors of this app at once
-    /// @param sessions of the cluster, those too that ended lately
-    public Answer ask(Visitor visitor, AppId app, int most, Collection<Session> sessions, Instant now) {
-        line.values().removeIf(seen -> seen.plus(PATIENCE).isBefore(now));
-        coming.values().removeIf(since -> since.plus(COMING).isBefore(now));
-        coming.keySet().removeAll(VisitorCount.of(sessions, Set.of()).present());
-        places.put(app, most);
+    /// Admits or queues a visitor.
+    /// @param appLimit the app's limit on concurrent visitors
+    /// @param sessions the cluster's sessions, including those that ended recently
+    public Answer requestAdmission(
+            Visitor visitor, AppId app, int appLimit, Collection<Session> sessions, Instant now) {
+        waiting.values().removeIf(seen -> seen.plus(POLL_TIMEOUT).isBefore(now));
+        admitted.values().removeIf(since -> since.plus(ADMISSION_TIMEOUT).isBefore(now));
+        admitted.keySet().removeAll(VisitorCount.of(sessions, Set.of()).present());
+        appLimits.put(app, appLimit);
         Visit visit = new Visit(visitor, app);
-        // no machine had room yet: whoever was let in is ahead of all who wait
-        if (coming.replace(visit, now) != null) return new Answer.Enter();
-        VisitorCount visitorCount = VisitorCount.of(sessions, coming.keySet());
-        Answer answer = answer(visit, visitorCount);
+        // The visitor was already admitted, but no node had capacity yet. The visitor stays ahead of the queue.
+        if (admitted.replace(visit, now) != null) return new Answer.Enter();
+        VisitorCount visitorCount = VisitorCount.of(sessions, admitted.keySet());
+        Answer answer = decide(visit, visitorCount);
         if (answer instanceof Answer.Enter) {
-            line.remove(visit);
-            coming.put(visit, now);
-        } else if (line.containsKey(visit) || hasPlace(visit.visitor().network())) line.put(visit, now);
+            waiting.remove(visit);
+            admitted.put(visit, now);
+        } else if (waiting.containsKey(visit) || canEnqueue(visit.visitor().network())) waiting.put(visit, now);
         return answer;
     }
 
-    private boolean hasPlace(String network) {
-        long ofAddress = line.keySet().stream()
+    private boolean canEnqueue(String network) {
+        long ofAddress = waiting.keySet().stream()
                 .filter(it -> it.visitor().network().equals(network))
                 .count();
-        return line.size() < WAITING_MOST && ofAddress < (long) TURNS_MOST * limits.perAddress();
+        return waiting.size() < MAX_WAITING && ofAddress < (long) PER_ADDRESS_QUEUE_FACTOR * limits.perAddress();
     }
 
-    private Answer answer(Visit visit, VisitorCount visitorCount) {
-        VisitorCount then = entered(visit, visitorCount);
-        if (hasRoom(visit, then)) return new Answer.Enter();
+    private Answer decide(Visit visit, VisitorCount visitorCount) {
+        VisitorCount projected = projectCount(visit, visitorCount);
+        if (hasRoom(visit, projected)) return new Answer.Enter();
         String network = visit.visitor().network();
-        if (then.from(network) >= limits.perAddress()) {
-            int place = 1 + ahead(visit, it -> it.visitor().network().equals(network));
-            return new Answer.Wait(place, visitorCount.wait(place, limits.perAddress()), true);
+        if (projected.countForNetwork(network) >= limits.perAddress()) {
+            int place = 1 + countAhead(visit, it -> it.visitor().network().equals(network));
+            return new Answer.Wait(place, visitorCount.estimateWait(place, limits.perAddress()), true);
         }
-        Predicate<Visit> couldEnter = it -> visitorCount.from(it.visitor().network()) < limits.perAddress();
-        boolean all = then.all() >= limits.most();
+        Predicate<Visit> couldEnter =
+                it -> visitorCount.countForNetwork(it.visitor().network()) < limits.perAddress();
+        boolean all = projected.total() >= limits.total();
         int place = 1
-                + ahead(visit, all ? couldEnter : couldEnter.and(it -> it.app().equals(visit.app())));
-        return new Answer.Wait(place, visitorCount.wait(place, all ? limits.most() : places(visit.app())), false);
+                + countAhead(
+                        visit, all ? couldEnter : couldEnter.and(it -> it.app().equals(visit.app())));
+        return new Answer.Wait(
+                place, visitorCount.estimateWait(place, all ? limits.total() : limitOf(visit.app())), false);
     }
 
-    /// As it will be when all have entered who are ahead and can.
-    private VisitorCount entered(Visit visit, VisitorCount visitorCount) {
-        VisitorCount then = visitorCount;
-        for (Visit other : line.keySet()) {
+    /// Returns the count after admitting all eligible visitors who are ahead of `visit` in the queue.
+    private VisitorCount projectCount(Visit visit, VisitorCount visitorCount) {
+        VisitorCount projected = visitorCount;
+        for (Visit other : waiting.keySet()) {
             if (other.equals(visit)) break;
-            if (hasRoom(other, then)) then = then.with(other);
+            if (hasRoom(other, projected)) projected = projected.with(other);
         }
-        return then;
+        return projected;
     }
 
     private boolean hasRoom(Visit visit, VisitorCount visitorCount) {
-        return visitorCount.all() < limits.most()
-                && visitorCount.at(visit.app()) < places(visit.app())
-                && visitorCount.from(visit.visitor().network()) < limits.perAddress();
+        return visitorCount.total() < limits.total()
+                && visitorCount.countForApp(visit.app()) < limitOf(visit.app())
+                && visitorCount.countForNetwork(visit.visitor().network()) < limits.perAddress();
     }
 
-    private int places(AppId app) {
-        return places.getOrDefault(app, 0);
+    private int limitOf(AppId app) {
+        return appLimits.getOrDefault(app, 0);
     }
 
-    private int ahead(Visit visit, Predicate<Visit> who) {
+    private int countAhead(Visit visit, Predicate<Visit> filter) {
         int ahead = 0;
-        for (Visit other : line.keySet()) {
+        for (Visit other : waiting.keySet()) {
             if (other.equals(visit)) break;
-            if (who.test(other)) ahead++;
+            if (filter.test(other)) ahead++;
         }
         return ahead;
     }

@@ -12,22 +12,25 @@ import org.carrel.server.NodeContext;
 
 /// Notifies administrators by webhook or email when a node stops responding.
 public final class AlertsFeature implements Feature {
-@Override public Startup open(NodeContext node) {
-return running -> {
-List<Notifier.Channel> channels = channels(node.settings);
-if (!channels.isEmpty() && node.clusterKey.isPresent()) node.closer.add(new Notifier(node.settings.node().name(), running.cluster().views, channels, node.time));
-};
-}
+    @Override
+    public Startup open(NodeContext node) {
+        return running -> {
+            List<Notifier.Channel> channels = channels(node.settings);
+            if (!channels.isEmpty() && node.clusterKey.isPresent())
+                node.closer.add(
+                        new Notifier(node.settings.node().name(), running.cluster().views, channels, node.time));
+        };
+    }
 
-private static List<Notifier.Channel> channels(Settings settings) throws IOException {
+    private static List<Notifier.Channel> channels(Settings settings) throws IOException {
         List<Notifier.Channel> channels = new ArrayList<>();
         settings.notification()
                 .webhook()
                 .ifPresent(address -> channels.add(
                         new Webhook(address, settings.notification().format())));
         if (settings.mail().isEmpty()) return channels;
-        Mailer mailer = Mailer.through(settings.mail().get());
-        // each a channel, so that a wrong address keeps nobody else from being told
+        Mailer mailer = Mailer.create(settings.mail().get());
+        // Use one channel per recipient, so that an invalid address does not block the others.
         for (MailAddress to : settings.notification().mail())
             channels.add(notification -> mailer.send(new Mail(to, notification.subject(), notification.text())));
         return channels;

@@ -5,51 +5,51 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.carrel.domain.machine.NodeName;
 import org.carrel.cluster.view.Views;
+import org.carrel.domain.machine.NodeName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends administrators a message when a machine falls silent, and another when it is back.
+/// Notifies administrators when a node stops responding and when it recovers.
 public final class Notifier implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Notifier.class);
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
-    /// Of one message, each a little later than the one before.
-    private static final int TRIES = 5;
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
+    /// The number of attempts per message. The delay grows with each attempt.
+    private static final int MAX_ATTEMPTS = 5;
 
-    /// A way to reach somebody; blocking, for some seconds at most.
+    /// A way of delivering notifications. Sending may block for a few seconds.
     public interface Channel {
         void send(Notification notification) throws IOException, InterruptedException;
     }
 
     private final Views views;
-    private final NodeAlarm alarm;
+    private final NodeOutageDetector detector;
     private final List<Channel> channels;
     private final InstantSource time;
-    private final Duration pause;
+    private final Duration interval;
     private final Thread thread;
-    private volatile long looks;
+    private volatile long checkCount;
 
     public Notifier(NodeName me, Views views, List<Channel> channels, InstantSource time) {
-        this(me, views, channels, time, LOOK_EVERY);
+        this(me, views, channels, time, CHECK_INTERVAL);
     }
 
-    Notifier(NodeName me, Views views, List<Channel> channels, InstantSource time, Duration pause) {
+    Notifier(NodeName me, Views views, List<Channel> channels, InstantSource time, Duration interval) {
         this.views = views;
-        this.alarm = new NodeAlarm(me);
+        this.detector = new NodeOutageDetector(me);
         this.channels = List.copyOf(channels);
         this.time = time;
-        this.pause = pause;
+        this.interval = interval;
         this.thread = Thread.ofVirtual().name("notifier").start(this::watch);
     }
 
     private void watch() {
         try {
             while (true) {
-                for (NodeAlarm.News news : alarm.look(views.current(), time.instant()))
-                    for (Channel channel : channels) send(channel, Notification.of(news));
-                looks++;
-                TimeUnit.NANOSECONDS.sleep(pause.toNanos());
+                for (NodeOutageDetector.Event event : detector.check(views.current(), time.instant()))
+                    for (Channel channel : channels) send(channel, Notification.of(event));
+                checkCount++;
+                TimeUnit.NANOSECONDS.sleep(interval.toNanos());
             }
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
@@ -57,7 +57,7 @@ public final class Notifier implements AutoCloseable {
     }
 
     private void send(Channel channel, Notification notification) throws InterruptedException {
-        for (int attempt = 1; attempt <= TRIES; attempt++)
+        for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++)
             try {
                 channel.send(notification);
                 log.info("administrators notified event={} node={}", notification.event(), notification.node());
@@ -69,13 +69,13 @@ public final class Notifier implements AutoCloseable {
                         notification.node(),
                         attempt,
                         failed.toString());
-                TimeUnit.NANOSECONDS.sleep(pause.multipliedBy(attempt).toNanos());
+                TimeUnit.NANOSECONDS.sleep(interval.multipliedBy(attempt).toNanos());
             }
     }
 
-    /// How often it has looked at the machines.
-    long looks() {
-        return looks;
+    /// Returns how many times the nodes have been checked.
+    long checkCount() {
+        return checkCount;
     }
 
     @Override

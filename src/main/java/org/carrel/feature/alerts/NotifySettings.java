@@ -9,10 +9,10 @@ import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.domain.user.MailAddress;
 
-/// How administrators hear of a machine that fell silent.
-/// @param webhook gets a POST of JSON
-/// @param format  of that JSON
-/// @param mail    who gets a mail
+/// The settings for notifying administrators when a node stops responding.
+/// @param webhook the URL that receives a POST request with a JSON body
+/// @param format the format of the JSON body
+/// @param mail the recipients of notification emails
 public record NotifySettings(Optional<URI> webhook, WebhookFormat format, List<MailAddress> mail) {
     public static final NotifySettings NONE = new NotifySettings(Optional.empty(), WebhookFormat.JSON, List.of());
     private static final Pattern WEBHOOK = Pattern.compile("https?://[^\\s/@]+(/\\S*)?");
@@ -32,7 +32,7 @@ public record NotifySettings(Optional<URI> webhook, WebhookFormat format, List<M
                     "mail",
                     "requires a mail server; add `mail: {server:"
                             + " smtp://mail.lab.example, from: carrel@lab.example}`");
-        section.done();
+        section.rejectUnknownKeys();
         return new NotifySettings(webhook, format, mail);
     }
 

@@ -7,8 +7,8 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.carrel.base.json.Json;
 import org.carrel.base.http.client.OutboundHttp;
+import org.carrel.base.json.Json;
 
 /// Posts notifications as JSON to the URL in the settings. Redirects are not followed.
 public record Webhook(URI address, WebhookFormat format) implements Notifier.Channel {
@@ -26,7 +26,7 @@ public record Webhook(URI address, WebhookFormat format) implements Notifier.Cha
         return switch (format) {
             case JSON -> notification;
             case TEXT -> Map.of("text", notification.text());
-            // Custom workflows on the same hosts read the plain fields.
+            // Keep the plain fields too, because custom workflows on the same hosts as Teams read them.
             case TEAMS ->
                 Map.of(
                         "text", notification.text(),

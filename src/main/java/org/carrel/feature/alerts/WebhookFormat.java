@@ -5,18 +5,18 @@ import java.util.List;
 import java.util.Locale;
 import org.carrel.base.yaml.InvalidValueException;
 
-/// The body that a webhook expects.
+/// The format of the request body that a webhook expects.
 public enum WebhookFormat {
-    /// The fields `text`, `event` and `node`. Slack and Mattermost display `text`.
+    /// Sends the fields `text`, `event` and `node`. Slack and Mattermost display `text`.
     JSON,
-    /// Only `text`, because Google Chat rejects unknown fields.
+    /// Sends only `text`, because Google Chat rejects unknown fields.
     TEXT,
-    /// Also an Adaptive Card. A Teams workflow accepts any body, but later fails if there is no card.
+    /// Also sends an Adaptive Card. A Teams workflow accepts any body, but later fails if there is no card.
     TEAMS;
 
     private static final List<String> NAMES = List.of("json", "text", "teams");
 
-    /// Recognizes a service by its host name.
+    /// Detects the format from the webhook's host name.
     public static WebhookFormat of(URI webhook) {
         String host = String.valueOf(webhook.getHost()).toLowerCase(Locale.ROOT);
         if (host.equals("chat.googleapis.com")) return TEXT;

@@ -1,2 +1,2 @@
-/// Tells administrators what happened to the machines of the cluster. `NodeAlarm` decides, `Notifier` sends.
+/// Tells administrators what happened to the machines of the cluster. `NodeOutageDetector` decides, `Notifier` sends.
 package org.carrel.feature.alerts;

@@ -3,14 +3,14 @@ package org.carrel.feature.backup;
 import java.io.IOException;
 import java.time.ZoneId;
 import java.util.Optional;
-import org.carrel.base.Troubles;
+import org.carrel.base.AlertSource;
 import org.carrel.cluster.rpc.NodeProtocol;
-import org.carrel.feature.backup.age.Lock;
-import org.carrel.feature.backup.service.BackupCalendar;
+import org.carrel.feature.backup.age.AgeRecipient;
 import org.carrel.feature.backup.service.BackupCalls;
-import org.carrel.feature.backup.service.BackupDesk;
+import org.carrel.feature.backup.service.BackupSchedule;
+import org.carrel.feature.backup.service.BackupScheduler;
+import org.carrel.feature.backup.service.BackupService;
 import org.carrel.feature.backup.service.BackupSettings;
-import org.carrel.feature.backup.service.BackupTimes;
 import org.carrel.feature.backup.service.ClusterBackup;
 import org.carrel.feature.backup.service.KeyPart;
 import org.carrel.feature.backup.service.NodeBackup;
@@ -24,35 +24,47 @@ import org.carrel.server.RunningNode;
 
 /// Backs up a whole cluster into one encrypted archive, on request or on a schedule, and restores such an archive.
 public final class BackupFeature implements Feature {
-@Override public void addCalls(NodeProtocol protocol) { BackupCalls.addTo(protocol); }
+    @Override
+    public void addCalls(NodeProtocol protocol) {
+        BackupCalls.addTo(protocol);
+    }
 
-@Override public Startup open(NodeContext node) {
-return running -> start(node, running);
-}
+    @Override
+    public Startup open(NodeContext node) {
+        return running -> start(node, running);
+    }
 
-private static void start(NodeContext node, RunningNode running) throws IOException {
-NodeBackupSource source = new NodeBackupSource(node.settings, node.configuration.path(), node.apps.configured, node.apps.processLauncher.homes(), node.extensions.require(LedgerSnapshots.class));
-node.extensions.provide(BackupDesk.class, node.closer.add(new NodeBackup(source)));
+    private static void start(NodeContext node, RunningNode running) throws IOException {
+        NodeBackupSource source = new NodeBackupSource(
+                node.settings,
+                node.configuration.path(),
+                node.apps.configured,
+                node.apps.processLauncher.homes(),
+                node.extensions.require(LedgerSnapshots.class));
+        node.extensions.provide(BackupService.class, node.closer.add(new NodeBackup(source)));
 
-Optional<KeyPart> key = node.clusterKey.isPresent() ? Optional.of(new KeyPart(node.clusterKey.get().files())) : Optional.empty();
-HomeLocator homes = node.extensions.require(HomeLocator.class);
-ClusterBackup cluster = new ClusterBackup(running.cluster().views, running.cluster().nodes, homes::locations, key, node.time);
-// The REST API offers the archive of all nodes as a backup with a single part.
-NodeBackup archive = node.closer.add(new NodeBackup(NodeBackup.only(output -> cluster.write(output).missing())));
-running.web().addRoutes(new BackupResources(archive, node.audit).routes());
+        Optional<KeyPart> key = node.clusterKey.isPresent()
+                ? Optional.of(new KeyPart(node.clusterKey.get().files()))
+                : Optional.empty();
+        HomeLocator homes = node.extensions.require(HomeLocator.class);
+        ClusterBackup cluster =
+                new ClusterBackup(running.cluster().views, running.cluster().nodes, homes::locations, key, node.time);
+        // The REST API offers the archive of all nodes as a backup with a single part.
+        NodeBackup archive = node.closer.add(new NodeBackup(
+                NodeBackup.singlePartSource(output -> cluster.write(output).missing())));
+        running.web().addRoutes(new BackupResources(archive, node.audit).routes());
 
-node.settings.backup().ifPresent(settings -> {
-BackupCalendar schedule = node.closer.add(BackupCalendar.open(plan(settings), cluster, node.time));
-node.extensions.provide(Troubles.class, schedule::present);
-});
-}
+        node.settings.backup().ifPresent(settings -> {
+            BackupScheduler schedule = node.closer.add(BackupScheduler.open(plan(settings), cluster, node.time));
+            node.extensions.provide(AlertSource.class, schedule::activeAlerts);
+        });
+    }
 
-private static BackupCalendar.Plan plan(BackupSettings settings) {
-        return new BackupCalendar.Plan(
-                new BackupTimes(settings.at(), settings.every(), ZoneId.systemDefault()),
+    private static BackupScheduler.Plan plan(BackupSettings settings) {
+        return new BackupScheduler.Plan(
+                new BackupSchedule(settings.at(), settings.every(), ZoneId.systemDefault()),
                 settings.to(),
-                Lock.of(settings.recipient()),
+                AgeRecipient.of(settings.recipient()),
                 settings.keep());
     }
-
-    }
+}

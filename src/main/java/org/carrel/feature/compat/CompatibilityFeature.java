@@ -6,11 +6,11 @@ import org.carrel.cluster.view.Views;
 import org.carrel.config.Settings;
 import org.carrel.domain.route.Addresses;
 import org.carrel.feature.compat.maat.MaatPort;
-import org.carrel.feature.compat.picluster.NodeTable;
-import org.carrel.feature.compat.picluster.PiClusterFace;
-import org.carrel.feature.compat.picluster.ResponseFormat;
-import org.carrel.feature.compat.shinyproxy.SessionOutfit;
-import org.carrel.feature.compat.shinyproxy.ShinyProxyFace;
+import org.carrel.feature.compat.picluster.PiClusterApi;
+import org.carrel.feature.compat.picluster.PiClusterNodes;
+import org.carrel.feature.compat.picluster.PiClusterResponseFormat;
+import org.carrel.feature.compat.shinyproxy.ShinyProxyApi;
+import org.carrel.feature.compat.shinyproxy.ShinyProxySessionExtras;
 import org.carrel.server.Feature;
 import org.carrel.server.NodeContext;
 import org.carrel.server.SettingsMapping;
@@ -18,27 +18,41 @@ import org.carrel.session.SessionExtras;
 
 /// Serves the APIs of ShinyProxy, Maât and the Raspberry Pi cluster, so that their clients keep working.
 public final class CompatibilityFeature implements Feature {
-@Override public Startup open(NodeContext node) {
-FaceSettings settings = node.settings.faces();
-if (settings.shinyProxy()) node.extensions.provide(SessionExtras.class, new SessionOutfit(node.users.directory::groupsOf));
-return running -> {
-Views views = running.cluster().views;
-if (settings.maat().isPresent()) {
-Addresses addresses = new SettingsMapping(node.settings).addresses();
-node.closer.add(MaatPort.open(settings.maat().get(), () -> addresses, node.apps.processLauncher.watch(node.time), running.sessions().metrics, node.time));
-}
-PiClusterFace piCluster = new PiClusterFace(new NodeTable(views, () -> clusterAddress(node.settings)), running.sessions().agent, node.audit, settings.piCluster().originalFormat() ? ResponseFormat.ORIGINAL : ResponseFormat.CARREL, settings.piCluster().from());
-running.web().addCompatibilityApi(PiClusterFace::knows, _ -> piCluster);
-if (settings.shinyProxy()) running.web().addCompatibilityApi(ShinyProxyFace::knows, api -> new ShinyProxyFace(api, views));
-};
-}
+    @Override
+    public Startup open(NodeContext node) {
+        CompatibilitySettings settings = node.settings.compatibility();
+        if (settings.shinyProxy())
+            node.extensions.provide(SessionExtras.class, new ShinyProxySessionExtras(node.users.directory::groupsOf));
+        return running -> {
+            Views views = running.cluster().views;
+            if (settings.maat().isPresent()) {
+                Addresses addresses = new SettingsMapping(node.settings).addresses();
+                node.closer.add(MaatPort.open(
+                        settings.maat().get(),
+                        () -> addresses,
+                        node.apps.processLauncher.watch(node.time),
+                        running.sessions().metrics,
+                        node.time));
+            }
+            PiClusterApi piCluster = new PiClusterApi(
+                    new PiClusterNodes(views, () -> clusterAddress(node.settings)),
+                    running.sessions().agent,
+                    node.audit,
+                    settings.piCluster().originalFormat()
+                            ? PiClusterResponseFormat.ORIGINAL
+                            : PiClusterResponseFormat.CARREL,
+                    settings.piCluster().from());
+            running.web().addCompatibilityApi(PiClusterApi::handles, _ -> piCluster);
+            if (settings.shinyProxy())
+                running.web().addCompatibilityApi(ShinyProxyApi::handles, api -> new ShinyProxyApi(api, views));
+        };
+    }
 
-private static String clusterAddress(Settings settings) {
+    private static String clusterAddress(Settings settings) {
         try {
             return Membership.address(settings.cluster()).getHostAddress();
         } catch (IOException none) {
-            return "127.0.0.1"; // alone, and without a network
+            return "127.0.0.1"; // This is a single node without a network.
         }
     }
-
-    }
+}

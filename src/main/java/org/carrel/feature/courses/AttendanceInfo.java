@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Map;
 import org.carrel.web.api.SessionInfo;
 
-/// Who came to one meeting of a course.
-/// @param sessions of its apps that its people had meanwhile
-/// @param broken   ids of those that failed or had a page error during the meeting
-/// @param waiting  users who are in line now, at the gateway that is asked
-/// @param absent   members of its groups who had no session
-/// @param silent   machines that didn't tell: what ended there is missing
-/// @param names    the real names of the waiting and absent users, by user name
+/// The attendance at one meeting of a course.
+/// @param sessions the sessions of the course's apps that its members had during the meeting
+/// @param broken the IDs of the sessions that failed or had a page error during the meeting
+/// @param waiting the users who are currently queued at the responding gateway
+/// @param absent the members of the course's groups who had no session
+/// @param silent the nodes that did not respond, whose ended sessions are missing
+/// @param names the real names of the waiting and absent users, by user name
 public record AttendanceInfo(
         List<SessionInfo> sessions,
         List<String> broken,

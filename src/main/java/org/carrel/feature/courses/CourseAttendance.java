@@ -10,10 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.carrel.cluster.History;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
-import org.carrel.feature.courses.model.Course;
-import org.carrel.feature.courses.model.Meeting;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.HistoryQuery;
 import org.carrel.domain.session.PageError;
@@ -23,14 +22,15 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
-import org.carrel.cluster.History;
+import org.carrel.feature.courses.model.Course;
+import org.carrel.feature.courses.model.Meeting;
 import org.carrel.session.PageErrors;
 
-/// Who came to a meeting, by the sessions that run and those that machines remember.
-/// @param sessions by their owners, then by their beginning
-/// @param silent   machines that didn't tell
+/// The attendance at a course meeting, derived from the running sessions and the nodes' session history.
+/// @param sessions the participants' sessions, sorted by owner and then by start time
+/// @param unreachable the nodes that did not respond to the history query
 public record CourseAttendance(
-        Meeting meeting, List<Session> sessions, List<Owner> waiting, List<Owner> absent, Set<NodeName> silent) {
+        Meeting meeting, List<Session> sessions, List<Owner> waiting, List<Owner> absent, Set<NodeName> unreachable) {
 
     public static CourseAttendance of(Course course, Meeting meeting, Courses courses, History history)
             throws InterruptedException {
@@ -41,18 +41,19 @@ public record CourseAttendance(
                 .map(Principal::user)
                 .collect(Collectors.toSet());
         Map<SessionId, Session> known = new HashMap<>(history.views().current().sessions());
-        Set<NodeName> silent = new HashSet<>();
+        Set<NodeName> unreachable = new HashSet<>();
         for (AppId app : course.apps()) {
             History.Found ended = history.search(endedSince(meeting, app), _ -> true, Integer.MAX_VALUE);
             ended.sessions().forEach(it -> known.put(it.id(), it));
-            silent.addAll(ended.silent());
+            unreachable.addAll(ended.unreachable());
         }
         List<Session> sessions = known.values().stream()
-                .filter(it -> course.isOwn(it.key(), members) && meeting.overlaps(new Meeting(it.since(), endOf(it))))
+                .filter(it -> course.includesSession(it.key(), members)
+                        && meeting.overlaps(new Meeting(it.since(), endOf(it))))
                 .sorted(Comparator.comparing(Session::owner).thenComparing(Session::since))
                 .toList();
-        List<Owner> waiting = courses.inLine().get().stream()
-                .filter(key -> meeting.isOpen(courses.time().instant()) && course.isOwn(key, members))
+        List<Owner> waiting = courses.queued().get().stream()
+                .filter(key -> meeting.isOpen(courses.time().instant()) && course.includesSession(key, members))
                 .map(SessionKey::owner)
                 .distinct()
                 .sorted()
@@ -60,11 +61,11 @@ public record CourseAttendance(
         Set<Owner> absent = new TreeSet<>(members);
         sessions.forEach(it -> absent.remove(it.owner()));
         waiting.forEach(absent::remove);
-        return new CourseAttendance(meeting, sessions, waiting, List.copyOf(absent), silent);
+        return new CourseAttendance(meeting, sessions, waiting, List.copyOf(absent), unreachable);
     }
 
-    /// What broke afterwards is no matter of the course.
-    public List<Session> broken(PageErrors pageErrors) {
+    /// Returns the sessions that failed or had page errors during the meeting. Later failures are ignored.
+    public List<Session> failedSessions(PageErrors pageErrors) {
         return sessions.stream()
                 .filter(it -> endedByFault(it)
                         || pageErrors.of(it.id()).filter(this::isDuringMeeting).isPresent())
@@ -89,7 +90,7 @@ public record CourseAttendance(
                 meeting.from(),
                 HistoryQuery.LATEST,
                 meeting.until(),
-                HistoryQuery.MOST);
+                HistoryQuery.MAX_LIMIT);
     }
 
     private static Instant endOf(Session session) {

@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A course, with how its next meeting will go.
-/// @param ofSettings it stands in an app's `warm.calendar`, and is changed there
-/// @param begun      when each of its meetings so far began
-/// @param next       the one that is under way or comes next; absent when all are over
+/// A course and the capacity forecast for its next meeting.
+/// @param ofSettings whether the course is defined in an app's `warm.calendar` setting and must be changed there
+/// @param begun the start times of the meetings so far
+/// @param next the forecast for the current or next meeting; absent if all meetings are over
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record CourseInfo(
         String id,
@@ -16,11 +16,11 @@ public record CourseInfo(
         boolean ofSettings,
         List<Instant> begun,
         @Nullable ForecastInfo next) {
-    /// @param places        for its people, at most one each
-    /// @param lackingBytes  of memory, for the sessions that no machine has room for
-    /// @param lackingMillis of cores, likewise
-    /// @param enough        a smaller `reserve` with which the machines would hold all
-    /// @param ready         warm sessions that wait now
+    /// @param places the number of participants for whom there is capacity
+    /// @param lackingBytes the additional memory needed for the sessions that fit on no node
+    /// @param lackingMillis the additional millicores needed for those sessions
+    /// @param enough a smaller `reserve` value with which all sessions would fit
+    /// @param ready the number of warm sessions that are currently available
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ForecastInfo(
             Instant from,
@@ -32,9 +32,9 @@ public record CourseInfo(
             int ready,
             List<FindingInfo> findings) {}
 
-    /// What is in the way.
+    /// A problem that may affect the meeting.
     /// @param kind `silent | drained | node-limit | homes | overlap | staying | app-limit | group-limit |
-    ///             user-limit | barred | obstacle | failing | gone | empty-group`
-    /// @param name of the machine, course, app or group
+    ///     user-limit | barred | obstacle | failing | gone | empty-group`
+    /// @param name the name of the affected machine, course, app or group
     public record FindingInfo(String kind, String name, int count) {}
 }

@@ -24,7 +24,7 @@ import org.carrel.feature.courses.CourseOptions.CourseGroup;
 import org.carrel.feature.courses.model.Course;
 import org.carrel.feature.courses.model.Forecast;
 import org.carrel.feature.courses.model.Meeting;
-import org.carrel.feature.usage.api.Tally;
+import org.carrel.feature.usage.api.UsageAggregator;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.api.UsageReports;
 import org.carrel.web.rest.ApiCall;
@@ -32,23 +32,25 @@ import org.carrel.web.rest.SessionMapper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Courses in the words of the interface.
+/// Converts courses into their REST representation.
 public record CourseMapper(Courses courses, Views views, UsageReports usage, SessionMapper sessions) {
     private static final Logger log = LoggerFactory.getLogger(CourseMapper.class);
-    private static final Duration LATELY = Duration.ofDays(30);
+    private static final Duration USAGE_WINDOW = Duration.ofDays(30);
 
-    /// @return the next one first
-    List<CourseInfo> infos(List<Course> some) {
+    /// Returns the courses, sorted by the time of their next meeting.
+    List<CourseInfo> infos(List<Course> selected) {
         CoursePlanner planner = new CoursePlanner(courses, views.current());
         Instant now = courses.time().instant();
-        return some.stream()
-                .sorted(Comparator.comparing((Course it) ->
-                                it.schedule().coming(now).map(Meeting::from).orElse(Instant.MAX))
+        return selected.stream()
+                .sorted(Comparator.comparing((Course it) -> it.schedule()
+                                .currentOrNext(now)
+                                .map(Meeting::from)
+                                .orElse(Instant.MAX))
                         .thenComparing(Course::title))
                 .map(course -> new CourseInfo(
                         course.id(),
                         CourseRequest.of(course),
-                        Courses.isOfSettings(course),
+                        Courses.isFromSettings(course),
                         course.schedule()
                                 .meetings()
                                 .map(Meeting::from)
@@ -60,7 +62,7 @@ public record CourseMapper(Courses courses, Views views, UsageReports usage, Ses
 
     private ForecastInfo info(Course course, Forecast forecast) {
         long ready = views.current()
-                .withinReach()
+                .reachableSessions()
                 .filter(it -> it.owner().is(Owner.Role.WARM)
                         && course.apps().contains(it.app())
                         && it.state() instanceof SessionState.Ready)
@@ -78,56 +80,61 @@ public record CourseMapper(Courses courses, Views views, UsageReports usage, Ses
                         .toList());
     }
 
-    AttendanceInfo info(CourseAttendance attendance, ApiCall asked) {
+    AttendanceInfo info(CourseAttendance attendance, ApiCall call) {
         View view = views.current();
         return new AttendanceInfo(
                 attendance.sessions().stream()
-                        .map(it -> sessions.fold(it, view, sessions.viewerOf(asked)))
+                        .map(it -> sessions.toInfo(it, view, sessions.viewerOf(call)))
                         .toList(),
-                attendance.broken(sessions.pageErrors()).stream()
+                attendance.failedSessions(sessions.pageErrors()).stream()
                         .map(it -> it.id().value())
                         .toList(),
                 attendance.waiting().stream().map(Owner::value).toList(),
                 attendance.absent().stream().map(Owner::value).toList(),
-                attendance.silent().stream().map(NodeName::value).sorted().toList(),
-                asked.users().realNamesOf(Stream.concat(attendance.waiting().stream(), attendance.absent().stream())));
+                attendance.unreachable().stream().map(NodeName::value).sorted().toList(),
+                call.users().realNamesOf(Stream.concat(attendance.waiting().stream(), attendance.absent().stream())));
     }
 
-    CourseOptions options(Principal who) throws InterruptedException {
-        List<App> apps = courses.appsOf(who);
+    CourseOptions options(Principal principal) throws InterruptedException {
+        List<App> apps = courses.appsOf(principal);
         if (apps.isEmpty()) return new CourseOptions(List.of(), List.of());
-        Map<String, Long> used = usedBytes();
+        Map<String, Long> used = averageMemoryByApp();
         Map<String, Integer> members = Principal.groupSizes(courses.people().get());
         return new CourseOptions(
                 apps.stream()
                         .map(app -> new CourseApp(
                                 app.id().value(),
                                 app.title(),
-                                app.chosen(Selection.NONE).demand().memoryBytes(),
+                                app.withSelection(Selection.NONE).demand().memoryBytes(),
                                 used.get(app.id().value()),
-                                courses.warms().test(app)))
+                                courses.supportsWarm().test(app)))
                         .toList(),
                 members.entrySet().stream()
                         .map(it -> new CourseGroup(it.getKey(), it.getValue()))
                         .toList());
     }
 
-    /// By a session of each app, on average. A course can be planned without.
-    private Map<String, Long> usedBytes() throws InterruptedException {
+    /// Returns the average memory usage per session of each app. Returns an empty map on failure, because a course
+    /// can be scheduled without this data.
+    private Map<String, Long> averageMemoryByApp() throws InterruptedException {
         Instant now = courses.time().instant();
         UsageQuery query = new UsageQuery(
-                UsageQuery.By.APP, List.of(now.minus(LATELY), now), false, Optional.empty(), Optional.empty());
+                UsageQuery.GroupBy.APP,
+                List.of(now.minus(USAGE_WINDOW), now),
+                false,
+                Optional.empty(),
+                Optional.empty());
         try {
             return usage.report(query).lines().stream()
                     .filter(line -> line.sums().time().toMinutes() > 0
                             && line.sums().drawn().memoryMibSeconds() > 0)
                     .collect(Collectors.toMap(
-                            Tally.Line::name,
+                            UsageAggregator.Line::name,
                             line -> (line.sums().drawn().memoryMibSeconds()
                                             / line.sums().time().toSeconds())
                                     << 20));
-        } catch (IOException untold) {
-            log.warn("could not read the memory usage history of apps cause=\"{}\"", untold.getMessage());
+        } catch (IOException failure) {
+            log.warn("could not read the memory usage history of apps cause=\"{}\"", failure.getMessage());
             return Map.of();
         }
     }

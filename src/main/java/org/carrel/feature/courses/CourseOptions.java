@@ -4,11 +4,11 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the asker can make a course of.
+/// The apps and groups that the caller can select when creating a course.
 public record CourseOptions(List<CourseApp> apps, List<CourseGroup> groups) {
-    /// @param memoryBytes that a session is counted with, by the settings
-    /// @param usedBytes   by a session, on average over the last 30 days; absent where none ran
-    /// @param warms       whether its sessions can be started ahead
+    /// @param memoryBytes the memory that the settings reserve for each session
+    /// @param usedBytes the average memory usage of a session over the last 30 days; absent if no session ran
+    /// @param warms whether the app's sessions can be started in advance
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record CourseApp(
             String id,

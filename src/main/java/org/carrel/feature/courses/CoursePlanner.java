@@ -11,15 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.carrel.cluster.view.View;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Selection;
-import org.carrel.feature.courses.model.Course;
-import org.carrel.feature.courses.model.Forecast;
-import org.carrel.feature.courses.model.Forecast.Finding;
-import org.carrel.feature.courses.model.Forecast.Kind;
-import org.carrel.feature.courses.model.Meeting;
-import org.carrel.feature.courses.model.TrialPlacement;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.placement.HomeLocation;
@@ -34,10 +29,15 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
-import org.carrel.cluster.view.View;
+import org.carrel.feature.courses.model.Course;
+import org.carrel.feature.courses.model.Forecast;
+import org.carrel.feature.courses.model.Forecast.Finding;
+import org.carrel.feature.courses.model.Forecast.Kind;
+import org.carrel.feature.courses.model.Meeting;
+import org.carrel.feature.courses.model.TrialPlacement;
 
-/// Says whether the machines will hold a course's next meeting, and what is in the way. One is made for one look: it
-/// keeps machines, people and courses as they were then.
+/// Forecasts whether the cluster has enough capacity for a course's next meeting, and explains any shortfall. An
+/// instance is short-lived, because it works on a snapshot of the nodes, users and courses.
 public final class CoursePlanner {
     private static final int RESERVE_STEP = 5;
 
@@ -57,30 +57,30 @@ public final class CoursePlanner {
         this.now = courses.time().instant();
     }
 
-    /// @return empty when all its meetings are over
+    /// Returns the forecast for the course's next meeting, or empty if all meetings are over.
     public Optional<Forecast> forecast(Course course) {
-        return course.schedule().coming(now).map(meeting -> forecast(course, meeting));
+        return course.schedule().currentOrNext(now).map(meeting -> forecast(course, meeting));
     }
 
     private Forecast forecast(Course course, Meeting meeting) {
-        List<Course> beside = beside(course, meeting);
-        List<Session> staying = staying(together(beside, course), meeting);
-        Unplaced unplaced = trial(course, beside, staying);
-        CourseRules rules = new CourseRules(courses, course, members(course), beside);
+        List<Course> concurrent = concurrentCourses(course, meeting);
+        List<Session> staying = remainingSessions(together(concurrent, course), meeting);
+        Unplaced unplaced = simulate(course, concurrent, staying);
+        CourseRules rules = new CourseRules(courses, course, members(course), concurrent);
         int places = Math.min(course.people() - unplaced.people(), rules.places());
         List<Finding> findings = new ArrayList<>(rules.findings());
         course.apps().stream()
-                .filter(this::failedLast)
+                .filter(this::didLastStartFail)
                 .flatMap(app -> courses.catalog().find(app).stream())
                 .forEach(it -> findings.add(new Finding(Kind.FAILING, it.app().title(), 0)));
         if (unplaced.people() == 0) return new Forecast(meeting, places, Resources.NONE, Optional.empty(), findings);
         Optional<Integer> enough = Stream.iterate(
-                        course.reserve() - RESERVE_STEP, it -> it >= Course.RESERVE_LEAST, it -> it - RESERVE_STEP)
+                        course.reserve() - RESERVE_STEP, it -> it >= Course.MIN_RESERVE, it -> it - RESERVE_STEP)
                 .filter(percent ->
-                        trial(course.reserving(percent), beside, staying).people() == 0)
+                        simulate(course.reserving(percent), concurrent, staying).people() == 0)
                 .findFirst();
-        findings.addAll(ofMachines(unplaced));
-        beside.forEach(other -> findings.add(new Finding(Kind.OVERLAP, other.title(), other.people())));
+        findings.addAll(nodeFindings(unplaced));
+        concurrent.forEach(other -> findings.add(new Finding(Kind.OVERLAP, other.title(), other.people())));
         int others = (int)
                 staying.stream().filter(it -> it.owner() instanceof UserId).count();
         if (others > 0) findings.add(new Finding(Kind.STAYING, "", others));
@@ -89,9 +89,10 @@ public final class CoursePlanner {
         return new Forecast(meeting, places, lacking, enough, findings);
     }
 
-    /// Of the starts that are still known and have come to an outcome, those of warm sessions too.
-    private boolean failedLast(AppId app) {
-        return view.withinReach()
+    /// Returns whether the app's most recent start with a known outcome failed. Starts of warm sessions are
+    /// included.
+    private boolean didLastStartFail(AppId app) {
+        return view.reachableSessions()
                 .filter(it -> it.app().equals(app))
                 .filter(it -> it.state() instanceof SessionState.Ready || it.state() instanceof SessionState.Ended)
                 .max(Comparator.comparing(Session::since))
@@ -99,19 +100,20 @@ public final class CoursePlanner {
                 .isPresent();
     }
 
-    /// The others at its most crowded moment: two that follow each other during it don't need room together.
-    private List<Course> beside(Course course, Meeting meeting) {
+    /// Returns the other courses that meet at the busiest moment of the meeting. Two courses that follow each other
+    /// do not need capacity at the same time.
+    private List<Course> concurrentCourses(Course course, Meeting meeting) {
         Map<Course, Meeting> others = new LinkedHashMap<>();
         for (Course other : all)
             if (!other.id().equals(course.id()))
                 other.schedule()
-                        .coming(meeting.from())
+                        .currentOrNext(meeting.from())
                         .filter(meeting::overlaps)
                         .ifPresent(it -> others.put(other, it));
         return others.values().stream()
-                .map(begun -> others.entrySet().stream()
-                        .filter(it -> it.getValue().overlaps(begun)
-                                && !it.getValue().from().isAfter(begun.from()))
+                .map(started -> others.entrySet().stream()
+                        .filter(it -> it.getValue().overlaps(started)
+                                && !it.getValue().from().isAfter(started.from()))
                         .map(Map.Entry::getKey)
                         .toList())
                 .max(Comparator.comparingInt(
@@ -119,14 +121,15 @@ public final class CoursePlanner {
                 .orElse(List.of());
     }
 
-    /// Services, and what can't have been stopped as idle by then. Warm sessions give way, and those of the courses'
-    /// own people are placed anew.
-    private List<Session> staying(List<Course> together, Meeting meeting) {
-        Stream<Session> others = view.withinReach()
+    /// Returns the sessions that may still run when the meeting starts: services, and sessions whose idle timeout
+    /// cannot expire by then. Warm sessions are excluded because they give up their capacity. The participants' own
+    /// sessions are excluded because the simulation places them again.
+    private List<Session> remainingSessions(List<Course> together, Meeting meeting) {
+        Stream<Session> others = view.reachableSessions()
                 .filter(it -> it.state().isLive() && !it.owner().is(Role.WARM));
         for (Course course : together) {
             Set<Owner> members = members(course).stream().map(Principal::user).collect(Collectors.toSet());
-            others = others.filter(it -> !course.isOwn(it.key(), members)
+            others = others.filter(it -> !course.includesSession(it.key(), members)
                     && !(it.owner().is(Role.SHARED) && course.apps().contains(it.app())));
         }
         return others.filter(it -> !it.demand().equals(Resources.NONE) && mayLast(it, meeting.from()))
@@ -147,17 +150,18 @@ public final class CoursePlanner {
 
     private record Unplaced(int people, List<PlacementRequest> sessions) {}
 
-    /// The others come first: none of two that don't fit together is told that all is well.
-    private Unplaced trial(Course course, List<Course> beside, List<Session> staying) {
+    /// Simulates the placement of the course's sessions. The concurrent courses are placed first, so that two
+    /// courses that do not fit together both get a warning.
+    private Unplaced simulate(Course course, List<Course> concurrent, List<Session> staying) {
         TrialPlacement trial = new TrialPlacement(nodes, staying);
-        List<Course> together = together(beside, course);
-        for (Course other : beside) place(other, together, trial);
+        List<Course> together = together(concurrent, course);
+        for (Course other : concurrent) place(other, together, trial);
         return place(course, together, trial);
     }
 
     private Unplaced place(Course course, List<Course> together, TrialPlacement trial) {
         List<App> apps = courses.apps(course).stream()
-                .map(app -> Course.prepared(app, together).chosen(Selection.NONE))
+                .map(app -> Course.applyReservation(app, together).withSelection(Selection.NONE))
                 .toList();
         List<Principal> members = members(course);
         List<PlacementRequest> lacking = new ArrayList<>();
@@ -170,29 +174,30 @@ public final class CoursePlanner {
         return new Unplaced(course.people() - placed, lacking);
     }
 
-    /// @param before people who came earlier: who finds a seat beside them needs no session
+    /// @param before the number of participants already placed; a participant who gets a seat in an existing shared
+    ///     session needs no new session
     private List<PlacementRequest> sessions(List<App> apps, Owner person, int before) {
         return apps.stream()
                 .filter(app -> before % app.launching().seats() == 0)
                 .map(app -> {
                     SessionKey key = new SessionKey(person, app.id(), SessionKey.DEFAULT_NAME);
                     return PlacementRequest.of(key, app.demand())
-                            .needing(app.needs())
+                            .withLabels(app.needs())
                             .with(courses.homes().apply(key));
                 })
                 .toList();
     }
 
-    private List<Finding> ofMachines(Unplaced unplaced) {
+    private List<Finding> nodeFindings(Unplaced unplaced) {
         List<Finding> findings = new ArrayList<>();
         for (KnownNode node : nodes.members()) {
             if (!node.runsSessions()) continue;
             String name = node.name().value();
-            int most = node.load().capacity().sessions();
+            int maxSessions = node.load().capacity().sessions();
             if (!node.isUp()) findings.add(new Finding(Kind.SILENT, name, 0));
             else if (node.draining()) findings.add(new Finding(Kind.DRAINED, name, 0));
-            else if (unplaced.sessions().stream().anyMatch(it -> node.load().weightFor(it.demand()) == most))
-                findings.add(new Finding(Kind.NODE_LIMIT, name, most));
+            else if (unplaced.sessions().stream().anyMatch(it -> node.load().weightFor(it.demand()) == maxSessions))
+                findings.add(new Finding(Kind.NODE_LIMIT, name, maxSessions));
             Optional<NodeName> here = Optional.of(node.name());
             int bound = (int) unplaced.sessions().stream()
                     .filter(it -> it.home() instanceof HomeLocation.Local local
@@ -209,7 +214,7 @@ public final class CoursePlanner {
         return people.stream().filter(course::includes).toList();
     }
 
-    private static List<Course> together(List<Course> beside, Course course) {
-        return Stream.concat(beside.stream(), Stream.of(course)).toList();
+    private static List<Course> together(List<Course> concurrent, Course course) {
+        return Stream.concat(concurrent.stream(), Stream.of(course)).toList();
     }
 }

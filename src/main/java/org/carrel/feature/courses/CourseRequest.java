@@ -14,17 +14,18 @@ import org.carrel.feature.courses.model.Course;
 import org.carrel.feature.courses.model.Schedule;
 import org.jspecify.annotations.Nullable;
 
-/// A course as somebody plans it; nodes keep it and tell it each other in the same words.
-/// @param title   at most 80 characters
-/// @param groups  whose members come, at most 20
-/// @param apps    of which each person has a session, at most 10
-/// @param people  who are expected
-/// @param begins  the first meeting by the wall clock, such as `2026-10-05T09:00`
-/// @param zone    of that clock, such as `Europe/Paris`
-/// @param minutes of each meeting, at most 12 hours
-/// @param weeks   in a row; absent: 1
-/// @param warm    whether sessions are started ahead; absent: they are
-/// @param reserve percent of an app's memory and cores that a session is counted with meanwhile; absent: 100
+/// The definition of a course. Nodes also use this format to store and replicate courses.
+/// @param title the title, of at most 80 characters
+/// @param groups up to 20 groups whose members attend
+/// @param apps up to 10 apps; each participant has one session of each app
+/// @param people the expected number of participants
+/// @param begins the local start time of the first meeting, such as `2026-10-05T09:00`
+/// @param zone the time zone, such as `Europe/Paris`
+/// @param minutes the length of each meeting, at most 12 hours
+/// @param weeks the number of consecutive weeks; defaults to 1
+/// @param warm whether sessions are started in advance; defaults to true
+/// @param reserve the percentage of an app's memory and cores that is reserved for each session during a meeting;
+///     defaults to 100
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record CourseRequest(
         String title,
@@ -37,10 +38,10 @@ public record CourseRequest(
         @Nullable Integer weeks,
         @Nullable Boolean warm,
         @Nullable Integer reserve) {
-    private static final int NAME_MOST = 80;
-    private static final int GROUPS_MOST = 20;
-    private static final int APPS_MOST = 10;
-    private static final int MINUTES_MOST = 12 * 60;
+    private static final int MAX_NAME_LENGTH = 80;
+    private static final int MAX_GROUPS = 20;
+    private static final int MAX_APPS = 10;
+    private static final int MAX_MINUTES = 12 * 60;
 
     public static CourseRequest of(Course course) {
         Schedule schedule = course.schedule();
@@ -57,22 +58,22 @@ public record CourseRequest(
                 course.reserve());
     }
 
-    /// @throws IllegalArgumentException with a sentence, when it makes no sense
+    /// @throws IllegalArgumentException if a field is invalid; the message gives the reason
     public Course course(String id) {
-        require(isName(title), "title: must be a single line of 1 to " + NAME_MOST + " characters");
-        require(minutes <= MINUTES_MOST, "a meeting can last at most 12 hours");
+        require(isName(title), "title: must be a single line of 1 to " + MAX_NAME_LENGTH + " characters");
+        require(minutes <= MAX_MINUTES, "a meeting can last at most 12 hours");
         return new Course(
                 id,
                 title.strip(),
-                names("groups", groups, GROUPS_MOST),
-                names("apps", apps, APPS_MOST).stream().map(AppId::new).toList(),
+                names("groups", groups, MAX_GROUPS),
+                names("apps", apps, MAX_APPS).stream().map(AppId::new).toList(),
                 people,
-                new Schedule(first(), Duration.ofMinutes(minutes), weeks == null ? 1 : weeks),
+                new Schedule(firstMeeting(), Duration.ofMinutes(minutes), weeks == null ? 1 : weeks),
                 warm == null || warm,
                 reserve == null ? Course.RESERVE_ALL : reserve);
     }
 
-    private ZonedDateTime first() {
+    private ZonedDateTime firstMeeting() {
         try {
             LocalDateTime local = LocalDateTime.parse(String.valueOf(begins));
             require(
@@ -87,18 +88,18 @@ public record CourseRequest(
         }
     }
 
-    private static List<String> names(String field, @Nullable List<String> names, int most) {
+    private static List<String> names(String field, @Nullable List<String> names, int maxCount) {
         if (names == null) return List.of();
         require(
-                names.size() <= most && names.stream().allMatch(CourseRequest::isName),
-                field + ": must be a list of at most " + most + " valid names");
+                names.size() <= maxCount && names.stream().allMatch(CourseRequest::isName),
+                field + ": must be a list of at most " + maxCount + " valid names");
         return names;
     }
 
     private static boolean isName(@Nullable String text) {
         return text != null
                 && !text.isBlank()
-                && text.length() <= NAME_MOST
+                && text.length() <= MAX_NAME_LENGTH
                 && text.chars().noneMatch(Character::isISOControl);
     }
 }

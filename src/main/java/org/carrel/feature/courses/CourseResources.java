@@ -6,7 +6,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
-import org.carrel.base.audit.Audit.What;
+import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
 import org.carrel.base.json.Items;
 import org.carrel.base.json.Json;
@@ -16,17 +16,18 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.feature.courses.model.Course;
 import org.carrel.feature.courses.model.Meeting;
-import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 import org.carrel.web.rest.Route.Parameter.Type;
 import org.carrel.web.rest.Route.Shape;
 
-/// Courses, for administrators and for whoever manages all their apps. For others they don't exist.
+/// Provides the REST endpoints for courses. A course is visible only to administrators and to users who manage all of
+/// its apps.
 public final class CourseResources {
-    private static final String ONE = ApiWords.COURSES + "/{id}";
-    private static final String NONE = "the course does not exist, or you do not manage the course's apps";
-    private static final String FIXED = "the course cannot be changed: either the course is defined"
+    private static final String COURSE_PATH = ApiProtocol.COURSES + "/{id}";
+    private static final String NOT_FOUND = "the course does not exist, or you do not manage the course's apps";
+    private static final String READ_ONLY = "the course cannot be changed: either the course is defined"
             + " in the settings file, or this node is not a gateway";
 
     private final Courses courses;
@@ -44,126 +45,132 @@ public final class CourseResources {
     public List<Route> routes() {
         return List.of(
                 Route.get(
-                                ApiWords.COURSES,
+                                ApiProtocol.COURSES,
                                 "listCourses",
                                 "List your courses, and show whether the cluster has enough capacity for each course")
-                        .to(AccessRule.USE)
+                        .requires(AccessRule.USE)
                         .answers(
                                 200,
                                 new Shape.ListOf(CourseInfo.class),
                                 "the response lists the courses, sorted by the time of their next meeting")
-                        .by(call -> ApiCall.json(
-                                200, new Items<>(mapper.infos(managed(call).toList())))),
+                        .handledBy(call -> ApiCall.json(
+                                200,
+                                new Items<>(mapper.infos(managedCourses(call).toList())))),
                 Route.get(
-                                ApiWords.COURSE_OPTIONS,
+                                ApiProtocol.COURSE_OPTIONS,
                                 "courseOptions",
                                 "List the apps and groups that you can use in a course")
-                        .to(AccessRule.USE)
+                        .requires(AccessRule.USE)
                         .answers(
                                 200,
                                 new Shape.Record(CourseOptions.class),
                                 "the response lists the apps and groups that you can use."
                                         + " The lists are empty if you do not manage any app")
-                        .by(call -> ApiCall.json(200, mapper.options(call.asker()))),
-                Route.post(ApiWords.COURSES, "planCourse", "Schedule a course")
-                        .to(AccessRule.USE)
-                        .takes(CourseRequest.class)
+                        .handledBy(call -> ApiCall.json(200, mapper.options(call.caller()))),
+                Route.post(ApiProtocol.COURSES, "planCourse", "Schedule a course")
+                        .requires(AccessRule.USE)
+                        .requestBody(CourseRequest.class)
                         .answers(
                                 201,
                                 new Shape.Record(CourseInfo.class),
                                 "the course was created; all nodes receive the course within seconds")
                         .fails(409, "this node does not have the gateway role")
-                        .by(call -> save(call, 201, UUID.randomUUID().toString())),
-                Route.post(ONE, "changeCourse", "Replace the schedule of a course")
-                        .to(AccessRule.USE)
-                        .takes(CourseRequest.class)
+                        .handledBy(call -> save(call, 201, UUID.randomUUID().toString())),
+                Route.post(COURSE_PATH, "changeCourse", "Replace the schedule of a course")
+                        .requires(AccessRule.USE)
+                        .requestBody(CourseRequest.class)
                         .answers(200, new Shape.Record(CourseInfo.class), "the updated course")
-                        .fails(404, NONE)
-                        .fails(409, FIXED)
-                        .by(call -> save(call, 200, named(call).id())),
-                Route.delete(ONE, "deleteCourse", "Delete a course; the sessions of its participants keep running")
-                        .to(AccessRule.USE)
+                        .fails(404, NOT_FOUND)
+                        .fails(409, READ_ONLY)
+                        .handledBy(call -> save(call, 200, requireCourse(call).id())),
+                Route.delete(
+                                COURSE_PATH,
+                                "deleteCourse",
+                                "Delete a course; the sessions of its participants keep running")
+                        .requires(AccessRule.USE)
                         .answers(204, new Shape.Nothing(), "the course was deleted")
-                        .fails(404, NONE)
-                        .fails(409, FIXED)
-                        .by(this::delete),
+                        .fails(404, NOT_FOUND)
+                        .fails(409, READ_ONLY)
+                        .handledBy(this::delete),
                 Route.get(
-                                ONE + "/attendance",
+                                COURSE_PATH + "/attendance",
                                 "attendance",
                                 "Show who attended a course meeting and which sessions"
                                         + " failed. Only meetings from the last month are available")
-                        .to(AccessRule.USE)
+                        .requires(AccessRule.USE)
                         .parameter(
                                 "week",
-                                Type.WHOLE_NUMBER,
+                                Type.INTEGER,
                                 "select a course meeting by its number. The default is 1, the first meeting")
                         .answers(
                                 200,
                                 new Shape.Record(AttendanceInfo.class),
                                 "the response lists the participants of the meeting and their sessions")
-                        .fails(404, NONE)
-                        .by(this::attendance));
+                        .fails(404, NOT_FOUND)
+                        .handledBy(this::attendance));
     }
 
     private Answer save(ApiCall call, int status, String id) throws IOException, InterruptedException {
         Course course;
         try {
             course = call.body(CourseRequest.class).course(id);
-            List<AppId> own = courses.appsOf(call.asker()).stream().map(App::id).toList();
+            List<AppId> own =
+                    courses.appsOf(call.caller()).stream().map(App::id).toList();
             for (AppId app : course.apps())
                 if (!own.contains(app))
                     throw call.refuse(
                             403,
                             "you are not a manager of the app " + app
                                     + "; ask an administrator to add you to the app's `managers` setting");
-            courses.book().put(changeable(call, course));
-        } catch (IllegalArgumentException senseless) {
-            throw call.refuse(400, String.valueOf(senseless.getMessage()));
+            courses.store().put(requireEditable(call, course));
+        } catch (IllegalArgumentException invalid) {
+            throw call.refuse(400, String.valueOf(invalid.getMessage()));
         }
-        note(call, course, Json.text(CourseRequest.of(course)));
+        recordAudit(call, course, Json.text(CourseRequest.of(course)));
         return ApiCall.json(status, mapper.infos(List.of(course)).getFirst());
     }
 
     private Answer delete(ApiCall call) throws IOException, InterruptedException {
-        Course course = changeable(call, named(call));
-        courses.book().delete(course);
-        note(call, course, "");
+        Course course = requireEditable(call, requireCourse(call));
+        courses.store().delete(course);
+        recordAudit(call, course, "");
         return Answer.empty(204);
     }
 
     private Answer attendance(ApiCall call) throws InterruptedException {
-        Course course = named(call);
+        Course course = requireCourse(call);
         List<Meeting> meetings = course.schedule().meetings().toList();
         Meeting meeting = meetings.get(call.number("week", 1, 1, meetings.size()) - 1);
         return ApiCall.json(200, mapper.info(CourseAttendance.of(course, meeting, courses, history), call));
     }
 
-    private Stream<Course> managed(ApiCall call) {
-        return courses.all().stream().filter(it -> courses.isManagedBy(it, call.asker()));
+    private Stream<Course> managedCourses(ApiCall call) {
+        return courses.all().stream().filter(it -> courses.isManagedBy(it, call.caller()));
     }
 
-    private Course named(ApiCall call) {
-        return managed(call)
-                .filter(it -> it.id().equals(call.name("id")))
+    private Course requireCourse(ApiCall call) {
+        return managedCourses(call)
+                .filter(it -> it.id().equals(call.pathParameter("id")))
                 .findFirst()
-                .orElseThrow(() -> call.refuse(404, "course not found; see " + ApiWords.COURSES + " for your courses"));
+                .orElseThrow(
+                        () -> call.refuse(404, "course not found; see " + ApiProtocol.COURSES + " for your courses"));
     }
 
-    private Course changeable(ApiCall call, Course course) {
-        if (Courses.isOfSettings(course))
+    private Course requireEditable(ApiCall call, Course course) {
+        if (Courses.isFromSettings(course))
             throw call.refuse(
                     409,
                     "this course is defined in the settings file; to change"
                             + " the course, edit the app's warm.calendar setting");
-        if (!courses.isHeard().getAsBoolean())
+        if (!courses.isReplicated().getAsBoolean())
             throw call.refuse(409, "this node does not have the gateway role; schedule the course on a gateway node");
         return course;
     }
 
-    private void note(ApiCall call, Course course, String plan) {
-        audit.note(Entry.of(What.COURSE, call.asker().user(), Entry.OK)
+    private void recordAudit(ApiCall call, Course course, String plan) {
+        audit.note(Entry.of(EventType.COURSE, call.caller().user(), Entry.OK)
                 .with("course", course.id())
                 .with("plan", plan)
-                .asked(call.head()));
+                .withRequest(call.head()));
     }
 }

@@ -7,19 +7,19 @@ import java.time.DateTimeException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.carrel.feature.courses.model.Course;
-import org.carrel.feature.courses.model.CourseRecord;
 import org.carrel.base.file.WriteFault;
 import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.WriteRefused;
+import org.carrel.feature.courses.model.Course;
+import org.carrel.feature.courses.model.CourseRecord;
 
 /// The planned courses in the replicated store. Gateways write them, and agents read them to start sessions in advance.
 public final class CourseStore {
     static final int MAX_COURSES = 500;
 
-    /// including deleted courses
+    /// The maximum number of records, including those of deleted courses.
     private static final int MAX_RECORDS = 50_000;
 
     public static final RecordType<CourseRecord> TYPE = RecordType.of(
@@ -28,7 +28,7 @@ public final class CourseStore {
             .validIf(CourseStore::isValid);
 
     private final ReplicatedMap<CourseRecord> records;
-    /// guarded by the lock of `records`
+    /// Guarded by the lock of `records`.
     private final Map<String, Course> byId = new TreeMap<>();
     private volatile List<Course> courses = List.of();
 
@@ -49,7 +49,7 @@ public final class CourseStore {
         }
     }
 
-    /// In the same order on every node.
+    /// Returns all courses, in the same order on every node.
     public List<Course> all() {
         return courses;
     }
@@ -64,12 +64,12 @@ public final class CourseStore {
                 return known.orElse(CourseRecord.EMPTY).set(course, records.writer());
             });
         } catch (IOException unsaved) {
-            throw WriteFault.unwritten("could not save the changes to the course", unsaved);
+            throw WriteFault.toUserError("could not save the changes to the course", unsaved);
         }
         records.awaitReplication();
     }
 
-    /// Succeeds even on a full disk.
+    /// Deletes a course. The deletion succeeds even if the disk is full.
     public void delete(Course course) throws WriteRefused, InterruptedException {
         records.enforce(course.id(), known -> known.orElse(CourseRecord.EMPTY).delete(records.writer()));
         records.awaitReplication();

@@ -13,46 +13,46 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.App;
-import org.carrel.feature.courses.model.Course;
-import org.carrel.feature.courses.model.Schedule;
+import org.carrel.domain.app.ExpectedUsers;
 import org.carrel.domain.placement.HomeLocation;
 import org.carrel.domain.placement.KnownNodes;
-import org.carrel.domain.app.ExpectedUsers;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Principal;
-import org.carrel.config.catalog.AppCatalog;
+import org.carrel.feature.courses.model.Course;
+import org.carrel.feature.courses.model.Schedule;
 
-/// All courses, and what has to be known to tell of them.
-/// @param catalog as the settings have it
-/// @param warms   whether an app's sessions can be started before their users are known
-/// @param people  all who can sign in, by name
-/// @param inLine  who waits for room at this gateway
-/// @param isHeard whether other nodes learn of courses from this one
+/// Provides all courses, together with the data needed for their forecasts and attendance.
+/// @param catalog the apps as configured, without adjustments for courses
+/// @param supportsWarm tests whether an app supports warm sessions
+/// @param people all users who can sign in, sorted by name
+/// @param queued the sessions that are queued for capacity at this gateway
+/// @param isReplicated whether this node's courses are replicated to other nodes
 public record Courses(
-        CourseStore book,
+        CourseStore store,
         AppCatalog catalog,
-        Predicate<App> warms,
+        Predicate<App> supportsWarm,
         Supplier<List<Principal>> people,
         Supplier<KnownNodes> nodes,
         Function<SessionKey, HomeLocation> homes,
-        Supplier<List<SessionKey>> inLine,
-        BooleanSupplier isHeard,
+        Supplier<List<SessionKey>> queued,
+        BooleanSupplier isReplicated,
         InstantSource time) {
-    private static final String OF_SETTINGS = "settings.";
+    private static final String SETTINGS_ID_PREFIX = "settings.";
 
-    /// Those that people planned, and those in the calendars of apps.
+    /// Returns the courses that users scheduled and those from the apps' `calendar` settings.
     public List<Course> all() {
         return Stream.concat(
-                        book.all().stream(), catalog.entries().stream().flatMap(it -> ofCalendar(it.app()).stream()))
+                        store.all().stream(), catalog.entries().stream().flatMap(it -> ofCalendar(it.app()).stream()))
                 .toList();
     }
 
-    public static boolean isOfSettings(Course course) {
-        return course.id().startsWith(OF_SETTINGS);
+    public static boolean isFromSettings(Course course) {
+        return course.id().startsWith(SETTINGS_ID_PREFIX);
     }
 
-    /// A calendar has an entry for each week, all of one title.
+    /// Converts an app's calendar to courses. The weekly entries that share a title form one course.
     private static List<Course> ofCalendar(App app) {
         Map<String, List<ExpectedUsers>> byTitle = app.launching().warm().stream()
                 .flatMap(warm -> warm.calendar().stream())
@@ -65,7 +65,7 @@ public record Courses(
                     Duration.between(first.from(), first.until()),
                     weeks.size());
             courses.add(new Course(
-                    OF_SETTINGS + app.id() + "." + courses.size(),
+                    SETTINGS_ID_PREFIX + app.id() + "." + courses.size(),
                     first.title(),
                     List.of(),
                     List.of(app.id()),
@@ -77,7 +77,7 @@ public record Courses(
         return courses;
     }
 
-    /// Those that are still offered.
+    /// Returns those of the course's apps that are still in the catalog.
     List<App> apps(Course course) {
         return course.apps().stream()
                 .flatMap(id -> catalog.find(id).stream())
@@ -85,7 +85,7 @@ public record Courses(
                 .toList();
     }
 
-    /// What somebody can plan a course with.
+    /// Returns the apps for which the user may schedule a course.
     public List<App> appsOf(Principal who) {
         return catalog.entries().stream()
                 .map(AppCatalog.Entry::app)
@@ -93,13 +93,15 @@ public record Courses(
                 .toList();
     }
 
-    /// Who manages all its apps sees who uses them anyway.
+    /// Returns whether the user may manage the course. Managing all of its apps is sufficient, because managers can
+    /// already see who uses their apps.
     public boolean isManagedBy(Course course, Principal who) {
         List<App> apps = apps(course);
         return who.isAdmin() || !apps.isEmpty() && apps.stream().allMatch(app -> mayPlanWith(app, who));
     }
 
-    /// Managers of the settings were named by an administrator; owners of a published app have named themselves.
+    /// Only administrators may schedule courses for a published app, because its owners appointed themselves. The
+    /// managers of other apps were appointed by an administrator.
     private static boolean mayPlanWith(App app, Principal who) {
         return app.launching().published().isPresent()
                 ? who.isAdmin()

@@ -10,22 +10,36 @@ import org.carrel.server.Feature;
 import org.carrel.server.NodeContext;
 import org.carrel.server.WebServices;
 
-/// Schedules classes: forecasts whether a course fits on the nodes, starts warm sessions for it, and reports attendance.
+/// Schedules classes: forecasts whether a course fits on the nodes, starts warm sessions for it, and reports
+/// attendance.
 public final class CoursesFeature implements Feature {
-@Override public void addCalls(NodeProtocol protocol) { protocol.add(LegacyCourses.CALL); }
+    @Override
+    public void addCalls(NodeProtocol protocol) {
+        protocol.add(LegacyCourses.CALL);
+    }
 
-@Override public Startup open(NodeContext node) throws IOException {
-ReplicatedMap<CourseRecord> records = node.store.map(CourseStore.TYPE);
-node.legacy.add(new LegacyCourses(node.store, records));
-CourseStore store = new CourseStore(records);
-AppCatalog apps = node.apps.catalog();
-node.apps.extendCatalog(new CourseCatalog(apps, store, node.apps.kinds::warms, node.time));
-return running -> {
-Courses courses = new Courses(store, apps, node.apps.kinds::warms, node.users::all, running.placements()::knownNodes, running.sessions().homes::of, running.placements()::inLine, running.cluster()::isGateway, node.time);
-WebServices web = running.web();
-CourseMapper mapper = new CourseMapper(courses, running.cluster().views, node.extensions.require(UsageReports.class), web.sessionMapper);
-web.addRoutes(new CourseResources(courses, web.history, mapper, node.audit).routes());
-};
-}
-
+    @Override
+    public Startup open(NodeContext node) throws IOException {
+        ReplicatedMap<CourseRecord> records = node.store.map(CourseStore.TYPE);
+        node.legacy.add(new LegacyCourses(node.store, records));
+        CourseStore store = new CourseStore(records);
+        AppCatalog apps = node.apps.catalog();
+        node.apps.extendCatalog(new CourseCatalog(apps, store, node.apps.kinds::supportsWarmSessions, node.time));
+        return running -> {
+            Courses courses = new Courses(
+                    store,
+                    apps,
+                    node.apps.kinds::supportsWarmSessions,
+                    node.users::all,
+                    running.placements()::knownNodes,
+                    running.sessions().homes::of,
+                    running.placements()::queuedKeys,
+                    running.cluster()::isGateway,
+                    node.time);
+            WebServices web = running.web();
+            CourseMapper mapper = new CourseMapper(
+                    courses, running.cluster().views, node.extensions.require(UsageReports.class), web.sessionMapper);
+            web.addRoutes(new CourseResources(courses, web.history, mapper, node.audit).routes());
+        };
+    }
 }

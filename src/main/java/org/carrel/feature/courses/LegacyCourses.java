@@ -26,14 +26,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Courses in the earlier versions: one file and one long poll. Each course has one stamp, and the highest wins.
-/// This node sends the record's change count as the stamp, and raises the count to every stamp that it imports.
+/// Imports and exchanges courses in the format of earlier versions, which use one file and one long poll. Each course
+/// has one stamp, and the highest stamp wins. This node sends the record's change count as the stamp, and raises the
+/// count to every stamp that it imports.
 public final class LegacyCourses implements LegacyState, LegacyCall<LegacyCourses.Request, LegacyCourses.Response> {
     public static final String PATH = "/v1/courses";
-    /// planned at gateways; agents make sessions ready for them
+    /// Fetches the courses. Courses are scheduled on gateways, and agents prepare sessions for them.
     public static final NodeCall<Request, Response> CALL =
             NodeCall.legacy(PATH, NodeCall.ANY, NodeCall.GATEWAYS, Request.class, Response.class);
-
 
     private static final Path FILE = Path.of("portal", "courses");
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
@@ -43,12 +43,12 @@ public final class LegacyCourses implements LegacyState, LegacyCall<LegacyCourse
     private final ReplicatedStore store;
     private final ReplicatedMap<CourseRecord> courses;
 
-    /// @param version from the previous response
+    /// @param version the version from the previous response
     public record Request(String version) {}
 
     public record Response(String nodeId, Edition edition) {}
 
-    /// @param revisions the receiver merges them, so they need not be complete
+    /// @param revisions the changed courses; the list may be partial, because the receiver merges it
     public record Edition(String version, List<Revision> revisions) {}
 
     /// @param plan absent if the course was deleted
@@ -65,13 +65,13 @@ public final class LegacyCourses implements LegacyState, LegacyCall<LegacyCourse
         return List.of(FILE);
     }
 
-    /// A damaged file does not prevent the start, as in the earlier versions.
+    /// Imports the courses. As in earlier versions, a damaged file does not prevent startup.
     @Override
     public void importFiles(Path stateDirectory) {
         Path file = stateDirectory.resolve(FILE);
         if (Files.notExists(file)) return;
         try {
-            receive(List.of(Json.readAnswer(Files.readAllBytes(file), Revision[].class)));
+            receive(List.of(Json.readResponse(Files.readAllBytes(file), Revision[].class)));
         } catch (IOException | IllegalArgumentException damaged) {
             log.warn("ignored the courses file because it could not be read file={}", file, damaged);
         }
@@ -88,7 +88,7 @@ public final class LegacyCourses implements LegacyState, LegacyCall<LegacyCourse
         ChangeCounts counts = known.changes();
         CourseRequest plan = revision.plan();
         if (plan == null) return known.with(true, counts.atLeast(CourseRecord.PLAN, revision.at()));
-        // With the higher stamp, the sender deletes the course too.
+        // Use a higher stamp, so that the sender also deletes the course.
         if (known.deleted()) return known.with(true, counts.atLeast(CourseRecord.PLAN, revision.at() + 1));
         long at = revision.at();
         long count = counts.of(CourseRecord.PLAN);
@@ -121,9 +121,9 @@ public final class LegacyCourses implements LegacyState, LegacyCall<LegacyCourse
     }
 
     @Override
-    public Response answer(Caller caller, Request question) throws InterruptedException {
+    public Response handle(Caller caller, Request request) throws InterruptedException {
         Batch<ReplicatedStore.Key> batch = store.changedKeys(
-                List.of(courses), CursorText.parse(question.version()), MAX_COURSES_PER_RESPONSE, MAX_WAIT);
+                List.of(courses), CursorText.parse(request.version()), MAX_COURSES_PER_RESPONSE, MAX_WAIT);
         List<Revision> revisions = batch.changes().stream()
                 .flatMap(each -> courses.get(each.key()).map(record -> exported(each.key(), record)).stream())
                 .toList();
@@ -143,7 +143,7 @@ public final class LegacyCourses implements LegacyState, LegacyCall<LegacyCourse
             private String version = "";
 
             @Override
-            public Request nextQuestion() {
+            public Request nextRequest() {
                 return new Request(version);
             }
 

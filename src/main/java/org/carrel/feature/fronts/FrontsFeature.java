@@ -2,9 +2,9 @@ package org.carrel.feature.fronts;
 
 import java.io.IOException;
 import org.carrel.cluster.rpc.NodeProtocol;
-import org.carrel.cluster.transport.Tunnels;
+import org.carrel.cluster.transport.FrontTunnels;
 import org.carrel.feature.fronts.service.ConnectionCalls;
-import org.carrel.feature.fronts.service.FrontGauges;
+import org.carrel.feature.fronts.service.FrontMetrics;
 import org.carrel.feature.fronts.service.Fronts;
 import org.carrel.feature.fronts.service.NodeConnections;
 import org.carrel.feature.fronts.web.ConnectionResources;
@@ -14,42 +14,57 @@ import org.carrel.server.NodeContext;
 import org.carrel.server.OpenConnections;
 import org.carrel.server.RunningNode;
 import org.carrel.server.metrics.Metrics;
-import org.carrel.session.agent.ChildGauge;
-import org.carrel.session.agent.ChildKeeper;
-import org.carrel.session.agent.Connections;
+import org.carrel.session.agent.ChildProcessGauge;
+import org.carrel.session.agent.ChildProcessSupervisor;
+import org.carrel.session.agent.FrontConnectionList;
 
 /// Opens TCP ports for services that do not use HTTP, such as Rserve, and balances connections across their replicas.
 public final class FrontsFeature implements Feature {
-@Override public void addCalls(NodeProtocol protocol) { ConnectionCalls.addTo(protocol); }
+    @Override
+    public void addCalls(NodeProtocol protocol) {
+        ConnectionCalls.addTo(protocol);
+    }
 
-@Override public Startup open(NodeContext node) {
-return running -> start(node, running);
-}
+    @Override
+    public Startup open(NodeContext node) {
+        return running -> start(node, running);
+    }
 
-private static void start(NodeContext node, RunningNode running) {
-ClusterServices cluster = running.cluster();
-Metrics metrics = running.sessions().metrics;
-ChildKeeper children = node.closer.add(running.sessions().agent.keepChildren(cluster.gates.clients()::byNumber));
-        FrontGauges.bind(metrics, children);
+    private static void start(NodeContext node, RunningNode running) {
+        ClusterServices cluster = running.cluster();
+        Metrics metrics = running.sessions().metrics;
+        ChildProcessSupervisor children = node.closer.add(
+                running.sessions().agent.superviseChildren(cluster.connectionLimiters.clients()::bySocketInode));
+        FrontMetrics.bind(metrics, children);
         Fronts fronts = new Fronts(
                 node.apps.catalog(),
                 node.apps.kinds::hasFront,
                 cluster.views,
                 cluster.admission,
-                cluster.gates,
+                cluster.connectionLimiters,
                 cluster.trust(),
-                new Fronts.Locks(node.users.auth.identities(), node.users.statuses, running.certificate().map(it -> it::pair)),
-                (app, counts) -> FrontGauges.bind(metrics, app, counts));
+                new Fronts.ClientAuthentication(
+                        node.users.auth.identities(),
+                        node.users.statuses,
+                        running.certificate().map(it -> it::pair)),
+                (app, counts) -> FrontMetrics.bind(metrics, app, counts));
         node.closer.add(fronts).open();
         node.extensions.provide(NodeConnections.class, new LocalConnections(fronts, children, children.gauge()));
-node.extensions.provide(Tunnels.class, fronts);
-node.extensions.provide(OpenConnections.class, fronts::connections);
-running.web().addRoutes(new ConnectionResources(cluster.nodes, cluster.views, node.audit).routes());
-}
+        node.extensions.provide(FrontTunnels.class, fronts);
+        node.extensions.provide(OpenConnections.class, fronts::connections);
+        running.web().addRoutes(new ConnectionResources(cluster.nodes, cluster.views, node.audit).routes());
+    }
 
-private record LocalConnections(Fronts fronts, ChildKeeper children, ChildGauge gauge) implements NodeConnections {
-@Override public Connections connections() throws IOException, InterruptedException { return new Connections(fronts.present(), gauge.present()); }
+    private record LocalConnections(Fronts fronts, ChildProcessSupervisor children, ChildProcessGauge gauge)
+            implements NodeConnections {
+        @Override
+        public FrontConnectionList connections() throws IOException, InterruptedException {
+            return new FrontConnectionList(fronts.listConnections(), gauge.sample());
+        }
 
-@Override public boolean endConnection(long pid) throws IOException { return children.end(pid); }
-}
+        @Override
+        public boolean endConnection(long pid) throws IOException {
+            return children.terminate(pid);
+        }
+    }
 }

@@ -3,19 +3,12 @@ package org.carrel.feature.homes;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
-import org.carrel.auth.identity.Accounts;
-import org.carrel.base.Closer;
-import org.carrel.base.Troubles;
+import org.carrel.base.AlertSource;
 import org.carrel.cluster.Nodes;
-import org.carrel.cluster.legacy.LegacyBridge;
 import org.carrel.cluster.legacy.LegacyHomeDigest;
 import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.cluster.store.ReplicatedStore;
@@ -34,16 +27,16 @@ import org.carrel.feature.homes.legacy.LegacyHomes;
 import org.carrel.feature.homes.model.ReplicaLimits;
 import org.carrel.feature.homes.service.ClusterReplicas;
 import org.carrel.feature.homes.service.HomeCalls;
-import org.carrel.feature.homes.service.HomeCaretaker;
-import org.carrel.feature.homes.service.HomeDesk;
+import org.carrel.feature.homes.service.HomeReconciler;
 import org.carrel.feature.homes.service.HomeRecord;
 import org.carrel.feature.homes.service.HomeRegistry;
+import org.carrel.feature.homes.service.HomeService;
+import org.carrel.feature.homes.service.LocalHomeService;
 import org.carrel.feature.homes.service.LocalHomes;
+import org.carrel.feature.homes.service.LocalReplicaService;
 import org.carrel.feature.homes.service.OtherNodesHomeProblems;
-import org.carrel.feature.homes.service.OwnDesk;
-import org.carrel.feature.homes.service.OwnReplicas;
 import org.carrel.feature.homes.service.ReplicaCalls;
-import org.carrel.feature.homes.service.ReplicaDesk;
+import org.carrel.feature.homes.service.ReplicaService;
 import org.carrel.feature.homes.service.Replicator;
 import org.carrel.feature.homes.web.HomeResources;
 import org.carrel.launch.process.ProcessLauncher;
@@ -52,93 +45,135 @@ import org.carrel.launch.storage.StoredCopies;
 import org.carrel.server.AppServices;
 import org.carrel.server.ClusterServices;
 import org.carrel.server.Feature;
-import org.carrel.server.KindRegistry;
 import org.carrel.server.Launchers;
 import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
 import org.carrel.server.StateDirectory;
 import org.carrel.session.Homes;
-import org.carrel.session.agent.Agent;
 
 /// Tracks which node stores each user's home directory, moves homes between nodes, and keeps replicas of them.
 public final class HomesFeature implements Feature {
-/// How often homes are checked on a node without replicas. A change to an account triggers a check at once.
-private static final Duration CARETAKER_INTERVAL = Duration.ofMinutes(5);
+    /// How often homes are checked on a node without replicas. A change to an account triggers a check at once.
+    private static final Duration CARETAKER_INTERVAL = Duration.ofMinutes(5);
 
+    @Override
+    public void addCalls(NodeProtocol protocol) {
+        HomeCalls.addTo(protocol);
+        ReplicaCalls.addTo(protocol);
+        protocol.add(LegacyHomes.CALL);
+    }
 
-@Override public void addCalls(NodeProtocol protocol) { HomeCalls.addTo(protocol); ReplicaCalls.addTo(protocol); protocol.add(LegacyHomes.CALL); }
+    @Override
+    public Startup open(NodeContext node) throws IOException {
+        HomeRegistry registry = new HomeRegistry(node.settings.node().name(), node.store, node.users.registry);
+        LegacyHomes legacyHomes = new LegacyHomes(registry, node.users.registry);
+        node.legacy.add(legacyHomes);
+        if (node.settings.sharedHomes().isPresent()) {
+            node.extensions.provide(HomeLocator.class, () -> HomeLocations.EMPTY);
+            return running -> startShared(node, running);
+        }
+        boolean isCopiedDisk = node.identity.flatMap(NodeIdentity::copiedFrom).isPresent();
+        registry.followRenames(Launchers.homeDirectory(node.settings), isCopiedDisk);
+        LocalHomes homes = new LocalHomes(registry, key -> homeOwner(node.apps, key));
+        homes.setStarting(true);
+        node.extensions.provide(Homes.class, homes);
+        node.extensions.provide(HomeLocator.class, registry::all);
+        node.extensions.provide(LegacyHomeDigest.class, legacyHomes::digest);
+        return running -> startLocal(node, running, registry, homes);
+    }
 
-@Override public Startup open(NodeContext node) throws IOException {
-HomeRegistry registry = new HomeRegistry(node.settings.node().name(), node.store, node.users.registry);
-LegacyHomes legacyHomes = new LegacyHomes(registry, node.users.registry);
-node.legacy.add(legacyHomes);
-if (node.settings.sharedHomes().isPresent()) {
-node.extensions.provide(HomeLocator.class, () -> HomeLocations.EMPTY);
-return running -> startShared(node, running);
-}
-boolean isCopiedDisk = node.identity.flatMap(NodeIdentity::copiedFrom).isPresent();
-registry.followRenames(Launchers.homeDirectory(node.settings), isCopiedDisk);
-LocalHomes homes = new LocalHomes(registry, key -> homeOwner(node.apps, key));
-homes.setStarting(true);
-node.extensions.provide(Homes.class, homes);
-node.extensions.provide(HomeLocator.class, registry::all);
-node.extensions.provide(LegacyHomeDigest.class, legacyHomes::digest);
-return running -> startLocal(node, running, registry, homes);
-}
+    private static Optional<Owner> homeOwner(AppServices apps, SessionKey key) {
+        return apps.configured
+                .find(key.app())
+                .map(AppCatalog.Entry::app)
+                .filter(apps.kinds::keepsFiles)
+                .flatMap(app -> app.storage().isPresent() ? apps.configured.storageOf(key) : Optional.of(key.owner()));
+    }
 
-private static Optional<Owner> homeOwner(AppServices apps, SessionKey key) {
-return apps.configured.find(key.app()).map(AppCatalog.Entry::app).filter(apps.kinds::keepsFiles).flatMap(app -> app.storage().isPresent() ? apps.configured.storageOf(key) : Optional.of(key.owner()));
-}
+    private static void startShared(NodeContext node, RunningNode running) {
+        openCaretaker(node, running.cluster().views, Optional.empty(), Optional.empty())
+                .start();
+        addRoutes(node, running, Optional.empty());
+    }
 
-private static void startShared(NodeContext node, RunningNode running) {
-openCaretaker(node, running.cluster().views, Optional.empty(), Optional.empty()).start();
-addRoutes(node, running, Optional.empty());
-}
+    private static void startLocal(NodeContext node, RunningNode running, HomeRegistry registry, LocalHomes homes) {
+        ClusterServices cluster = running.cluster();
+        ProcessLauncher launcher = node.apps.processLauncher;
+        // If a session is running on this node, its home is on this node, regardless of what was recorded before the
+        // last
+        // shutdown.
+        for (Session session : running.sessions().agent.current().sessions().values())
+            if (session.state().isLive()) homes.recordStart(session.key());
+        HomeService service = node.closer.add(new LocalHomeService(
+                homes, launcher.homes().orElseThrow(), launcher.copies(), cluster.views, cluster.nodes, node.time));
+        Optional<ReplicaLimits> limits = node.settings.replicas();
+        Optional<ReplicaService> replicas = Optional.empty();
+        if (limits.isPresent() && cluster.trust().isPresent() && cluster.roles().contains(Role.AGENT))
+            replicas = Optional.of(startReplication(node, cluster, homes, limits.get()));
+        else
+            openCaretaker(node, cluster.views, Optional.of(homes), Optional.empty())
+                    .start();
+        if (limits.isPresent())
+            node.extensions.provide(
+                    AlertSource.class, new OtherNodesHomeProblems(registry, cluster.views, cluster.nodes));
+        homes.setStarting(false);
+        node.extensions.provide(HomeService.class, service);
+        replicas.ifPresent(it -> node.extensions.provide(ReplicaService.class, it));
+        addRoutes(node, running, Optional.of(service));
+    }
 
-private static void startLocal(NodeContext node, RunningNode running, HomeRegistry registry, LocalHomes homes) {
-ClusterServices cluster = running.cluster();
-ProcessLauncher launcher = node.apps.processLauncher;
-// A session that is running here has its files here, whatever was recorded before the last stop.
-for (Session session : running.sessions().agent.current().sessions().values()) if (session.state().isLive()) homes.began(session.key());
-HomeDesk service = node.closer.add(new OwnDesk(homes, launcher.homes().orElseThrow(), launcher.copies(), cluster.views, cluster.nodes, node.time));
-Optional<ReplicaLimits> limits = node.settings.replicas();
-Optional<ReplicaDesk> replicas = Optional.empty();
-if (limits.isPresent() && cluster.trust().isPresent() && cluster.roles().contains(Role.AGENT)) replicas = Optional.of(startReplication(node, cluster, homes, limits.get()));
-else openCaretaker(node, cluster.views, Optional.of(homes), Optional.empty()).start();
-if (limits.isPresent()) node.extensions.provide(Troubles.class, new OtherNodesHomeProblems(registry, cluster.views, cluster.nodes));
-homes.setStarting(false);
-node.extensions.provide(HomeDesk.class, service);
-replicas.ifPresent(it -> node.extensions.provide(ReplicaDesk.class, it));
-addRoutes(node, running, Optional.of(service));
-}
+    private static ReplicaService startReplication(
+            NodeContext node, ClusterServices cluster, LocalHomes homes, ReplicaLimits limits) {
+        NodeId id = cluster.trust().orElseThrow().node();
+        StoredCopies copies = node.apps.processLauncher.copies();
+        ReplicaFiles files = node.apps.processLauncher.replicas().orElseThrow();
+        LocalReplicaService replicas = node.closer.add(new LocalReplicaService(
+                homes, id, copies, files, Launchers.homeDirectory(node.settings), limits, cluster.views, node.time));
+        Replicator replicator = node.closer.add(
+                new Replicator(homes, replicas, copies, files, id, limits, cluster.views, cluster.nodes, node.time));
+        HomeReconciler caretaker = openCaretaker(node, cluster.views, Optional.of(homes), Optional.of(replicator));
+        node.extensions.provide(AlertSource.class, replicator);
+        replicas.start(() -> Stream.concat(caretaker.activeAlerts().stream(), replicator.activeAlerts().stream())
+                .toList());
+        replicator.start();
+        caretaker.start();
+        return replicas;
+    }
 
-private static ReplicaDesk startReplication(NodeContext node, ClusterServices cluster, LocalHomes homes, ReplicaLimits limits) {
-NodeId id = cluster.trust().orElseThrow().node();
-StoredCopies copies = node.apps.processLauncher.copies();
-ReplicaFiles files = node.apps.processLauncher.replicas().orElseThrow();
-OwnReplicas replicas = node.closer.add(new OwnReplicas(homes, id, copies, files, Launchers.homeDirectory(node.settings), limits, cluster.views, node.time));
-Replicator replicator = node.closer.add(new Replicator(homes, replicas, copies, files, id, limits, cluster.views, cluster.nodes, node.time));
-HomeCaretaker caretaker = openCaretaker(node, cluster.views, Optional.of(homes), Optional.of(replicator));
-node.extensions.provide(Troubles.class, replicator);
-replicas.start(() -> Stream.concat(caretaker.present().stream(), replicator.present().stream()).toList());
-replicator.start();
-caretaker.start();
-return replicas;
-}
+    private static HomeReconciler openCaretaker(
+            NodeContext node, Views views, Optional<LocalHomes> homes, Optional<Replicator> replicator) {
+        HomeReconciler caretaker = node.closer.add(new HomeReconciler(
+                new HomeReconciler.Parts(
+                        node.settings.node().name(),
+                        homes,
+                        replicator,
+                        node.users.registry,
+                        node.apps.processLauncher.copies(),
+                        views,
+                        node.time),
+                replicator
+                        .flatMap(_ -> node.settings.replicas())
+                        .map(Replicator::interval)
+                        .orElse(CARETAKER_INTERVAL)));
+        node.extensions.provide(AlertSource.class, caretaker);
+        return caretaker;
+    }
 
-private static HomeCaretaker openCaretaker(NodeContext node, Views views, Optional<LocalHomes> homes, Optional<Replicator> replicator) {
-HomeCaretaker caretaker = node.closer.add(new HomeCaretaker(new HomeCaretaker.Parts(node.settings.node().name(), homes, replicator, node.users.registry, node.apps.processLauncher.copies(), views, node.time), replicator.flatMap(_ -> node.settings.replicas()).map(Replicator::interval).orElse(CARETAKER_INTERVAL)));
-node.extensions.provide(Troubles.class, caretaker);
-return caretaker;
-}
+    private static void addRoutes(NodeContext node, RunningNode running, Optional<HomeService> service) {
+        Views views = running.cluster().views;
+        Nodes nodes = running.cluster().nodes;
+        running.web()
+                .addRoutes(new HomeResources(
+                                service,
+                                new ClusterReplicas(views, nodes),
+                                nodes,
+                                views,
+                                node.users::canSignIn,
+                                node.audit)
+                        .routes());
+    }
 
-private static void addRoutes(NodeContext node, RunningNode running, Optional<HomeDesk> service) {
-Views views = running.cluster().views;
-Nodes nodes = running.cluster().nodes;
-running.web().addRoutes(new HomeResources(service, new ClusterReplicas(views, nodes), nodes, views, node.users::canSignIn, node.audit).routes());
-}
-
-/// Reads the locations of homes from a state directory that no server is using, whichever version wrote it.
+    /// Reads the locations of homes from a state directory that no server is using, whichever version wrote it.
     public static HomeLocations storedLocations(Settings settings) throws IOException {
         Map<String, HomeRecord> records = new HashMap<>();
         try (ReplicatedStore store = ReplicatedStore.open(StateDirectory.STORE.in(settings), InstantSource.system())) {
@@ -149,5 +184,4 @@ running.web().addRoutes(new HomeResources(service, new ClusterReplicas(views, no
                 .forEach((user, entry) -> records.merge(user.value(), HomeRecord.of(entry), HomeRecord.TYPE.merge()));
         return HomeRecord.locations(records);
     }
-
-    }
+}

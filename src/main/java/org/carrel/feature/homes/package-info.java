@@ -2,7 +2,8 @@
 /// `domain.home`.
 ///
 /// * `HomeRegistry` knows each home's node, and `LocalHomes` answers for placements.
-/// * `OwnDesk` moves homes.
-/// * `Replicator` checks this node's homes and sends them. `OwnReplicas` receives and stores the replicas of others.
-/// * `HomeCaretaker` sets aside the copies that are in the wrong place or whose account is gone, and returns them.
+/// * `LocalHomeService` moves homes.
+/// * `Replicator` checks this node's homes and sends them. `LocalReplicaService` receives and stores the replicas of
+///   others.
+/// * `HomeReconciler` sets aside the copies that are in the wrong place or whose account is gone, and returns them.
 package org.carrel.feature.homes;

@@ -1,21 +1,21 @@
 package org.carrel.feature.notices;
 
 import java.util.Optional;
-import org.carrel.domain.replication.Latest;
 import org.carrel.cluster.store.RecordType;
+import org.carrel.domain.replication.Latest;
 
 /// The notice that an administrator announced, in the replicated store.
 /// @param notice empty after it was withdrawn
 public record Announcement(Latest<Optional<NoticeInfo>> notice) {
     public static final Announcement NONE = new Announcement(Latest.initial(Optional.empty()));
-    /// There is only one record.
+    /// The key of the only record.
     public static final String KEY = "current";
 
     public static final RecordType<Announcement> TYPE = RecordType.of(
                     "announcement", Announcement.class, Announcement::merged, 1)
             .validIf((key, announcement) -> key.equals(KEY) && announcement.isValid());
 
-    /// @param by the store's writer
+    /// @param by this node's writer ID in the store
     Announcement set(Optional<Notice> next, String by) {
         return new Announcement(notice.set(next.map(NoticeInfo::of), by));
     }

@@ -19,14 +19,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The announced notice in the earlier versions: one file, and a long poll for a notice with a higher stamp. The stamp
-/// is used as the revision of the record, and the other way round.
+/// Imports and exchanges the announcement in the format of earlier versions, which use one file and a long poll for a
+/// notice with a higher stamp. The stamp maps directly to the record's revision.
 public final class LegacyNotice implements LegacyState, LegacyCall<LegacyNotice.Request, LegacyNotice.Response> {
     public static final String PATH = "/v1/notice";
-    /// what an administrator announced to all users: shown by gateways
+    /// Fetches the administrator's announcement, which gateways show to all users.
     public static final NodeCall<Request, Response> CALL =
             NodeCall.legacy(PATH, NodeCall.GATEWAYS, NodeCall.GATEWAYS, Request.class, Response.class);
-
 
     private static final Path FILE = Path.of("portal", "notice");
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
@@ -53,13 +52,13 @@ public final class LegacyNotice implements LegacyState, LegacyCall<LegacyNotice.
         return List.of(FILE);
     }
 
-    /// A damaged file does not prevent the start, as in the earlier versions.
+    /// Imports the announcement. As in earlier versions, a damaged file does not prevent startup.
     @Override
     public void importFiles(Path stateDirectory) {
         Path file = stateDirectory.resolve(FILE);
         if (Files.notExists(file)) return;
         try {
-            Stored stored = Json.readAnswer(Files.readAllBytes(file), Stored.class);
+            Stored stored = Json.readResponse(Files.readAllBytes(file), Stored.class);
             receive(stored.at(), Optional.ofNullable(stored.notice()));
         } catch (IOException damaged) {
             log.warn("ignored the announcement file because it could not be read file={}", file, damaged);
@@ -69,7 +68,7 @@ public final class LegacyNotice implements LegacyState, LegacyCall<LegacyNotice.
     public void receive(long at, Optional<NoticeInfo> notice) {
         Latest<Optional<NoticeInfo>> known = current();
         if (at < known.revision() || at == known.revision() && notice.equals(known.value())) return;
-        // The earlier versions never settle a tie, so this node's notice gets the next stamp.
+        // Earlier versions never break a tie, so this node's notice gets the next stamp.
         Latest<Optional<NoticeInfo>> next = at == known.revision()
                 ? new Latest<>(at + 1, known.writer(), known.value())
                 : new Latest<>(at, "legacy-" + notice.hashCode(), notice);
@@ -91,11 +90,11 @@ public final class LegacyNotice implements LegacyState, LegacyCall<LegacyNotice.
     }
 
     @Override
-    public Response answer(Caller caller, Request question) throws InterruptedException {
-        Duration wait = Duration.ofMillis(Math.clamp(question.waitMillis(), 0, MAX_WAIT.toMillis()));
+    public Response handle(Caller caller, Request request) throws InterruptedException {
+        Duration wait = Duration.ofMillis(Math.clamp(request.waitMillis(), 0, MAX_WAIT.toMillis()));
         Cursor now = store.changedKeys(List.of(records), Cursor.START, 1, Duration.ZERO)
                 .next();
-        if (current().revision() <= question.at()) store.changedKeys(List.of(records), now, 1, wait);
+        if (current().revision() <= request.at()) store.changedKeys(List.of(records), now, 1, wait);
         Latest<Optional<NoticeInfo>> latest = current();
         return new Response(
                 caller.me().value(), latest.revision(), latest.value().orElse(null));
@@ -105,7 +104,7 @@ public final class LegacyNotice implements LegacyState, LegacyCall<LegacyNotice.
     public Optional<Poll<Request, Response>> poll() {
         return Optional.of(new Poll<>() {
             @Override
-            public Request nextQuestion() {
+            public Request nextRequest() {
                 return new Request(current().revision(), MAX_WAIT.toMillis());
             }
 

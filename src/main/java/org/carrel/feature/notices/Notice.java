@@ -8,14 +8,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/// A sentence to all users for some time, such as "Maintenance on Friday at 18:00".
-/// @param text         1 to 400 characters
-/// @param translations for readers of these languages instead, by their codes
-/// @param from         empty: at once
-/// @param until        empty: until it is taken back
+/// An announcement that is shown to all users for a period, such as "Maintenance on Friday at 18:00".
+/// @param text the announcement, 1 to 400 characters
+/// @param translations the translated texts, keyed by language code
+/// @param from when the notice appears, or empty for immediately
+/// @param until when the notice disappears, or empty to show it until it is withdrawn
 public record Notice(
         String text, Map<String, String> translations, Kind kind, Optional<Instant> from, Optional<Instant> until) {
-    public static final int MOST = 400;
+    public static final int MAX_LENGTH = 400;
 
     public enum Kind {
         INFO,
@@ -32,16 +32,16 @@ public record Notice(
 
     public Notice {
         require(
-                isText(text) && translations.values().stream().allMatch(Notice::isText),
-                "a notice must have 1 to " + MOST + " characters");
+                isValidText(text) && translations.values().stream().allMatch(Notice::isValidText),
+                "a notice must have 1 to " + MAX_LENGTH + " characters");
         require(
                 from.isEmpty() || until.isEmpty() || from.get().isBefore(until.get()),
                 "a notice must start before it ends");
         translations = Map.copyOf(translations);
     }
 
-    public static boolean isText(String text) {
-        return !text.isBlank() && text.length() <= MOST;
+    public static boolean isValidText(String text) {
+        return !text.isBlank() && text.length() <= MAX_LENGTH;
     }
 
     public boolean isShownAt(Instant now) {

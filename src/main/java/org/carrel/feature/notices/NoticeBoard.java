@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.WriteRefused;
 
-/// The notices in the settings, and the one that an administrator announced.
+/// Provides the notices from the settings and the notice that an administrator announced.
 /// @param ofSettings supplies the notices in the current settings
 public record NoticeBoard(ReplicatedMap<Announcement> records, Supplier<List<Notice>> ofSettings, InstantSource time)
         implements Notices {

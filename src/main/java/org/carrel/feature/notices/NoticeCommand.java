@@ -12,19 +12,19 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.carrel.base.json.Json;
 import org.carrel.cli.CommandEnvironment;
-import org.carrel.cli.Exit;
-import org.carrel.cli.Failure;
+import org.carrel.cli.CommandException;
+import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.cli.ServerOptions;
 import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.ApiProtocol;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `carrel notice [TEXT]`
+/// Implements `carrel notice`, which sets, lists and removes notices for all users.
 @Command(
         name = "notice",
         description = {
@@ -68,29 +68,29 @@ public final class NoticeCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure {
+    public Integer call() throws IOException, CommandException {
         if (text.isBlank() && (warning || !until.isEmpty()) || end && !text.isBlank())
-            throw new Failure(
-                    Exit.USAGE,
+            throw new CommandException(
+                    ExitCode.USAGE,
                     end
                             ? "--end cannot be used with a notice text."
                             : "--until and --warning require the text of the notice.");
         ApiClient client = server.client(environment);
         if (end) end(client);
-        else if (text.isBlank()) list(client.list(ApiWords.NOTICES, NoticeInfo.class));
+        else if (text.isBlank()) list(client.list(ApiProtocol.NOTICES, NoticeInfo.class));
         else announce(client);
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 
-    private void announce(ApiClient client) throws IOException, Failure {
-        NoticeInfo notice = new NoticeInfo(text.strip(), null, warning ? "warning" : "info", null, until());
-        NoticeInfo told = client.post(ApiWords.NOTICES, notice, NoticeInfo.class);
-        if (server.json) environment.out().println(Json.pretty(told));
-        else environment.out().println("The notice is now shown to all users" + ending(told) + ".");
+    private void announce(ApiClient client) throws IOException, CommandException {
+        NoticeInfo notice = new NoticeInfo(text.strip(), null, warning ? "warning" : "info", null, parseUntil());
+        NoticeInfo response = client.post(ApiProtocol.NOTICES, notice, NoticeInfo.class);
+        if (server.json) environment.out().println(Json.pretty(response));
+        else environment.out().println("The notice is now shown to all users" + expirySuffix(response) + ".");
     }
 
     private void end(ApiClient client) throws IOException {
-        client.delete(ApiWords.NOTICES);
+        client.delete(ApiProtocol.NOTICES);
         if (!server.json) environment.out().println("Removed the notice.");
     }
 
@@ -99,17 +99,17 @@ public final class NoticeCommand implements Callable<Integer> {
         else if (notices.isEmpty()) environment.out().println("There are no active notices.");
         else
             for (NoticeInfo notice : notices)
-                environment.out().println(Formatting.clean(notice.text()) + ending(notice));
+                environment.out().println(Formatting.clean(notice.text()) + expirySuffix(notice));
     }
 
-    private static String ending(NoticeInfo notice) {
+    private static String expirySuffix(NoticeInfo notice) {
         return Optional.ofNullable(notice.until())
                 .map(at -> " (until " + at.atZone(ZoneId.systemDefault()).toLocalDateTime() + ")")
                 .orElse("");
     }
 
-    /// A time of day is the next such time.
-    private @Nullable Instant until() throws Failure {
+    /// Parses the `--until` option. A time without a date means the next occurrence of that time.
+    private @Nullable Instant parseUntil() throws CommandException {
         if (until.isEmpty()) return null;
         LocalDateTime now = LocalDateTime.ofInstant(environment.clock().instant(), ZoneId.systemDefault());
         try {
@@ -117,10 +117,10 @@ public final class NoticeCommand implements Callable<Integer> {
                     ? LocalDateTime.parse(until.replace(' ', 'T'))
                     : now.with(LocalTime.parse(until));
             if (until.length() <= 5 && !end.isAfter(now)) end = end.plusDays(1);
-            if (!end.isAfter(now)) throw new Failure(Exit.USAGE, "--until must be a time in the future.");
+            if (!end.isAfter(now)) throw new CommandException(ExitCode.USAGE, "--until must be a time in the future.");
             return end.atZone(ZoneId.systemDefault()).toInstant();
-        } catch (DateTimeException notOne) {
-            throw new Failure(Exit.USAGE, "--until must be a time such as 18:00 or 2026-10-09T18:00.");
+        } catch (DateTimeException invalid) {
+            throw new CommandException(ExitCode.USAGE, "--until must be a time such as 18:00 or 2026-10-09T18:00.");
         }
     }
 }

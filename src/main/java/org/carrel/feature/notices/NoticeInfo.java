@@ -8,12 +8,12 @@ import java.util.Optional;
 import org.carrel.feature.notices.Notice.Kind;
 import org.jspecify.annotations.Nullable;
 
-/// What all users are told; nodes tell it each other in the same words.
-/// @param text         at most 400 characters
-/// @param translations for readers of these languages instead, by their codes
-/// @param kind         `info` or `warning`; absent: `info`
-/// @param from         absent: at once
-/// @param until        absent: until it is taken back
+/// A notice that is shown to all users. Nodes also use this format to replicate notices.
+/// @param text the text, of at most 400 characters
+/// @param translations translations of the text, by language code
+/// @param kind `info` or `warning`; defaults to `info`
+/// @param from when the notice appears; if absent, it appears immediately
+/// @param until when the notice expires; if absent, it stays until it is withdrawn
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NoticeInfo(
         String text,
@@ -30,7 +30,7 @@ public record NoticeInfo(
                 notice.until().orElse(null));
     }
 
-    /// @throws IllegalArgumentException with a sentence, when it makes no sense
+    /// @throws IllegalArgumentException if a field is invalid; the message gives the reason
     public Notice notice() {
         String word = Objects.requireNonNullElse(kind, Kind.INFO.word());
         return new Notice(

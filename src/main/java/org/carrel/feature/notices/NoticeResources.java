@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
-import org.carrel.base.audit.Audit.What;
+import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
 import org.carrel.base.json.Items;
 import org.carrel.domain.access.AccessRule;
-import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 import org.carrel.web.rest.Route.Shape;
 
-/// What all users are told.
+/// Provides the REST endpoints for the notices that are shown to all users.
 public final class NoticeResources {
     private final Notices notices;
     private final Audit audit;
@@ -26,34 +26,34 @@ public final class NoticeResources {
 
     public List<Route> routes() {
         return List.of(
-                Route.get(ApiWords.NOTICES, "listNotices", "List the notices that are currently shown to all users")
-                        .to(AccessRule.USE)
+                Route.get(ApiProtocol.NOTICES, "listNotices", "List the notices that are currently shown to all users")
+                        .requires(AccessRule.USE)
                         .answers(
                                 200,
                                 new Shape.ListOf(NoticeInfo.class),
                                 "the response lists the current announcement first,"
                                         + " and then the notices from the settings file")
-                        .by(_ -> ApiCall.json(200, new Items<>(infos(notices)))),
+                        .handledBy(_ -> ApiCall.json(200, new Items<>(infos(notices)))),
                 Route.post(
-                                ApiWords.NOTICES,
+                                ApiProtocol.NOTICES,
                                 "announce",
                                 "Show an announcement to all users, replacing the previous announcement")
-                        .to(AccessRule.ADMIN)
-                        .takes(NoticeInfo.class)
+                        .requires(AccessRule.ADMIN)
+                        .requestBody(NoticeInfo.class)
                         .answers(
                                 200,
                                 new Shape.Record(NoticeInfo.class),
                                 "the announcement was saved and will appear on all gateways within seconds")
                         .fails(409, "this node does not have the gateway role")
-                        .by(this::announce),
+                        .handledBy(this::announce),
                 Route.delete(
-                                ApiWords.NOTICES,
+                                ApiProtocol.NOTICES,
                                 "takeNoticeBack",
                                 "Remove the current announcement; notices from the settings file remain")
-                        .to(AccessRule.ADMIN)
+                        .requires(AccessRule.ADMIN)
                         .answers(204, new Shape.Nothing(), "the announcement was removed")
                         .fails(409, "this node does not have the gateway role")
-                        .by(this::takeBack));
+                        .handledBy(this::removeAnnouncement));
     }
 
     public static List<NoticeInfo> infos(Notices notices) {
@@ -63,26 +63,26 @@ public final class NoticeResources {
     private Answer announce(ApiCall apiCall) throws IOException, InterruptedException {
         try {
             Notice notice = apiCall.body(NoticeInfo.class).notice();
-            say(apiCall, Optional.of(notice));
+            setAnnouncement(apiCall, Optional.of(notice));
             return ApiCall.json(200, NoticeInfo.of(notice));
-        } catch (IllegalArgumentException senseless) {
-            throw apiCall.refuse(400, String.valueOf(senseless.getMessage()));
+        } catch (IllegalArgumentException invalid) {
+            throw apiCall.refuse(400, String.valueOf(invalid.getMessage()));
         }
     }
 
-    private Answer takeBack(ApiCall apiCall) throws IOException, InterruptedException {
-        say(apiCall, Optional.empty());
+    private Answer removeAnnouncement(ApiCall apiCall) throws IOException, InterruptedException {
+        setAnnouncement(apiCall, Optional.empty());
         return Answer.empty(204);
     }
 
-    private void say(ApiCall apiCall, Optional<Notice> notice) throws IOException, InterruptedException {
+    private void setAnnouncement(ApiCall apiCall, Optional<Notice> notice) throws IOException, InterruptedException {
         try {
             notices.announce(notice);
-        } catch (IllegalStateException unheard) {
-            throw apiCall.refuse(409, String.valueOf(unheard.getMessage()));
+        } catch (IllegalStateException notGateway) {
+            throw apiCall.refuse(409, String.valueOf(notGateway.getMessage()));
         }
-        audit.note(Entry.of(What.NOTICE, apiCall.asker().user(), Entry.OK)
+        audit.note(Entry.of(EventType.NOTICE, apiCall.caller().user(), Entry.OK)
                 .with("text", notice.map(Notice::text).orElse(""))
-                .asked(apiCall.head()));
+                .withRequest(apiCall.head()));
     }
 }

@@ -4,14 +4,15 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// What all users are told: one notice that an administrator announced, and those of the settings.
+/// The notices shown to all users. They consist of those in the settings and at most one that an administrator
+/// announced.
 public interface Notices {
-    /// at this moment
+    /// Returns the notices that are currently shown.
     List<Notice> shown();
 
-    /// At every gateway, in place of what was announced before.
-    /// @param notice empty: takes it back
-    /// @throws IllegalStateException    with a sentence, where no other gateway would hear it
-    /// @throws IllegalArgumentException with a sentence, when nobody would read it any more
+    /// Replaces the announced notice on every gateway.
+    /// @param notice the new notice, or empty to withdraw the current one
+    /// @throws IllegalStateException if this node cannot send notices to the gateways
+    /// @throws IllegalArgumentException if the notice has already expired
     void announce(Optional<Notice> notice) throws IOException, InterruptedException;
 }

@@ -8,14 +8,17 @@ import org.carrel.server.NodeContext;
 
 /// Shows a banner to all users. A notice comes from the settings or from an administrator.
 public final class NoticesFeature implements Feature {
-@Override public void addCalls(NodeProtocol protocol) { protocol.add(LegacyNotice.CALL); }
+    @Override
+    public void addCalls(NodeProtocol protocol) {
+        protocol.add(LegacyNotice.CALL);
+    }
 
-@Override public Startup open(NodeContext node) throws IOException {
-ReplicatedMap<Announcement> records = node.store.map(Announcement.TYPE);
-node.legacy.add(new LegacyNotice(node.store, records));
-NoticeBoard notices = new NoticeBoard(records, node.apps.configured::notices, node.time);
-node.extensions.provide(Notices.class, notices);
-return running -> running.web().addRoutes(new NoticeResources(notices, node.audit).routes());
-}
-
+    @Override
+    public Startup open(NodeContext node) throws IOException {
+        ReplicatedMap<Announcement> records = node.store.map(Announcement.TYPE);
+        node.legacy.add(new LegacyNotice(node.store, records));
+        NoticeBoard notices = new NoticeBoard(records, node.apps.configured::notices, node.time);
+        node.extensions.provide(Notices.class, notices);
+        return running -> running.web().addRoutes(new NoticeResources(notices, node.audit).routes());
+    }
 }

@@ -14,34 +14,34 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
-import org.carrel.feature.pools.service.PoolSettings;
-import org.carrel.domain.user.UserId;
+import org.carrel.base.AlertSource.Alert;
 import org.carrel.base.file.AtomicFile;
+import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.domain.user.UserId;
+import org.carrel.feature.pools.demo.DemoMachines;
 import org.carrel.feature.pools.engine.MachineEngine;
 import org.carrel.feature.pools.engine.MachineEngines;
 import org.carrel.feature.pools.service.ManagedPools;
 import org.carrel.feature.pools.service.OrderKey;
 import org.carrel.feature.pools.service.PoolOverrides;
-import org.carrel.feature.pools.demo.DemoMachines;
-import org.carrel.feature.usage.api.MachineRuns;
+import org.carrel.feature.pools.service.PoolSettings;
 import org.carrel.feature.pools.service.Pools;
-import org.carrel.base.Troubles.Trouble;
-import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.feature.usage.api.MachineRuns;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The pools that this node's settings name. They open beside the rest, since their engines' clients are slow to load;
-/// what can't open, such as a ledger that can't be read, is tried again. Until then nothing is rented.
+/// The pools that this node manages. They are opened in the background, because the cloud client libraries are slow to
+/// load. A failure, such as an unreadable ledger, is retried, and no instance is launched until the pools are open.
 public final class LocalPools implements Pools, AutoCloseable {
-    /// by which rented machines know a node that has no cluster
-    static final String OWN_KEY = "pools.key";
+    /// The file with the key by which cloud instances authenticate a node that has no cluster.
+    static final String KEY_FILE = "pools.key";
 
     private static final Logger log = LoggerFactory.getLogger(LocalPools.class);
-    /// purpose of the key that orders to machines are signed with
-    private static final String ORDERS = "pools";
+    /// The purpose for deriving the key that signs commands to instances.
+    private static final String KEY_PURPOSE = "pools";
 
-    private static final Duration AGAIN = Duration.ofSeconds(30);
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
+    private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(20);
 
     private final List<PoolSettings> managed;
     private final Path directory;
@@ -50,13 +50,13 @@ public final class LocalPools implements Pools, AutoCloseable {
     private final InstantSource time;
     private final OrderKey key;
     private final CompletableFuture<ManagedPools> opened = new CompletableFuture<>();
-    /// why they couldn't be opened when it was tried last
+    /// The reason why the last attempt to open the pools failed.
     private volatile Optional<String> failure = Optional.empty();
     private final Thread opening;
 
-    /// @param managed   as `managed` says
-    /// @param directory the node's own
-    /// @param key from [#orderKey]
+    /// @param managed the pools that this node may manage
+    /// @param directory the node's private state directory
+    /// @param key the key from [#orderKey]
     public LocalPools(
             List<PoolSettings> managed,
             Path directory,
@@ -74,42 +74,44 @@ public final class LocalPools implements Pools, AutoCloseable {
         this.opening = Thread.ofVirtual().name("pools-open").start(this::open);
     }
 
-    /// @param directory the node's own
+    /// @param directory the node's private state directory
     public static OrderKey orderKey(Optional<ClusterKey> cluster, Path directory) throws IOException {
-        Optional<byte[]> shared = cluster.flatMap(it -> it.derived(ORDERS));
+        Optional<byte[]> shared = cluster.flatMap(it -> it.tryDerive(KEY_PURPOSE));
         return new OrderKey(shared.isPresent() ? shared.get() : ownSeed(directory));
     }
 
-    /// Those that this node may manage. Of one that isn't a gateway nobody believes where a machine is; and who
-    /// was invited to be none has no key for orders either, so that agents inside machines heed the others alone.
+    /// Returns the pools that this node may manage. In a cluster, only gateways may manage pools. Other nodes are
+    /// not trusted to report an instance's address, and lack the key that signs commands to instances.
     public static List<PoolSettings> managed(
             List<PoolSettings> pools, Optional<ClusterKey> cluster, BooleanSupplier isGateway) {
         boolean may = cluster.isEmpty()
-                || isGateway.getAsBoolean() && cluster.get().derived(ORDERS).isPresent();
+                || isGateway.getAsBoolean()
+                        && cluster.get().tryDerive(KEY_PURPOSE).isPresent();
         return may ? pools : List.of();
     }
 
-    /// Why it doesn't manage the others; said in the log too, since nobody may look at this node's page.
-    public static List<Trouble> troubles(List<PoolSettings> pools, List<PoolSettings> managed) {
-        List<Trouble> troubles = new ArrayList<>();
+    /// Returns an alert for each configured pool that this node may not manage. The alerts are also logged, because
+    /// administrators may never open this node's page.
+    public static List<Alert> alerts(List<PoolSettings> pools, List<PoolSettings> managed) {
+        List<Alert> alerts = new ArrayList<>();
         for (PoolSettings pool : pools) {
             if (managed.contains(pool)) continue;
-            Trouble trouble = new Trouble(
+            Alert alert = new Alert(
                     "pools",
                     "this node cannot manage the pool " + pool.name()
                             + " because the node does not have the gateway role",
                     "remove the pool from this node's settings, or join"
                             + " the node to the cluster again as a gateway");
-            log.warn("{}; {}", trouble.what(), trouble.next());
-            troubles.add(trouble);
+            log.warn("{}; {}", alert.what(), alert.next());
+            alerts.add(alert);
         }
-        return troubles;
+        return alerts;
     }
 
-    /// Of a node that is alone.
+    /// Reads or creates the key seed of a node that has no cluster.
     private static byte[] ownSeed(Path directory) throws IOException {
         Files.createDirectories(directory);
-        Path file = directory.resolve(OWN_KEY);
+        Path file = directory.resolve(KEY_FILE);
         if (Files.notExists(file)) {
             byte[] seed = new byte[OrderKey.SEED_BYTES];
             new SecureRandom().nextBytes(seed);
@@ -133,9 +135,9 @@ public final class LocalPools implements Pools, AutoCloseable {
                     failure = Optional.of(String.valueOf(failed.getMessage()));
                     log.error(
                             "could not start managing pools (Carrel will try again) retry_delay={} cause=\"{}\"",
-                            AGAIN,
+                            RETRY_DELAY,
                             failed.getMessage());
-                    Thread.sleep(AGAIN);
+                    Thread.sleep(RETRY_DELAY);
                 }
             }
         } catch (InterruptedException closed) {
@@ -143,20 +145,20 @@ public final class LocalPools implements Pools, AutoCloseable {
         }
     }
 
-    private List<ManagedPools.Site> sites() throws IOException {
-        List<ManagedPools.Site> sites = new ArrayList<>();
+    private List<ManagedPools.PoolDefinition> sites() throws IOException {
+        List<ManagedPools.PoolDefinition> sites = new ArrayList<>();
         try {
             for (PoolSettings pool : managed)
-                sites.add(new ManagedPools.Site(
+                sites.add(new ManagedPools.PoolDefinition(
                         pool.rules(),
                         pool.rental().purpose(),
                         pool.rental().type(),
                         pool.demo()
-                                ? new DemoMachines(key.open(), directory.resolve("demo-machines"), time)
-                                : MachineEngines.ec2(pool.rental().with(key.open()), time)));
+                                ? new DemoMachines(key.publicKey(), directory.resolve("demo-machines"), time)
+                                : MachineEngines.ec2(pool.rental().withOrderKey(key.publicKey()), time)));
             return sites;
         } catch (IOException | RuntimeException failed) {
-            sites.stream().map(ManagedPools.Site::engine).forEach(MachineEngine::close);
+            sites.stream().map(ManagedPools.PoolDefinition::engine).forEach(MachineEngine::close);
             throw failed;
         }
     }
@@ -165,25 +167,25 @@ public final class LocalPools implements Pools, AutoCloseable {
         if (!opened.isDone() && failure.isPresent())
             throw new IOException("this node could not start managing its pools yet: " + failure.get());
         try {
-            return opened.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            return opened.get(OPEN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException later) {
             throw new IOException("this node is not managing its pools yet; see the node's log for the reason", later);
         }
     }
 
     @Override
-    public Heard all() throws IOException, InterruptedException {
+    public Listing all() throws IOException, InterruptedException {
         return pools().all();
     }
 
     @Override
-    public Wanted want(String pool, UserId user) throws IOException, InterruptedException {
-        return pools().want(pool, user);
+    public Wanted requestMachine(String pool, UserId user) throws IOException, InterruptedException {
+        return pools().requestMachine(pool, user);
     }
 
     @Override
-    public void giveBack(String pool, UserId user) throws IOException, InterruptedException {
-        pools().giveBack(pool, user);
+    public void releaseMachine(String pool, UserId user) throws IOException, InterruptedException {
+        pools().releaseMachine(pool, user);
     }
 
     @Override

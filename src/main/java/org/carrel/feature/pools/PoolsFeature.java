@@ -4,17 +4,17 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.carrel.auth.identity.RightsByName;
-import org.carrel.base.Troubles;
+import org.carrel.base.AlertSource;
 import org.carrel.cluster.rpc.NodeProtocol;
-import org.carrel.feature.pools.arena.PoolFace;
+import org.carrel.feature.pools.arena.ArenaPoolApi;
 import org.carrel.feature.pools.legacy.LegacyPoolOverrides;
-import org.carrel.feature.pools.service.MachineGate;
+import org.carrel.feature.pools.service.ClusterPools;
 import org.carrel.feature.pools.service.OrderKey;
 import org.carrel.feature.pools.service.PoolCalls;
+import org.carrel.feature.pools.service.PoolMachineAdmission;
 import org.carrel.feature.pools.service.PoolOverrides;
 import org.carrel.feature.pools.service.PoolSettings;
 import org.carrel.feature.pools.service.Pools;
-import org.carrel.feature.pools.service.PoolsOfAll;
 import org.carrel.feature.pools.web.MachineResources;
 import org.carrel.feature.pools.web.PoolResources;
 import org.carrel.feature.usage.api.MachineRuns;
@@ -31,40 +31,58 @@ import org.carrel.session.kind.RStudioDriver;
 
 /// Rents cloud machines, keeps some of them ready, and gives each user a machine of their own.
 public final class PoolsFeature implements Feature {
-@Override public void addCalls(NodeProtocol protocol) { PoolCalls.addTo(protocol); }
+    @Override
+    public void addCalls(NodeProtocol protocol) {
+        PoolCalls.addTo(protocol);
+    }
 
-@Override public Startup open(NodeContext node) throws IOException {
-PoolOverrides overrides = new PoolOverrides(node.store.map(PoolOverrides.TYPE));
-// A machine belongs to a user name, and any name may have one.
-node.extensions.provide(RightsByName.class, _ -> !node.settings.pools().isEmpty());
-return running -> { manageOwnPools(node, running, overrides); serveUsers(node, running); };
-}
+    @Override
+    public Startup open(NodeContext node) throws IOException {
+        PoolOverrides overrides = new PoolOverrides(node.store.map(PoolOverrides.TYPE));
+        // A machine belongs to a user name, and any name may have one.
+        node.extensions.provide(RightsByName.class, _ -> !node.settings.pools().isEmpty());
+        return running -> {
+            manageOwnPools(node, running, overrides);
+            serveUsers(node, running);
+        };
+    }
 
-private static void manageOwnPools(NodeContext node, RunningNode running, PoolOverrides overrides) throws IOException {
-Agent agent = running.sessions().agent;
-List<PoolSettings> managed = LocalPools.managed(node.settings.pools(), node.clusterKey, running.cluster()::isGateway);
-if (!managed.isEmpty()) {
-Path directory = Launchers.nodeDirectory(node.settings);
-OrderKey key = LocalPools.orderKey(node.clusterKey, directory);
-// This comes before the pools open, so that a pool that an earlier version drained rents nothing.
-running.cluster().reconcileLegacyMetadata(new LegacyPoolOverrides(overrides.records(), managed.stream().map(PoolSettings::rules).toList(), key, agent));
-MachineRuns runs = node.extensions.require(MachineRuns.class);
-node.extensions.provide(Pools.class, node.closer.add(new LocalPools(managed, directory, key, overrides, runs, node.time)));
-}
-PoolsOfAll.announce(managed, agent);
-List<Troubles.Trouble> alerts = LocalPools.troubles(node.settings.pools(), managed);
-node.extensions.provide(Troubles.class, () -> alerts);
-}
+    private static void manageOwnPools(NodeContext node, RunningNode running, PoolOverrides overrides)
+            throws IOException {
+        Agent agent = running.sessions().agent;
+        List<PoolSettings> managed =
+                LocalPools.managed(node.settings.pools(), node.clusterKey, running.cluster()::isGateway);
+        if (!managed.isEmpty()) {
+            Path directory = Launchers.nodeDirectory(node.settings);
+            OrderKey key = LocalPools.orderKey(node.clusterKey, directory);
+            // This comes before the pools open, so that a pool that an earlier version drained rents nothing.
+            running.cluster()
+                    .reconcileLegacyMetadata(new LegacyPoolOverrides(
+                            overrides.records(),
+                            managed.stream().map(PoolSettings::rules).toList(),
+                            key,
+                            agent));
+            MachineRuns runs = node.extensions.require(MachineRuns.class);
+            node.extensions.provide(
+                    Pools.class, node.closer.add(new LocalPools(managed, directory, key, overrides, runs, node.time)));
+        }
+        ClusterPools.announce(managed, agent);
+        List<AlertSource.Alert> alerts = LocalPools.alerts(node.settings.pools(), managed);
+        node.extensions.provide(AlertSource.class, () -> alerts);
+    }
 
-private static void serveUsers(NodeContext node, RunningNode running) {
-ClusterServices cluster = running.cluster();
-Pools pools = new PoolsOfAll(cluster.views, cluster.nodes);
-MachineGate gate = node.closer.add(MachineGate.open(cluster.admission, pools, node.apps.kinds.rules(RStudioDriver.ID).withoutSignOn()));
-node.extensions.provide(Admission.class, gate);
-node.extensions.provide(Machines.class, gate);
-WebServices web = running.web();
-web.addRoutes(new MachineResources(pools, node.apps.catalog(), node.audit, web.eventStreams).routes());
-web.addRoutes(new PoolResources(pools, node.audit).routes());
-web.addCompatibilityApi(PoolFace.PATH::equals, _ -> new PoolFace(pools, node.audit));
-}
+    private static void serveUsers(NodeContext node, RunningNode running) {
+        ClusterServices cluster = running.cluster();
+        Pools pools = new ClusterPools(cluster.views, cluster.nodes);
+        PoolMachineAdmission gate = node.closer.add(PoolMachineAdmission.open(
+                cluster.admission,
+                pools,
+                node.apps.kinds.rules(RStudioDriver.ID).withoutSignOn()));
+        node.extensions.provide(Admission.class, gate);
+        node.extensions.provide(Machines.class, gate);
+        WebServices web = running.web();
+        web.addRoutes(new MachineResources(pools, node.apps.catalog(), node.audit, web.eventStreams).routes());
+        web.addRoutes(new PoolResources(pools, node.audit).routes());
+        web.addCompatibilityApi(ArenaPoolApi.PATH::equals, _ -> new ArenaPoolApi(pools, node.audit));
+    }
 }

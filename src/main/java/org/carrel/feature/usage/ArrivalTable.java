@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import org.carrel.domain.app.AppId;
-import org.carrel.feature.usage.model.PoolArrival;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.usage.model.PoolArrival;
 
-/// Arrivals at pools as rows. One that is entered again changes nothing.
+/// Reads and writes pool arrivals in the `arrival` table. Writing the same arrival again has no effect.
 final class ArrivalTable {
     private static final String COLUMNS = "pool, owner, began, ended, member_of, type, given";
     private static final String WRITE = "insert into arrival (" + COLUMNS + ", version) values (?, ?, ?, ?, ?, ?, ?, ?)"
@@ -20,12 +20,12 @@ final class ArrivalTable {
 
     private final Connection connection;
 
-    /// @param connection stays the caller's, its transactions too
+    /// @param connection a connection that the caller owns; the caller also manages transactions
     ArrivalTable(Connection connection) {
         this.connection = connection;
     }
 
-    /// @param version of all of them
+    /// @param version the version number to store in each row
     void write(Collection<PoolArrival> poolArrivals, long version) throws SQLException {
         try (PreparedStatement row = connection.prepareStatement(WRITE)) {
             for (PoolArrival poolArrival : poolArrivals) {
@@ -33,7 +33,7 @@ final class ArrivalTable {
                 row.setString(2, poolArrival.user().value());
                 row.setLong(3, poolArrival.from().toEpochMilli());
                 row.setLong(4, poolArrival.until().toEpochMilli());
-                row.setString(5, PeriodTable.text(poolArrival.groups()));
+                row.setString(5, PeriodTable.encodeGroups(poolArrival.groups()));
                 row.setString(6, poolArrival.type());
                 row.setInt(7, poolArrival.given() ? 1 : 0);
                 row.setLong(8, version);
@@ -43,12 +43,12 @@ final class ArrivalTable {
         }
     }
 
-    /// Of those who came in this time.
+    /// Returns the arrivals that started in this time range.
     List<PoolArrival> read(Instant from, Instant until) throws SQLException {
         return select("began >= ? and began < ?", from.toEpochMilli(), until.toEpochMilli());
     }
 
-    /// @param after version before the first, `until` that of the last
+    /// Returns the rows whose version is greater than `after` and at most `until`.
     List<PoolArrival> changed(long after, long until) throws SQLException {
         return select("version > ? and version <= ?", after, until);
     }
@@ -64,7 +64,7 @@ final class ArrivalTable {
                     poolArrivals.add(new PoolArrival(
                             new AppId(row.getString("pool")),
                             new UserId(row.getString("owner")),
-                            PeriodTable.groups(row.getString("member_of")),
+                            PeriodTable.decodeGroups(row.getString("member_of")),
                             row.getString("type"),
                             Instant.ofEpochMilli(row.getLong("began")),
                             Instant.ofEpochMilli(row.getLong("ended")),

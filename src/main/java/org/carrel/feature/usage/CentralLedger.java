@@ -14,50 +14,52 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.carrel.feature.usage.model.MachinePeriods.Ran;
-import org.carrel.feature.usage.model.PoolArrival;
-import org.carrel.feature.usage.api.Tally;
-import org.carrel.feature.usage.model.UsagePeriod;
+import org.carrel.feature.usage.api.UsageAggregator;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.api.UsageReports;
+import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
+import org.carrel.feature.usage.model.PoolArrival;
+import org.carrel.feature.usage.model.UsagePeriod;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One database for the ledgers of all machines. Each machine writes its own file first, as always, and copies
-/// from it what has changed: so when the database is away nothing waits for it, and nothing is lost. How far it
-/// has come stands in the file and in the database, and the lesser holds: a new database, or one that was restored
-/// from a backup, gets what it lacks. Rows that are copied twice replace themselves.
+/// Replicates this node's ledger to a database that all nodes share. Each node writes to its local file first and
+/// copies the changes later, so a database outage blocks nothing and loses nothing.
+///
+/// The replication position is stored both locally and in the database, and the lower value applies. A new or restored
+/// database therefore receives the rows that it lacks. Copying a row twice is harmless.
 public final class CentralLedger implements UsageReports, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CentralLedger.class);
-    private static final Duration COPY_EVERY = Duration.ofSeconds(10);
-    private static final Duration FAREWELL = Duration.ofSeconds(10);
-    private static final int AT_ONCE = 1000;
-    /// in the file: the version of the last row that was copied, and by what number the database knows this file
+    private static final Duration COPY_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+    private static final int BATCH_VERSIONS = 1000;
+    /// The local checkpoint for the version of the last copied row. The `FILE` checkpoint holds the ID by which the
+    /// central database knows this file.
     private static final String COPIED = "copied";
 
     private static final String FILE = "file";
 
-    private final Books own;
-    private final Books central;
-    private final Duration kept;
+    private final LedgerStore local;
+    private final LedgerStore central;
+    private final Duration retention;
     private final InstantSource time;
     private final CountDownLatch closing = new CountDownLatch(1);
     private Optional<Thread> thread = Optional.empty();
-    private volatile Optional<String> trouble = Optional.empty();
-    private volatile long behind;
-    private Instant forgot = Instant.MIN;
+    private volatile Optional<String> problem = Optional.empty();
+    private volatile long backlog;
+    private Instant lastPurge = Instant.MIN;
 
-    CentralLedger(Books own, Books central, Duration kept, InstantSource time) {
-        this.own = own;
+    CentralLedger(LedgerStore local, LedgerStore central, Duration retention, InstantSource time) {
+        this.local = local;
         this.central = central;
-        this.kept = kept;
+        this.retention = retention;
         this.time = time;
     }
 
-    /// @param own  this machine's file
-    /// @param kept how long a period is kept after its end
-    public static CentralLedger open(Books own, Books central, Duration kept, InstantSource time) {
-        CentralLedger ledger = new CentralLedger(own, central, kept, time);
+    /// @param local this node's local database
+    /// @param retention how long a period is retained after its end
+    public static CentralLedger open(LedgerStore local, LedgerStore central, Duration retention, InstantSource time) {
+        CentralLedger ledger = new CentralLedger(local, central, retention, time);
         ledger.thread =
                 Optional.of(Thread.ofPlatform().daemon().name("central-ledger").start(ledger::run));
         return ledger;
@@ -65,28 +67,28 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
 
     @Override
     public Report report(UsageQuery usageQuery) throws IOException {
-        Tally tally = new Tally(usageQuery);
-        Reading reading = new Reading(central);
-        if (usageQuery.machines()) tally.add(reading.machines(usageQuery.from(), usageQuery.until()));
-        else reading.spells(usageQuery, tally::add);
+        UsageAggregator tally = new UsageAggregator(usageQuery);
+        LedgerReader reader = new LedgerReader(central);
+        if (usageQuery.machines()) tally.add(reader.machines(usageQuery.from(), usageQuery.until()));
+        else reader.readPeriods(usageQuery, tally::add);
         return new Report(tally.lines(), Set.of());
     }
 
-    /// Why nothing can be copied just now.
-    public Optional<String> trouble() {
-        return trouble;
+    /// Returns the reason why copying is currently failing, if it is.
+    public Optional<String> problem() {
+        return problem;
     }
 
-    /// Rows of this machine that are not there yet.
-    public long behind() {
-        return behind;
+    /// Returns the number of local rows that have not been copied yet.
+    public long backlog() {
+        return backlog;
     }
 
     @Override
     public void close() {
         closing.countDown();
         try {
-            if (thread.isPresent()) thread.get().join(FAREWELL);
+            if (thread.isPresent()) thread.get().join(CLOSE_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -94,106 +96,107 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
 
     private void run() {
         try {
-            while (!closing.await(COPY_EVERY.toMillis(), TimeUnit.MILLISECONDS)) attempt();
-            attempt(); // what was written last
-        } catch (InterruptedException nobodyDoes) {
+            while (!closing.await(COPY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) tryCopy();
+            tryCopy(); // Copy the final rows.
+        } catch (InterruptedException unexpected) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /// @return whether all is there now
-    boolean attempt() {
+    /// @return whether all rows have been copied
+    boolean tryCopy() {
         try {
             copy();
-            if (trouble.isPresent())
+            if (problem.isPresent())
                 log.info("usage records are being copied to the ledger database again database={}", central.name());
-            trouble = Optional.empty();
+            problem = Optional.empty();
             return true;
-        } catch (SQLException | LinkageError away) {
-            return waits(Books.why(away));
+        } catch (SQLException | LinkageError unavailable) {
+            return recordFailure(LedgerStore.describeFailure(unavailable));
         } catch (RuntimeException broken) {
-            // the next attempt comes all the same
-            if (trouble.isEmpty()) log.error("could not copy usage records to the ledger database", broken);
-            return waits(Books.why(broken));
+            // An unexpected error must not prevent later attempts.
+            if (problem.isEmpty()) log.error("could not copy usage records to the ledger database", broken);
+            return recordFailure(LedgerStore.describeFailure(broken));
         }
     }
 
-    private boolean waits(String why) {
-        if (trouble.isEmpty())
+    private boolean recordFailure(String reason) {
+        if (problem.isEmpty())
             log.warn(
                     "the ledger database is unavailable, so new rows are kept"
                             + " on this node for now database={} cause=\"{}\"",
                     central.name(),
-                    why);
-        trouble = Optional.of("could not write to the ledger database " + central.name() + ": " + why + "; " + behind
-                + " rows are waiting on this node");
+                    reason);
+        problem = Optional.of("could not write to the ledger database " + central.name() + ": " + reason + "; "
+                + backlog + " rows are waiting on this node");
         return false;
     }
 
-    /// Everything that is not there yet, in pieces that are there whole or not at all.
+    /// Copies all missing rows, with one transaction per batch.
     void copy() throws SQLException {
-        try (Connection from = own.open()) {
-            PeriodTable spells = new PeriodTable(from);
+        try (Connection from = local.open()) {
+            PeriodTable periods = new PeriodTable(from);
             RunTable runs = new RunTable(from);
             ArrivalTable arrivals = new ArrivalTable(from);
-            long copied = mark(from);
-            behind = Versions.countAfter(from, copied);
+            long copied = checkpoint(from);
+            backlog = LedgerRowVersions.countAfter(from, copied);
             try (Connection to = central.open()) {
-                String file = file(from);
-                long mark = Math.min(copied, mark(to, file));
-                if (mark < copied) {
-                    behind = Versions.countAfter(from, mark);
+                String fileId = fileId(from);
+                long checkpoint = Math.min(copied, checkpoint(to, fileId));
+                if (checkpoint < copied) {
+                    backlog = LedgerRowVersions.countAfter(from, checkpoint);
                     log.info(
                             "this node is resending usage records that are missing from the ledger database rows={}",
-                            behind);
+                            backlog);
                 }
-                long newest = Versions.newest(from);
+                long newest = LedgerRowVersions.newest(from);
                 to.setAutoCommit(false);
-                while (mark < newest) {
-                    long next = Math.min(newest, mark + AT_ONCE);
-                    List<UsagePeriod> changed = spells.changed(mark, next);
+                while (checkpoint < newest) {
+                    long next = Math.min(newest, checkpoint + BATCH_VERSIONS);
+                    List<UsagePeriod> changed = periods.changed(checkpoint, next);
                     new PeriodTable(to).write(changed, 0);
-                    List<Ran> ended = runs.changed(mark, next);
+                    List<FinishedRun> ended = runs.changed(checkpoint, next);
                     new RunTable(to).write(ended, 0);
-                    List<PoolArrival> came = arrivals.changed(mark, next);
-                    new ArrivalTable(to).write(came, 0);
-                    mark(to, file, next);
+                    List<PoolArrival> newArrivals = arrivals.changed(checkpoint, next);
+                    new ArrivalTable(to).write(newArrivals, 0);
+                    checkpoint(to, fileId, next);
                     to.commit();
-                    mark(from, COPIED, next);
-                    mark = next;
-                    behind -= changed.size() + ended.size() + came.size();
+                    checkpoint(from, COPIED, next);
+                    checkpoint = next;
+                    backlog -= changed.size() + ended.size() + newArrivals.size();
                 }
-                forgetOld(to);
+                purgeExpired(to);
             }
         }
     }
 
-    /// Random, since a machine's name may come again with another file.
-    private static String file(Connection own) throws SQLException {
-        long number = mark(own, FILE);
+    /// Returns the ID of the local file. The ID is random, because a node name may be reused with a different file.
+    private static String fileId(Connection local) throws SQLException {
+        long number = checkpoint(local, FILE);
         if (number == 0) {
             number = new SecureRandom().nextLong();
-            mark(own, FILE, number);
+            checkpoint(local, FILE, number);
         }
         return FILE + "-" + Long.toHexString(number);
     }
 
-    /// Each machine does, now and then: who is gone can't.
-    private void forgetOld(Connection to) throws SQLException {
+    /// Deletes expired rows periodically. Every node does this for all rows, because a removed node cannot delete
+    /// its own.
+    private void purgeExpired(Connection to) throws SQLException {
         Instant now = time.instant();
-        if (forgot.isAfter(now.minus(LocalBooks.FORGET_EVERY))) return;
-        Versions.forget(to, now.minus(kept), 0);
+        if (lastPurge.isAfter(now.minus(LocalLedger.PURGE_INTERVAL))) return;
+        LedgerRowVersions.deleteExpired(to, now.minus(retention), 0);
         to.commit();
-        forgot = now;
+        lastPurge = now;
     }
 
-    /// The version of the last row that was copied.
-    static long mark(Connection own) throws SQLException {
-        return mark(own, COPIED);
+    /// Returns the version of the last row that was copied.
+    static long checkpoint(Connection local) throws SQLException {
+        return checkpoint(local, COPIED);
     }
 
-    private static long mark(Connection books, String name) throws SQLException {
-        try (PreparedStatement select = books.prepareStatement("select version from mark where name = ?")) {
+    private static long checkpoint(Connection connection, String name) throws SQLException {
+        try (PreparedStatement select = connection.prepareStatement("select version from mark where name = ?")) {
             select.setString(1, name);
             try (ResultSet row = select.executeQuery()) {
                 return row.next() ? row.getLong(1) : 0;
@@ -201,8 +204,8 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
         }
     }
 
-    private static void mark(Connection books, String name, long version) throws SQLException {
-        try (PreparedStatement write = books.prepareStatement("insert into mark (name, version) values (?, ?)"
+    private static void checkpoint(Connection connection, String name, long version) throws SQLException {
+        try (PreparedStatement write = connection.prepareStatement("insert into mark (name, version) values (?, ?)"
                 + " on conflict (name) do update set version = excluded.version")) {
             write.setString(1, name);
             write.setLong(2, version);

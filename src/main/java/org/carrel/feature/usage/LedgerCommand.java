@@ -14,18 +14,18 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.carrel.base.json.Json;
 import org.carrel.cli.CommandEnvironment;
-import org.carrel.cli.Exit;
-import org.carrel.cli.Failure;
+import org.carrel.cli.CommandException;
+import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.cli.ServerOptions;
 import org.carrel.feature.usage.UsageInfo.Line;
 import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.ApiProtocol;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `carrel ledger`
+/// Implements `carrel ledger`, which prints a usage report.
 @Command(
         name = "ledger",
         description = {
@@ -40,8 +40,9 @@ import picocli.CommandLine.Option;
             "  carrel ledger --by user --step month --from 2026-01-01 --csv > year.csv"
         })
 public final class LedgerCommand implements Callable<Integer> {
-    private static final String HEAD = "name,from,until,waiting_seconds,booting_seconds,warm_seconds,used_seconds,"
-            + "idle_seconds,cpu_seconds,memory_gib_hours,money,starts,waited_seconds";
+    private static final String CSV_HEADER =
+            "name,from,until,waiting_seconds,booting_seconds,warm_seconds,used_seconds,"
+                    + "idle_seconds,cpu_seconds,memory_gib_hours,money,starts,waited_seconds";
     private static final DateTimeFormatter DAY = DateTimeFormatter.ofPattern("yyyy-MM-dd", Locale.ROOT);
 
     private final CommandEnvironment environment;
@@ -91,11 +92,11 @@ public final class LedgerCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure {
-        if (csv && server.json) throw new Failure(Exit.USAGE, "--csv and --json cannot be used together.");
+    public Integer call() throws IOException, CommandException {
+        if (csv && server.json) throw new CommandException(ExitCode.USAGE, "--csv and --json cannot be used together.");
         ApiClient client = server.client(environment);
-        boolean ownOnly = user.isEmpty() && !server.seesAll(client, environment);
-        UsageInfo usage = client.get(ApiWords.USAGE + parameters(), UsageInfo.class);
+        boolean ownOnly = user.isEmpty() && !server.canSeeAllUsers(client, environment);
+        UsageInfo usage = client.get(ApiProtocol.USAGE + parameters(), UsageInfo.class);
         if (server.json) environment.out().println(Json.pretty(usage));
         else if (csv) printCsv(usage, environment.out());
         else printTable(usage, ownOnly ? "You have no usage in this period." : "No usage was recorded in this period.");
@@ -104,7 +105,7 @@ public final class LedgerCommand implements Callable<Integer> {
                     .err()
                     .println("warning: the report is incomplete because these nodes did not respond: "
                             + Formatting.clean(String.join(", ", usage.silent())));
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 
     private String parameters() {
@@ -123,7 +124,7 @@ public final class LedgerCommand implements Callable<Integer> {
         return URLEncoder.encode(value, StandardCharsets.UTF_8);
     }
 
-    private void printTable(UsageInfo usage, String nothing) {
+    private void printTable(UsageInfo usage, String emptyMessage) {
         boolean hasSteps = usage.items().stream()
                 .anyMatch(line ->
                         !line.from().equals(usage.from()) || !line.until().equals(usage.until()));
@@ -138,7 +139,7 @@ public final class LedgerCommand implements Callable<Integer> {
         environment
                 .out()
                 .println(day(usage.from(), zone) + " to " + day(usage.until().minusMillis(1), zone));
-        if (rows.isEmpty()) environment.out().println(nothing);
+        if (rows.isEmpty()) environment.out().println(emptyMessage);
         else Formatting.table(titles, rows, false).forEach(environment.out()::println);
     }
 
@@ -171,7 +172,7 @@ public final class LedgerCommand implements Callable<Integer> {
     }
 
     private static void printCsv(UsageInfo usage, PrintStream out) {
-        out.println(HEAD);
+        out.println(CSV_HEADER);
         for (Line line : usage.items())
             out.println(String.join(
                     ",",

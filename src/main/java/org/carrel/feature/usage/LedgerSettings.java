@@ -10,18 +10,18 @@ import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.domain.quota.Prices;
 
-/// How account is kept of who used what.
-/// @param keep     after which it is forgotten, 32 days to 10 years: a month's bill can always be made
-/// @param database for all machines together; empty: each machine's own file is all there is
-/// @param prices   of what sessions take on machines of one's own
+/// The settings of the usage ledger.
+/// @param keep the retention period, from 32 days to 10 years, so that a full month can always be billed
+/// @param database the database that all nodes share, or empty if each node keeps only its own file
+/// @param prices the prices of the resources that sessions use on the cluster's own machines
 public record LedgerSettings(Duration keep, Optional<Database> database, Prices prices) {
     public static final LedgerSettings DEFAULT =
             new LedgerSettings(Duration.ofDays(400), Optional.empty(), Prices.NONE);
     private static final Pattern URL = Pattern.compile("jdbc:postgresql://[^\\s]{1,500}");
     private static final Pattern PRICE = Pattern.compile("\\d{1,6}(\\.\\d{1,6})?");
 
-    /// @param url          as PostgreSQL's driver takes it, without a password
-    /// @param passwordFile holds the password, a line; empty: `~/.pgpass`, or none is needed
+    /// @param url the PostgreSQL JDBC URL, without a password
+    /// @param passwordFile a file with the password on one line, or empty to use `~/.pgpass` or no password
     public record Database(String url, Optional<String> user, Optional<Path> passwordFile) {}
 
     public static LedgerSettings read(SectionReader section, Path base) {
@@ -35,8 +35,8 @@ public record LedgerSettings(Duration keep, Optional<Database> database, Prices 
             section.error("password-file", "refers to a file that does not exist: " + password.get());
         SectionReader prices = section.sectionOrEmpty("prices");
         Prices paid = new Prices(price(prices, "core-hour"), price(prices, "gib-hour"));
-        prices.done();
-        section.done();
+        prices.rejectUnknownKeys();
+        section.rejectUnknownKeys();
         return new LedgerSettings(keep, url.map(it -> new Database(it, user, password)), paid);
     }
 
@@ -44,14 +44,14 @@ public record LedgerSettings(Duration keep, Optional<Database> database, Prices 
         if (!URL.matcher(text).matches())
             throw new InvalidValueException(
                     "must be a PostgreSQL URL such as jdbc:postgresql://db.lab.example/carrel", text);
-        // carrel check and the log show settings
+        // Settings appear in the log and in the output of `carrel check`, so they must not contain a password.
         if (text.contains("password=") || text.matches("jdbc:postgresql://[^/]*@.*"))
             throw new IllegalArgumentException(
                     "must not contain a password; put the password in a file and set ledger.password-file");
         return text;
     }
 
-    /// In millionths.
+    /// Reads a price and returns it in millionths of the currency unit.
     private static long price(SectionReader section, String key) {
         return section.value(key, text -> {
                     if (!PRICE.matcher(text).matches())

@@ -15,97 +15,97 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import org.carrel.cluster.Nodes;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.user.Owner;
+import org.carrel.feature.pools.model.PoolEffect.RecordWait;
 import org.carrel.feature.pools.model.PoolEffect.Run;
-import org.carrel.feature.pools.model.PoolEffect.Waited;
 import org.carrel.feature.pools.model.Slot;
-import org.carrel.feature.usage.model.MachineFacts;
+import org.carrel.feature.usage.api.MachineRuns;
 import org.carrel.feature.usage.model.MachinePeriods;
+import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
 import org.carrel.feature.usage.model.MachinePeriods.Model;
-import org.carrel.feature.usage.model.MachinePeriods.Ran;
+import org.carrel.feature.usage.model.MachineUsageRecords;
 import org.carrel.feature.usage.model.PoolArrival;
 import org.carrel.feature.usage.model.UsagePeriod;
-import org.carrel.domain.user.Owner;
-import org.carrel.feature.usage.api.MachineRuns;
-import org.carrel.cluster.Node;
-import org.carrel.cluster.Nodes;
 
-/// Runs of rented machines: written here, and told to every other machine. So whoever manages the pool next knows
-/// what the month has cost, also when this machine is gone for good.
+/// Records the runs of cloud instances locally and sends them to all other nodes. The next pool manager then knows the
+/// month's cost, even if this node is permanently lost.
 public final class MachineLedger implements MachineRuns {
     private final NodeName node;
-    private final LocalBooks books;
-    private final AllLedgers all;
+    private final LocalLedger ledger;
+    private final ClusterLedger cluster;
     private final Function<Owner, Set<String>> groups;
-    /// by pool and number of the slot
-    private final Map<String, UsagePeriod> present = new HashMap<>();
-    /// The newest last. Told again with each new one, for those who didn't hear.
-    private final Deque<Ran> told = new ArrayDeque<>();
-    private final AtomicBoolean telling = new AtomicBoolean();
+    /// The current period of each instance, keyed by pool and slot number.
+    private final Map<String, UsagePeriod> currentPeriods = new HashMap<>();
+    /// The most recent runs, newest last. They are sent again with each new run, for nodes that missed them.
+    private final Deque<FinishedRun> recentRuns = new ArrayDeque<>();
+    private final AtomicBoolean broadcastPending = new AtomicBoolean();
 
-    /// @param node   this one
-    /// @param groups of a user at this moment
-    public MachineLedger(NodeName node, LocalBooks books, AllLedgers all, Function<Owner, Set<String>> groups) {
+    /// @param node the name of this node
+    /// @param groups returns a user's current groups
+    public MachineLedger(
+            NodeName node, LocalLedger ledger, ClusterLedger cluster, Function<Owner, Set<String>> groups) {
         this.node = node;
-        this.books = books;
-        this.all = all;
+        this.ledger = ledger;
+        this.cluster = cluster;
         this.groups = groups;
     }
 
     @Override
-    public void enter(Run run, String type, long hourCost) {
-        Ran ran = new Ran(run, new Model(type, hourCost));
-        books.enter(List.of(ran));
-        synchronized (told) {
-            told.addLast(ran);
-            if (told.size() > NodeLedger.MAX_RUNS) told.removeFirst();
+    public void recordRun(Run run, String type, long hourCost) {
+        FinishedRun finishedRun = new FinishedRun(run, new Model(type, hourCost));
+        ledger.add(List.of(finishedRun));
+        synchronized (recentRuns) {
+            recentRuns.addLast(finishedRun);
+            if (recentRuns.size() > NodeLedger.MAX_RUNS) recentRuns.removeFirst();
         }
-        if (telling.compareAndSet(false, true))
-            Thread.ofVirtual().name("runs-told").start(this::tell);
+        if (broadcastPending.compareAndSet(false, true))
+            Thread.ofVirtual().name("runs-told").start(this::broadcast);
     }
 
-    private void tell() {
-        telling.set(false); // what comes from now on is told by another one
-        List<Ran> runs;
-        synchronized (told) {
-            runs = List.copyOf(told);
+    private void broadcast() {
+        broadcastPending.set(false); // A run that is added from now on starts another broadcast.
+        List<FinishedRun> runs;
+        synchronized (recentRuns) {
+            runs = List.copyOf(recentRuns);
         }
         Instant latest = runs.getLast().run().until();
         try {
-            all.machines(latest, latest.plusMillis(1), runs);
-        } catch (InterruptedException nobodyDoes) {
+            cluster.machines(latest, latest.plusMillis(1), runs);
+        } catch (InterruptedException unexpected) {
             Thread.currentThread().interrupt();
         }
     }
 
     @Override
-    public void saw(String pool, Collection<Slot> slots, String type, long hourCost, Instant now) {
+    public void recordSlots(String pool, Collection<Slot> slots, String type, long hourCost, Instant now) {
         Model model = new Model(type, hourCost);
         List<UsagePeriod> seen = new ArrayList<>();
-        synchronized (present) {
+        synchronized (currentPeriods) {
             for (Slot slot : slots) {
                 String place = pool + "/" + slot.number();
-                Optional<UsagePeriod> spell =
-                        MachinePeriods.look(Optional.ofNullable(present.get(place)), slot, model, groups, now);
-                spell.ifPresentOrElse(it -> present.put(place, it), () -> present.remove(place));
-                spell.ifPresent(seen::add);
+                Optional<UsagePeriod> period = MachinePeriods.observe(
+                        Optional.ofNullable(currentPeriods.get(place)), slot, model, groups, now);
+                period.ifPresentOrElse(it -> currentPeriods.put(place, it), () -> currentPeriods.remove(place));
+                period.ifPresent(seen::add);
             }
         }
-        books.put(seen);
+        ledger.put(seen);
     }
 
     @Override
-    public void came(String pool, Waited wait, String type) {
+    public void recordWait(String pool, RecordWait wait, String type) {
         Instant from = wait.since().truncatedTo(ChronoUnit.MILLIS);
         Instant until = wait.until().truncatedTo(ChronoUnit.MILLIS);
-        books.enter(new PoolArrival(
+        ledger.add(new PoolArrival(
                 new AppId(pool),
                 wait.user(),
                 groups.apply(wait.user()),
                 type,
                 from,
-                until.isAfter(from) ? until : from, // clocks are set back at times
+                until.isAfter(from) ? until : from, // The clock may have been set back.
                 wait.given()));
     }
 
@@ -115,16 +115,16 @@ public final class MachineLedger implements MachineRuns {
                 .truncatedTo(ChronoUnit.DAYS)
                 .withDayOfMonth(1)
                 .toInstant();
-        Nodes.Heard<MachineFacts> heard = all.machines(month, now.plusMillis(1), List.of());
-        if (heard.silent().contains(node))
+        Nodes.Responses<MachineUsageRecords> responses = cluster.machines(month, now.plusMillis(1), List.of());
+        if (responses.unreachable().contains(node))
             throw new IOException("could not read this node's ledger, so this month's cost is unknown: "
-                    + books.trouble().orElse("check the node's disk"));
-        List<Ran> known = heard.answers().values().stream()
-                .reduce(MachineFacts.NOTHING, MachineFacts::and)
+                    + ledger.problem().orElse("check the node's disk"));
+        List<FinishedRun> known = responses.answers().values().stream()
+                .reduce(MachineUsageRecords.NOTHING, MachineUsageRecords::merge)
                 .runs();
-        books.enter(known); // who told of them may be gone the next time
+        ledger.add(known); // Keep a local copy, because the reporting nodes may disappear.
         return known.stream()
-                .map(Ran::run)
+                .map(FinishedRun::run)
                 .filter(run -> run.token().pool().equals(pool) && !run.until().isBefore(month))
                 .toList();
     }

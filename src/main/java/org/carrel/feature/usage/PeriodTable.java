@@ -14,16 +14,16 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.carrel.domain.app.AppId;
-import org.carrel.feature.usage.api.Drawn;
+import org.carrel.domain.user.Owner;
+import org.carrel.feature.usage.api.ResourceConsumption;
+import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.model.SessionPeriods;
+import org.carrel.feature.usage.model.UsageCategory;
 import org.carrel.feature.usage.model.UsagePeriod;
 import org.carrel.feature.usage.model.UsagePeriod.Subject;
-import org.carrel.feature.usage.api.UsageQuery;
-import org.carrel.feature.usage.model.Use;
-import org.carrel.domain.user.Owner;
 
-/// Periods as rows. A period that is written again replaces itself, and never by a shorter one: so it doesn't matter
-/// how often, by whom and in which order they come.
+/// Reads and writes the table of usage periods. Writing a period replaces the stored row unless that row is longer, so
+/// writes can be repeated and can arrive in any order.
 final class PeriodTable {
     private static final String COLUMNS =
             "subject, began, ended, machine, state, owner, member_of, app, place, launcher,"
@@ -35,33 +35,33 @@ final class PeriodTable {
                     + " launcher = excluded.launcher, cpu_millis = excluded.cpu_millis,"
                     + " memory_mib_seconds = excluded.memory_mib_seconds, money = excluded.money, version = excluded.version"
                     + " where excluded.ended >= spell.ended";
-    private static final String BETWEEN_GROUPS = "\n";
-    private static final int FETCH = 1000;
+    private static final String GROUP_SEPARATOR = "\n";
+    private static final int FETCH_SIZE = 1000;
 
     private final Connection connection;
 
-    /// @param connection stays the caller's, its transactions too
+    /// @param connection a connection that the caller owns; the caller also manages transactions
     PeriodTable(Connection connection) {
         this.connection = connection;
     }
 
-    /// @param version of all of them
+    /// @param version the version number to store in each row
     void write(Collection<UsagePeriod> usagePeriods, long version) throws SQLException {
         try (PreparedStatement row = connection.prepareStatement(WRITE)) {
-            for (UsagePeriod spell : usagePeriods) {
-                row.setString(1, spell.subject().name());
-                row.setLong(2, spell.from().toEpochMilli());
-                row.setLong(3, spell.until().toEpochMilli());
-                row.setInt(4, spell.subject().machine() ? 1 : 0);
-                row.setString(5, spell.use().word());
-                row.setString(6, spell.owner().value());
-                row.setString(7, text(spell.groups()));
-                row.setString(8, spell.app().value());
-                row.setString(9, spell.place());
-                row.setString(10, spell.launcher());
-                row.setLong(11, spell.drawn().cpuMillis());
-                row.setLong(12, spell.drawn().memoryMibSeconds());
-                row.setLong(13, spell.drawn().money());
+            for (UsagePeriod period : usagePeriods) {
+                row.setString(1, period.subject().name());
+                row.setLong(2, period.from().toEpochMilli());
+                row.setLong(3, period.until().toEpochMilli());
+                row.setInt(4, period.subject().machine() ? 1 : 0);
+                row.setString(5, period.use().word());
+                row.setString(6, period.owner().value());
+                row.setString(7, encodeGroups(period.groups()));
+                row.setString(8, period.app().value());
+                row.setString(9, period.place());
+                row.setString(10, period.launcher());
+                row.setLong(11, period.drawn().cpuMillis());
+                row.setLong(12, period.drawn().memoryMibSeconds());
+                row.setLong(13, period.drawn().money());
                 row.setLong(14, version);
                 row.addBatch();
             }
@@ -69,8 +69,8 @@ final class PeriodTable {
         }
     }
 
-    /// Where the account of a session stands, as far as it is written.
-    Optional<SessionPeriods.Line> line(String subject) throws SQLException {
+    /// Returns a session's stored accounting state.
+    Optional<SessionPeriods.AccountingState> accountingState(String subject) throws SQLException {
         try (PreparedStatement sum =
                         connection.prepareStatement("select sum(cpu_millis) from spell where subject = ?");
                 PreparedStatement last = connection.prepareStatement(
@@ -80,12 +80,12 @@ final class PeriodTable {
             try (ResultSet cpu = sum.executeQuery();
                     ResultSet row = last.executeQuery()) {
                 if (!row.next() || !cpu.next()) return Optional.empty();
-                return Optional.of(SessionPeriods.Line.goingOn(spell(row), cpu.getLong(1)));
+                return Optional.of(SessionPeriods.AccountingState.resume(toPeriod(row), cpu.getLong(1)));
             }
         }
     }
 
-    /// All that touch the question's time, and maybe some that don't.
+    /// Reads all periods that overlap the query's time range, and possibly some others.
     void read(UsageQuery usageQuery, Consumer<UsagePeriod> reader) throws SQLException {
         String sql = "select " + COLUMNS + " from spell where ended >= ? and began < ? and machine = ?"
                 + (usageQuery.owner().isPresent() ? " and owner = ?" : "")
@@ -99,14 +99,14 @@ final class PeriodTable {
                 select.setString(next++, usageQuery.owner().get().value());
             if (usageQuery.app().isPresent())
                 select.setString(next, usageQuery.app().get().value());
-            select.setFetchSize(FETCH);
+            select.setFetchSize(FETCH_SIZE);
             try (ResultSet rows = select.executeQuery()) {
-                while (rows.next()) reader.accept(spell(rows));
+                while (rows.next()) reader.accept(toPeriod(rows));
             }
         }
     }
 
-    /// @param after version before the first, `until` that of the last
+    /// Returns the rows whose version is greater than `after` and at most `until`.
     List<UsagePeriod> changed(long after, long until) throws SQLException {
         try (PreparedStatement select =
                 connection.prepareStatement("select " + COLUMNS + " from spell where version > ? and version <= ?")) {
@@ -114,31 +114,32 @@ final class PeriodTable {
             select.setLong(2, until);
             List<UsagePeriod> usagePeriods = new ArrayList<>();
             try (ResultSet rows = select.executeQuery()) {
-                while (rows.next()) usagePeriods.add(spell(rows));
+                while (rows.next()) usagePeriods.add(toPeriod(rows));
             }
             return usagePeriods;
         }
     }
 
-    static String text(Set<String> groups) {
-        return groups.stream().sorted().collect(Collectors.joining(BETWEEN_GROUPS));
+    static String encodeGroups(Set<String> groups) {
+        return groups.stream().sorted().collect(Collectors.joining(GROUP_SEPARATOR));
     }
 
-    static Set<String> groups(String text) {
-        return text.isEmpty() ? Set.of() : Set.of(text.split(BETWEEN_GROUPS));
+    static Set<String> decodeGroups(String text) {
+        return text.isEmpty() ? Set.of() : Set.of(text.split(GROUP_SEPARATOR));
     }
 
-    private static UsagePeriod spell(ResultSet row) throws SQLException {
+    private static UsagePeriod toPeriod(ResultSet row) throws SQLException {
         return new UsagePeriod(
                 new Subject(row.getString("subject"), row.getInt("machine") != 0),
                 Instant.ofEpochMilli(row.getLong("began")),
                 Instant.ofEpochMilli(row.getLong("ended")),
-                Use.valueOf(row.getString("state").toUpperCase(Locale.ROOT)),
+                UsageCategory.valueOf(row.getString("state").toUpperCase(Locale.ROOT)),
                 Owner.parse(row.getString("owner")),
-                groups(row.getString("member_of")),
+                decodeGroups(row.getString("member_of")),
                 new AppId(row.getString("app")),
                 row.getString("place"),
                 row.getString("launcher"),
-                new Drawn(row.getLong("cpu_millis"), row.getLong("memory_mib_seconds"), row.getLong("money")));
+                new ResourceConsumption(
+                        row.getLong("cpu_millis"), row.getLong("memory_mib_seconds"), row.getLong("money")));
     }
 }

@@ -10,90 +10,99 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.carrel.domain.session.Session;
-import org.carrel.domain.session.SessionId;
-import org.carrel.feature.usage.model.MachineFacts;
-import org.carrel.feature.usage.model.MachinePeriods.Ran;
-import org.carrel.feature.usage.model.SessionPeriods;
-import org.carrel.feature.usage.model.SessionPeriods.Step;
-import org.carrel.feature.usage.api.Tally;
-import org.carrel.feature.usage.model.UsagePeriod;
-import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.base.http.Feed;
-import org.carrel.session.SessionUse;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageQuery;
+import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
+import org.carrel.feature.usage.model.MachineUsageRecords;
+import org.carrel.feature.usage.model.SessionPeriods;
+import org.carrel.feature.usage.model.SessionPeriods.Update;
+import org.carrel.feature.usage.model.UsagePeriod;
+import org.carrel.session.SessionUse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps account of this node's sessions, by watching the view on a thread of its own: the agent needn't know.
-/// What begins or ends is written at once, what only goes on every `WRITE_EVERY`. After a crash it goes on from
-/// what was written and what the agent's journal says; so nothing is lost, and nothing is there twice.
+/// Records the usage of this node's sessions by watching the view on its own thread, independently of the agent. The
+/// start or end of a period is written immediately, and ongoing periods are written every `WRITE_INTERVAL`. After a
+/// crash, accounting resumes from the stored periods and the agent's journal, without gaps or duplicates.
 public final class SessionLedger implements NodeLedger, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SessionLedger.class);
-    static final Duration WRITE_EVERY = Duration.ofSeconds(30);
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
-    /// between those, a session's change costs a look at that session only
-    private static final Duration ALL_AT_MOST_EVERY = Duration.ofSeconds(1);
+    static final Duration WRITE_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
+    /// The minimum time between scans of all sessions. In between, only changed sessions are examined.
+    private static final Duration MIN_FULL_SCAN_INTERVAL = Duration.ofSeconds(1);
 
-    private static final Duration FAREWELL = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-    private final LocalBooks books;
+    private final LocalLedger localLedger;
     private final SessionUse use;
-    private final SessionPeriods spells;
+    private final SessionPeriods periods;
     private final InstantSource time;
     private final Instant opened;
-    /// the account of each session that lives; and of those in the view those that are settled
-    private final Map<SessionId, SessionPeriods.Line> lines = new HashMap<>();
-    private final Set<SessionId> settled = new HashSet<>();
-    /// whose account broke, so that it is told of once
-    private final Set<SessionId> odd = new HashSet<>();
-    private Instant written = Instant.MIN;
-    private Instant lookedAtAll = Instant.MIN;
-    private View seen = View.EMPTY;
-    /// the periods of sessions that live: they go on while nobody looks
-    private volatile List<UsagePeriod> present = List.of();
+    /// The accounting state of each live session.
+    private final Map<SessionId, SessionPeriods.AccountingState> accounting = new HashMap<>();
+    private final Set<SessionId> finished = new HashSet<>();
+    /// The sessions whose accounting failed, so that each failure is logged only once.
+    private final Set<SessionId> failed = new HashSet<>();
+    private Instant lastWrite = Instant.MIN;
+    private Instant lastFullScan = Instant.MIN;
+    private View lastView = View.EMPTY;
+    /// The current periods of live sessions. Queries extend them to the current time.
+    private volatile List<UsagePeriod> currentPeriods = List.of();
     private Optional<Following> following = Optional.empty();
 
     private record Following(Feed<View> views, Thread thread) {}
 
-    SessionLedger(LocalBooks books, SessionUse use, SessionPeriods spells, Instant opened, InstantSource time) {
-        this.books = books;
+    SessionLedger(LocalLedger localLedger, SessionUse use, SessionPeriods periods, Instant opened, InstantSource time) {
+        this.localLedger = localLedger;
         this.use = use;
-        this.spells = spells;
+        this.periods = periods;
         this.time = time;
         this.opened = opened;
     }
 
-    /// @param books  stay the caller's, who closes them after this
-    /// @param opened before the agent was: whom it found ended, had ended before
+    /// @param localLedger the ledger, which the caller must close after closing this object
+    /// @param opened a time before the agent started, so that sessions that the agent found ended count as having
+    ///     ended earlier
     public static SessionLedger open(
-            LocalBooks books, Views views, SessionUse use, SessionPeriods spells, Instant opened, InstantSource time) {
-        SessionLedger ledger = new SessionLedger(books, use, spells, opened, time);
+            LocalLedger localLedger,
+            Views views,
+            SessionUse use,
+            SessionPeriods periods,
+            Instant opened,
+            InstantSource time) {
+        SessionLedger ledger = new SessionLedger(localLedger, use, periods, opened, time);
         Feed<View> feed = views.follow();
-        // not a virtual one: the database's library would hold on to its carrier
+        // Use a platform thread, because the native database library would pin a virtual thread's carrier.
         Thread thread = Thread.ofPlatform().daemon().name("session-ledger").start(() -> ledger.follow(feed));
         ledger.following = Optional.of(new Following(feed, thread));
         return ledger;
     }
 
     /// See `Node.usage`.
-    @Override public List<Tally.Line> tally(UsageQuery usageQuery) throws IOException {
+    @Override
+    public List<UsageAggregator.Line> tally(UsageQuery usageQuery) throws IOException {
         Instant now = time.instant();
-        Tally tally = new Tally(usageQuery);
-        Map<LocalBooks.Key, UsagePeriod> newest = books.unwritten();
-        for (UsagePeriod spell : present) newest.put(LocalBooks.Key.of(spell), spell.until(now));
-        books.read(usageQuery, spell -> {
-            if (!newest.containsKey(LocalBooks.Key.of(spell))) tally.add(spell);
+        UsageAggregator tally = new UsageAggregator(usageQuery);
+        Map<LocalLedger.Key, UsagePeriod> newest = localLedger.unwritten();
+        for (UsagePeriod period : currentPeriods) newest.put(LocalLedger.Key.of(period), period.until(now));
+        localLedger.read(usageQuery, period -> {
+            if (!newest.containsKey(LocalLedger.Key.of(period))) tally.add(period);
         });
         newest.values().forEach(tally::add);
         return tally.lines();
     }
 
     /// See `Node.rentedMachines`.
-    @Override public MachineFacts machines(Instant from, Instant until, List<Ran> told) throws IOException {
-        books.enter(told);
-        return books.machines(from, until);
+    @Override
+    public MachineUsageRecords machines(Instant from, Instant until, List<FinishedRun> receivedRuns)
+            throws IOException {
+        localLedger.add(receivedRuns);
+        return localLedger.machines(from, until);
     }
 
     @Override
@@ -101,7 +110,7 @@ public final class SessionLedger implements NodeLedger, AutoCloseable {
         if (following.isEmpty()) return;
         following.get().views().close();
         try {
-            following.get().thread().join(FAREWELL);
+            following.get().thread().join(CLOSE_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -111,65 +120,69 @@ public final class SessionLedger implements NodeLedger, AutoCloseable {
         try {
             View last = View.EMPTY;
             while (!views.ended()) {
-                last = views.next(LOOK_EVERY).orElse(last);
-                look(last);
+                last = views.next(POLL_INTERVAL).orElse(last);
+                update(last);
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         } finally {
-            books.put(present);
-            books.write();
+            localLedger.put(currentPeriods);
+            localLedger.flush();
         }
     }
 
-    void look(View view) {
+    void update(View view) {
         Instant now = time.instant();
-        boolean all = isDue(lookedAtAll, ALL_AT_MOST_EVERY, now);
-        if (all) lookedAtAll = now;
-        boolean news = false;
+        boolean all = isDue(lastFullScan, MIN_FULL_SCAN_INTERVAL, now);
+        if (all) lastFullScan = now;
+        boolean mustWrite = false;
         for (Session session : view.sessions().values())
             try {
-                boolean changed = !session.equals(seen.sessions().get(session.id()));
-                if ((all || changed) && !settled.contains(session.id())) news |= look(session);
+                boolean changed = !session.equals(lastView.sessions().get(session.id()));
+                if ((all || changed) && !finished.contains(session.id())) mustWrite |= update(session);
             } catch (RuntimeException broken) {
-                // the others' time still counts, for their limits too
-                if (odd.add(session.id())) log.error("could not record session usage session={}", session.id(), broken);
+                // Continue with the other sessions, whose usage still counts toward quotas.
+                if (failed.add(session.id()))
+                    log.error("could not record session usage session={}", session.id(), broken);
             }
-        seen = view;
-        settled.retainAll(view.sessions().keySet());
-        odd.retainAll(view.sessions().keySet());
-        lines.keySet().retainAll(view.sessions().keySet());
-        present = lines.values().stream().map(SessionPeriods.Line::period).toList();
-        boolean due = isDue(written, WRITE_EVERY, now);
+        lastView = view;
+        finished.retainAll(view.sessions().keySet());
+        failed.retainAll(view.sessions().keySet());
+        accounting.keySet().retainAll(view.sessions().keySet());
+        currentPeriods = accounting.values().stream()
+                .map(SessionPeriods.AccountingState::period)
+                .toList();
+        boolean due = isDue(lastWrite, WRITE_INTERVAL, now);
         if (due) {
-            books.put(present);
-            written = now;
+            localLedger.put(currentPeriods);
+            lastWrite = now;
         }
-        if (news || due) books.write();
+        if (mustWrite || due) localLedger.flush();
     }
 
-    /// Also when the clock was set back.
-    private static boolean isDue(Instant last, Duration every, Instant now) {
-        return now.isBefore(last) || !now.isBefore(last.plus(every));
+    /// Returns whether the interval has elapsed or the clock was set back.
+    private static boolean isDue(Instant last, Duration interval, Instant now) {
+        return now.isBefore(last) || !now.isBefore(last.plus(interval));
     }
 
-    /// @return whether it began something new, or ended
-    private boolean look(Session session) {
-        Optional<SessionPeriods.Line> before = Optional.ofNullable(lines.get(session.id()));
+    /// @return whether a period started or the session ended
+    private boolean update(Session session) {
+        Optional<SessionPeriods.AccountingState> before = Optional.ofNullable(accounting.get(session.id()));
         try {
-            if (before.isEmpty()) before = books.line(session.id().value());
-        } catch (IOException later) {
-            return false; // nothing is lost: what it has been at meanwhile is asked when its account can be read
+            if (before.isEmpty())
+                before = localLedger.accountingState(session.id().value());
+        } catch (IOException unreadable) {
+            return false; // The next update catches up once the ledger is readable.
         }
-        Step step = spells.look(before, session, use.observed(session.id()), opened, time.instant());
+        Update step = periods.observe(before, session, use.observed(session.id()), opened, time.instant());
         boolean live = session.state().isLive();
-        if (live) lines.put(session.id(), step.line());
+        if (live) accounting.put(session.id(), step.accounting());
         else {
-            lines.remove(session.id());
-            settled.add(session.id());
+            accounting.remove(session.id());
+            finished.add(session.id());
         }
-        boolean news = !live || step.entries().size() > 1 || before.isEmpty();
-        if (news) books.put(step.entries());
-        return news;
+        boolean mustWrite = !live || step.entries().size() > 1 || before.isEmpty();
+        if (mustWrite) localLedger.put(step.entries());
+        return mustWrite;
     }
 }

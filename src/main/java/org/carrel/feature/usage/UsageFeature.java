@@ -2,11 +2,8 @@ package org.carrel.feature.usage;
 
 import java.io.IOException;
 import java.time.ZoneId;
-import java.util.Optional;
-import org.carrel.base.Troubles;
+import org.carrel.base.AlertSource;
 import org.carrel.cluster.rpc.NodeProtocol;
-import org.carrel.cluster.trust.NodeIdentity;
-import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.quota.Prices;
 import org.carrel.feature.usage.api.LedgerSnapshots;
 import org.carrel.feature.usage.api.MachineRuns;
@@ -20,31 +17,44 @@ import org.carrel.session.UsedTime;
 
 /// Records who used which app and for how long, and reports that usage.
 public final class UsageFeature implements Feature {
-@Override public void addCalls(NodeProtocol protocol) { UsageCalls.addTo(protocol); }
+    @Override
+    public void addCalls(NodeProtocol protocol) {
+        UsageCalls.addTo(protocol);
+    }
 
-@Override public Startup open(NodeContext node) throws IOException {
-if (node.identity.isPresent()) UsageLedger.moveCopyAside(node.settings, node.identity.get());
-Extensions extensions = node.extensions;
-extensions.provide(Prices.class, node.settings.ledger().prices());
-return new Startup() {
-@Override public void attach(SessionServices sessions) throws IOException {
-UsageLedger ledger = node.closer.add(new UsageLedger(node.settings, sessions.agent, node.users.directory, sessions.metrics, sessions.openedAt, node.time));
-extensions.provide(UsageLedger.class, ledger);
-extensions.provide(NodeLedger.class, ledger.own());
-extensions.provide(LedgerSnapshots.class, ledger::copy);
-extensions.provide(Troubles.class, ledger.troubles());
-}
+    @Override
+    public Startup open(NodeContext node) throws IOException {
+        if (node.identity.isPresent()) UsageLedger.moveCopyAside(node.settings, node.identity.get());
+        Extensions extensions = node.extensions;
+        extensions.provide(Prices.class, node.settings.ledger().prices());
+        return new Startup() {
+            @Override
+            public void attach(SessionServices sessions) throws IOException {
+                UsageLedger ledger = node.closer.add(new UsageLedger(
+                        node.settings,
+                        sessions.agent,
+                        node.users.directory,
+                        sessions.metrics,
+                        sessions.openedAt,
+                        node.time));
+                extensions.provide(UsageLedger.class, ledger);
+                extensions.provide(NodeLedger.class, ledger.sessionLedger());
+                extensions.provide(LedgerSnapshots.class, ledger::copy);
+                extensions.provide(AlertSource.class, ledger.alerts());
+            }
 
-@Override public void start(RunningNode running) {
-UsageLedger ledger = extensions.require(UsageLedger.class);
-AllLedgers all = new AllLedgers(running.cluster().views, running.cluster().nodes);
-UsageReports reports = ledger.reports(all);
-extensions.provide(UsageReports.class, reports);
-extensions.provide(UsedTime.class, ledger.usedTime(all));
-extensions.provide(MachineRuns.class, ledger.machineRuns(all));
-running.web().addRoutes(new UsageResources(new UsageDesk(reports, node.time, ZoneId.systemDefault())).routes());
-}
-};
-}
-
+            @Override
+            public void start(RunningNode running) {
+                UsageLedger ledger = extensions.require(UsageLedger.class);
+                ClusterLedger all = new ClusterLedger(running.cluster().views, running.cluster().nodes);
+                UsageReports reports = ledger.reports(all);
+                extensions.provide(UsageReports.class, reports);
+                extensions.provide(UsedTime.class, ledger.usedTime(all));
+                extensions.provide(MachineRuns.class, ledger.machineRuns(all));
+                running.web()
+                        .addRoutes(new UsageResources(new UsageService(reports, node.time, ZoneId.systemDefault()))
+                                .routes());
+            }
+        };
+    }
 }

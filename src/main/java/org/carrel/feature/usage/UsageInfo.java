@@ -5,23 +5,25 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 
-/// Who used what.
-/// @param zone in which its days begin, as browsers know it: `Europe/Berlin`, `UTC`, `+02:00`
-/// @param by `user`, `group`, `app`, `place` or `all`: what each line is of
-/// @param items by time, then by name
-/// @param silent machines that didn't tell: their part is missing
+/// A report from the usage ledger.
+/// @param zone the time zone that defines the report's days, in a form that browsers accept, such as `Europe/Berlin`,
+///     `UTC` or `+02:00`
+/// @param by how the lines are grouped: `user`, `group`, `app`, `place` or `all`
+/// @param items the lines, sorted by time and then by name
+/// @param silent the nodes that did not respond, whose usage is missing
 public record UsageInfo(Instant from, Instant until, String zone, String by, List<Line> items, List<String> silent) {
-    /// @param name empty for what belongs to no person: warm sessions, services
-    /// @param from of the part of the time that this line is of
-    /// @param waitingSeconds in line for the start
-    /// @param bootingSeconds until the first answer
-    /// @param warmSeconds ready and nobody's
-    /// @param idleSeconds somebody's, who was not at it
-    /// @param cpuSeconds of one core
-    /// @param memoryGibHours one GiB in use for an hour is 1
-    /// @param money as the settings have its price, or the engine of rented machines
-    /// @param starts that somebody waited for
-    /// @param waitedSeconds by people, in line and while it started
+    /// @param name the name by which the line is grouped; empty for usage without a user, such as warm sessions and
+    ///     services
+    /// @param from the start of the period that this line covers
+    /// @param waitingSeconds the time spent in the start queue
+    /// @param bootingSeconds the time from launch until the first response
+    /// @param warmSeconds the time spent ready but unclaimed
+    /// @param idleSeconds the time spent assigned to an inactive user
+    /// @param cpuSeconds the CPU time in core-seconds
+    /// @param memoryGibHours the memory usage in GiB-hours
+    /// @param money the cost, based on the prices from the settings or from the cloud provider
+    /// @param starts the number of starts for which a user waited
+    /// @param waitedSeconds the time that users waited, in the queue and during startup
     public record Line(
             String name,
             Instant from,
@@ -37,7 +39,7 @@ public record UsageInfo(Instant from, Instant until, String zone, String by, Lis
             int starts,
             double waitedSeconds) {}
 
-    /// Browsers have no `Z`, and no `GMT+02:00`.
+    /// Returns a time zone ID that browsers accept. Browsers do not accept `Z` or `GMT+02:00`.
     public static String zone(ZoneId zone) {
         if (!(zone.normalized() instanceof ZoneOffset offset)) return zone.getId();
         return offset.equals(ZoneOffset.UTC) ? "UTC" : offset.getId();

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.auth.UserDirectory;
-import org.carrel.base.Troubles;
-import org.carrel.base.Troubles.Trouble;
+import org.carrel.base.AlertSource;
+import org.carrel.base.AlertSource.Alert;
 import org.carrel.base.file.TextFile;
 import org.carrel.cluster.trust.NodeIdentity;
 import org.carrel.config.Settings;
@@ -26,43 +26,44 @@ import org.carrel.session.agent.Agent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Who used what: this node's ledger, and those of the others when there are some, or one database for all.
+/// Sets up usage accounting. Usage is recorded in this node's ledger, and reports come from either the ledgers of all
+/// nodes or a central database.
 public final class UsageLedger implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(UsageLedger.class);
 
-private final NodeName node;
+    private final NodeName node;
     private final UserDirectory userDirectory;
     private final InstantSource time;
-    private final LocalBooks books;
-    private final SessionLedger own;
+    private final LocalLedger localLedger;
+    private final SessionLedger sessionLedger;
     private final Optional<CentralLedger> central;
 
-    /// @param began before the agent was opened
-    /// @throws IOException when the password of its database can't be read
+    /// @param startedAt a time before the agent was opened
+    /// @throws IOException if the database password cannot be read
     public UsageLedger(
             Settings settings,
             Agent agent,
             UserDirectory userDirectory,
             Metrics metrics,
-            Instant began,
+            Instant startedAt,
             InstantSource time)
             throws IOException {
         this.node = settings.node().name();
         this.userDirectory = userDirectory;
         this.time = time;
         LedgerSettings wanted = settings.ledger();
-        Optional<Books> server = wanted.database().isPresent()
+        Optional<LedgerStore> server = wanted.database().isPresent()
                 ? Optional.of(server(wanted.database().get()))
                 : Optional.empty();
-        Books file = Books.file(Launchers.ledgerDirectory(settings));
-        books = new LocalBooks(file, wanted.keep(), server.isPresent(), time);
+        LedgerStore file = LedgerStore.file(Launchers.ledgerDirectory(settings));
+        localLedger = new LocalLedger(file, wanted.keep(), server.isPresent(), time);
         central = server.map(it -> CentralLedger.open(file, it, wanted.keep(), time));
-        own = SessionLedger.open(
-                books,
+        sessionLedger = SessionLedger.open(
+                localLedger,
                 agent,
-                agent::observed,
+                agent::observation,
                 new SessionPeriods(wanted.prices(), userDirectory::groupsOf),
-                began,
+                startedAt,
                 time);
         metrics.gauge(
                 "carrel.ledger.waiting", "Number of usage ledger rows waiting to be written", Map.of(), this::waiting);
@@ -70,21 +71,21 @@ private final NodeName node;
                 "carrel.ledger.lost",
                 "Number of usage ledger rows that were dropped because the memory buffer was full",
                 Map.of(),
-                books::lost);
+                localLedger::lost);
         metrics.gauge(
                 "carrel.ledger.faults",
                 "1 if writing to the usage ledger or its database is failing, otherwise 0",
                 Map.of(),
-                () -> troubles().present().isEmpty() ? 0 : 1);
+                () -> alerts().activeAlerts().isEmpty() ? 0 : 1);
     }
 
     /// Moves aside a ledger that was copied from another node along with the disk.
-public static void moveCopyAside(Settings settings, NodeIdentity identity) throws IOException {
-if (identity.copiedFrom().isEmpty()) return;
-NodeId other = identity.copiedFrom().get();
-Path ledger = Launchers.ledgerDirectory(settings);
+    public static void moveCopyAside(Settings settings, NodeIdentity identity) throws IOException {
+        if (identity.copiedFrom().isEmpty()) return;
+        NodeId other = identity.copiedFrom().get();
+        Path ledger = Launchers.ledgerDirectory(settings);
         Path aside = ledger.resolve("ledger.of-" + other);
-        if (Books.layAside(ledger, aside))
+        if (LedgerStore.moveTo(ledger, aside))
             log.warn(
                     "this disk appears to be a copy of another node's disk. Carrel moved the copied usage"
                             + " ledger to a separate directory to avoid counting the same usage twice. If the disk"
@@ -92,10 +93,10 @@ Path ledger = Launchers.ledgerDirectory(settings);
                             + " their original directory. current_directory={} original_directory={}",
                     aside,
                     ledger);
-        }
+    }
 
-private static Books server(LedgerSettings.Database database) throws IOException {
-        return Books.server(
+    private static LedgerStore server(LedgerSettings.Database database) throws IOException {
+        return LedgerStore.server(
                 database.url(),
                 database.user().orElse(""),
                 database.passwordFile().isPresent()
@@ -103,11 +104,11 @@ private static Books server(LedgerSettings.Database database) throws IOException
                         : "");
     }
 
-    private static final int PASSWORD_MOST = 4096;
+    private static final int MAX_PASSWORD_BYTES = 4096;
 
     private static String password(Path file) throws IOException {
         try {
-            return TextFile.read(file, PASSWORD_MOST).strip();
+            return TextFile.read(file, MAX_PASSWORD_BYTES).strip();
         } catch (IOException unreadable) {
             throw new IOException(
                     "could not read the password for the ledger database (" + unreadable
@@ -117,37 +118,38 @@ private static Books server(LedgerSettings.Database database) throws IOException
     }
 
     private long waiting() {
-        return books.waiting() + central.map(CentralLedger::behind).orElse(0L);
+        return localLedger.unwrittenCount()
+                + central.map(CentralLedger::backlog).orElse(0L);
     }
 
-    /// What this machine has written by now, as a file of its own.
+    /// Writes a snapshot of this node's ledger to a new file.
     public void copy(Path to) throws IOException {
-        books.copy(to);
+        localLedger.copy(to);
     }
 
-    /// What this machine says of itself.
-    public SessionLedger own() {
-        return own;
+    /// Returns the ledger of this node's sessions.
+    public SessionLedger sessionLedger() {
+        return sessionLedger;
     }
 
-    /// @param all the ledgers of all machines
-    public UsageReports reports(AllLedgers all) {
+    /// @param all the ledgers of all nodes
+    public UsageReports reports(ClusterLedger all) {
         return central.<UsageReports>map(it -> it).orElse(all);
     }
 
-    /// For quotas.
-    public UsedTime usedTime(AllLedgers all) {
-        return new UsedThisWeek(all, central, time, ZoneId.systemDefault());
+    /// Returns the source of weekly usage for quota checks.
+    public UsedTime usedTime(ClusterLedger all) {
+        return new WeeklyUsage(all, central, time, ZoneId.systemDefault());
     }
 
-    /// For who manages a pool.
-    public MachineRuns machineRuns(AllLedgers all) {
-        return new MachineLedger(node, books, all, userDirectory::groupsOf);
+    /// Returns the ledger in which pool managers record the runs of instances.
+    public MachineRuns machineRuns(ClusterLedger all) {
+        return new MachineLedger(node, localLedger, all, userDirectory::groupsOf);
     }
 
-    public Troubles troubles() {
-        return () -> Stream.concat(books.trouble().stream(), central.flatMap(CentralLedger::trouble).stream())
-                .map(what -> new Trouble(
+    public AlertSource alerts() {
+        return () -> Stream.concat(localLedger.problem().stream(), central.flatMap(CentralLedger::problem).stream())
+                .map(what -> new Alert(
                         "ledger",
                         what,
                         "fix the reported error. Sessions keep running in the meantime, and their"
@@ -157,8 +159,8 @@ private static Books server(LedgerSettings.Database database) throws IOException
 
     @Override
     public void close() {
-        own.close();
+        sessionLedger.close();
         central.ifPresent(CentralLedger::close);
-        books.close();
+        localLedger.close();
     }
 }

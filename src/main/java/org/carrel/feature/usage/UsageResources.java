@@ -13,30 +13,31 @@ import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
-import org.carrel.feature.usage.api.Sums;
-import org.carrel.feature.usage.api.Tally;
+import org.carrel.feature.usage.api.UsageAggregator;
 import org.carrel.feature.usage.api.UsageQuery;
-import org.carrel.feature.usage.api.UsageQuery.By;
+import org.carrel.feature.usage.api.UsageQuery.GroupBy;
 import org.carrel.feature.usage.api.UsageReports.Report;
-import org.carrel.feature.usage.model.Step;
-import org.carrel.feature.usage.model.Use;
-import org.carrel.web.api.ApiWords;
+import org.carrel.feature.usage.api.UsageSums;
+import org.carrel.feature.usage.model.ReportInterval;
+import org.carrel.feature.usage.model.UsageCategory;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 import org.carrel.web.rest.Route.Parameter.Type;
 import org.carrel.web.rest.Route.Shape;
 
-/// The ledger: administrators see everybody's part of it, all others their own.
+/// Provides the REST endpoint for usage reports. Administrators see the usage of all users, and other users see only
+/// their own.
 public final class UsageResources {
-    private final UsageDesk desk;
+    private final UsageService usageService;
 
-    public UsageResources(UsageDesk desk) {
-        this.desk = desk;
+    public UsageResources(UsageService usageService) {
+        this.usageService = usageService;
     }
 
     public List<Route> routes() {
-        return List.of(Route.get(ApiWords.USAGE, "usage", "Get a usage report with hours, CPU, memory and cost")
-                .to(AccessRule.USE)
+        return List.of(Route.get(ApiProtocol.USAGE, "usage", "Get a usage report with hours, CPU, memory and cost")
+                .requires(AccessRule.USE)
                 .parameter(
                         "by",
                         Type.TEXT,
@@ -59,80 +60,83 @@ public final class UsageResources {
                 .parameter("app", Type.TEXT, "report only the usage of this app or pool")
                 .parameter(
                         "machines",
-                        Type.YES_OR_NO,
+                        Type.BOOLEAN,
                         "report the usage of cloud machines instead of sessions (administrators only)")
                 .answers(200, new Shape.Record(UsageInfo.class), "the usage totals")
                 .fails(503, "the database of the usage ledger is not responding")
-                .by(this::report));
+                .handledBy(this::report));
     }
 
     private Answer report(ApiCall apiCall) throws InterruptedException {
-        By by = word(apiCall, "by", By.values(), By::word, By.USER);
-        Step step = word(apiCall, "step", Step.values(), Step::word, Step.NONE);
-        LocalDate today = LocalDate.ofInstant(desk.time().instant(), desk.zone());
+        GroupBy by = enumParameter(apiCall, "by", GroupBy.values(), GroupBy::word, GroupBy.USER);
+        ReportInterval step =
+                enumParameter(apiCall, "step", ReportInterval.values(), ReportInterval::word, ReportInterval.NONE);
+        LocalDate today = LocalDate.ofInstant(usageService.time().instant(), usageService.zone());
         LocalDate last = apiCall.day("to").orElse(today);
         LocalDate first = apiCall.day("from").orElse(last.withDayOfMonth(1));
         if (last.isBefore(first)) throw apiCall.refuse(400, "to: must not be earlier than the `from` date, " + first);
-        List<Instant> edges = step.edges(first, last, desk.zone());
-        if (edges.size() > UsageQuery.EDGES_MOST)
+        List<Instant> edges = step.edges(first, last, usageService.zone());
+        if (edges.size() > UsageQuery.MAX_EDGES)
             throw apiCall.refuse(
                     400,
                     "step: the report would have more than 1000 periods;"
                             + " use a larger step or a shorter date range");
         boolean machines = apiCall.flag("machines");
-        if (machines && !apiCall.asker().isAdmin())
+        if (machines && !apiCall.caller().isAdmin())
             throw apiCall.refuse(403, "machines: only administrators can view the usage of cloud machines");
         UsageQuery usageQuery = new UsageQuery(by, edges, machines, user(apiCall), apiCall.value("app", AppId::new));
         try {
-            return ApiCall.json(200, info(usageQuery, desk.reports().report(usageQuery)));
-        } catch (IOException away) {
+            return ApiCall.json(200, info(usageQuery, usageService.reports().report(usageQuery)));
+        } catch (IOException unavailable) {
             throw apiCall.refuse(
-                    503, away.getMessage() + "; no usage data is lost; try again when the database is available");
+                    503,
+                    unavailable.getMessage() + "; no usage data is lost; try again when the database is available");
         }
     }
 
     private static Optional<Owner> user(ApiCall apiCall) {
-        Optional<Owner> wanted = apiCall.value("user", Owner::parse);
-        Owner asker = apiCall.asker().user();
-        if (apiCall.asker().isAdmin()) return wanted;
-        if (wanted.filter(user -> !user.equals(asker)).isPresent())
+        Optional<Owner> requested = apiCall.value("user", Owner::parse);
+        Owner caller = apiCall.caller().user();
+        if (apiCall.caller().isAdmin()) return requested;
+        if (requested.filter(user -> !user.equals(caller)).isPresent())
             throw apiCall.refuse(403, "user: only administrators can view the usage of other users");
-        return Optional.of(asker);
+        return Optional.of(caller);
     }
 
-    private static <T> T word(ApiCall apiCall, String name, T[] known, Function<T, String> word, T otherwise) {
+    private static <T> T enumParameter(
+            ApiCall apiCall, String name, T[] known, Function<T, String> nameOf, T defaultValue) {
         Optional<String> given = apiCall.parameter(name);
-        if (given.isEmpty()) return otherwise;
+        if (given.isEmpty()) return defaultValue;
         return Arrays.stream(known)
-                .filter(one -> word.apply(one).equals(given.get()))
+                .filter(one -> nameOf.apply(one).equals(given.get()))
                 .findFirst()
                 .orElseThrow(() -> apiCall.refuse(
                         400,
                         name + ": must be one of "
-                                + Arrays.stream(known).map(word).collect(Collectors.joining(", "))));
+                                + Arrays.stream(known).map(nameOf).collect(Collectors.joining(", "))));
     }
 
     private UsageInfo info(UsageQuery usageQuery, Report report) {
         return new UsageInfo(
                 usageQuery.from(),
                 usageQuery.until(),
-                UsageInfo.zone(desk.zone()),
+                UsageInfo.zone(usageService.zone()),
                 usageQuery.by().word(),
                 report.lines().stream().map(line -> line(usageQuery, line)).toList(),
-                report.silent().stream().map(NodeName::value).sorted().toList());
+                report.unreachable().stream().map(NodeName::value).sorted().toList());
     }
 
-    private static UsageInfo.Line line(UsageQuery usageQuery, Tally.Line line) {
-        Sums sums = line.sums();
+    private static UsageInfo.Line line(UsageQuery usageQuery, UsageAggregator.Line line) {
+        UsageSums sums = line.sums();
         return new UsageInfo.Line(
                 line.name(),
                 usageQuery.edges().get(line.slot()),
                 usageQuery.edges().get(line.slot() + 1),
-                seconds(sums, Use.WAITING),
-                seconds(sums, Use.BOOTING),
-                seconds(sums, Use.WARM),
-                seconds(sums, Use.USED),
-                seconds(sums, Use.IDLE),
+                seconds(sums, UsageCategory.WAITING),
+                seconds(sums, UsageCategory.BOOTING),
+                seconds(sums, UsageCategory.WARM),
+                seconds(sums, UsageCategory.USED),
+                seconds(sums, UsageCategory.IDLE),
                 sums.drawn().cpuMillis() / 1000.0,
                 sums.drawn().memoryMibSeconds() / (1024 * 3600.0),
                 sums.drawn().money() / 1e6,
@@ -140,7 +144,7 @@ public final class UsageResources {
                 sums.waitedMillis() / 1000.0);
     }
 
-    private static double seconds(Sums sums, Use use) {
+    private static double seconds(UsageSums sums, UsageCategory use) {
         return sums.time(use).toMillis() / 1000.0;
     }
 }

@@ -3,22 +3,22 @@ package org.carrel.feature.users;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
-import org.carrel.config.Settings;
-import org.carrel.domain.user.MailAddress;
 import org.carrel.base.mail.Mail;
 import org.carrel.base.mail.Mailer;
+import org.carrel.config.Settings;
+import org.carrel.domain.user.MailAddress;
 
-/// What somebody reads who was added: where to go, and by which name.
+/// Composes the invitation email, which gives a new user the user name and a link for setting a password.
 public final class InvitationMail {
     private InvitationMail() {}
 
-    public static Optional<InvitationPost> post(Settings settings) throws IOException {
+    public static Optional<InvitationSender> createSender(Settings settings) throws IOException {
         if (settings.mail().isEmpty()) return Optional.empty();
-        Mailer mailer = Mailer.through(settings.mail().get());
-        return Optional.of((address, user, link) -> mailer.send(mail(new MailAddress(address), user, link)));
+        Mailer mailer = Mailer.create(settings.mail().get());
+        return Optional.of((address, user, link) -> mailer.send(compose(new MailAddress(address), user, link)));
     }
 
-    private static Mail mail(MailAddress to, String user, String link) {
+    private static Mail compose(MailAddress to, String user, String link) {
         String portal = URI.create(link).getAuthority();
         return new Mail(to, "Your account on " + portal, """
                 Hello,

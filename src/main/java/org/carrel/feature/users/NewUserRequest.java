@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// `POST /api/v1/users`.
-/// @param user     when left out it is as an empty one, which nobody can have
-/// @param password when left out, the user chooses one by a link
+/// The body of `POST /api/v1/users`.
+/// @param user the user name; a missing name is treated as empty, which is invalid
+/// @param password the password; if omitted, the user sets a password through a link
 public record NewUserRequest(
         String user,
         @Nullable List<String> groups,

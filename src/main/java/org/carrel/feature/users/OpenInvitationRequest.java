@@ -3,10 +3,10 @@ package org.carrel.feature.users;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// `POST /api/v1/open-invitations`: a link for many.
-/// @param group     that they come into; when left out it is as an empty one, which there can't be
-/// @param places    how many members it may have then
-/// @param expiresIn seconds, up to 60 days; 7 days when left out
+/// The body of `POST /api/v1/open-invitations`, which creates a sign-up link for several people.
+/// @param group the group that the new users join; a missing name is treated as empty, which is invalid
+/// @param places the maximum number of members that the group may reach
+/// @param expiresIn the link's lifetime in seconds, up to 60 days; defaults to 7 days
 public record OpenInvitationRequest(
         String group, int places, @Nullable Long expiresIn) {
     public OpenInvitationRequest {

@@ -10,9 +10,10 @@ import org.carrel.feature.users.roster.RosterInfo;
 import org.carrel.feature.users.roster.RosterInfo.RosterColumnInfo;
 import org.carrel.feature.users.roster.RosterLine;
 
-/// What `carrel user import` prints before it asks for confirmation.
+/// The preview that `carrel user import` prints before it asks for confirmation.
 record RosterPreview(RosterInfo plan) {
-    /// Rows that are skipped or have a note are always shown.
+    /// The number of rows after which the table is truncated. Rows that are skipped or have a note are always
+    /// shown.
     private static final int MAX_ORDINARY_ROWS = 40;
 
     long changes() {
@@ -42,7 +43,7 @@ record RosterPreview(RosterInfo plan) {
 
     private List<String> columns() {
         List<RosterColumnInfo> columns = plan.columns();
-        if (columns == null) return List.of(); // an earlier version of the server
+        if (columns == null) return List.of(); // Older servers do not report the columns.
         if (columns.isEmpty())
             return List.of("The file has no header row, so it was read as a list of users or email addresses.");
         StringJoiner used = new StringJoiner(", ").setEmptyValue("none");
@@ -52,7 +53,9 @@ record RosterPreview(RosterInfo plan) {
             if (column.readAs().isEmpty()) ignored.add(title);
             else
                 used.add(title + " as "
-                        + column.readAs().stream().map(RosterPreview::meaning).collect(Collectors.joining(" and ")));
+                        + column.readAs().stream()
+                                .map(RosterPreview::fieldLabel)
+                                .collect(Collectors.joining(" and ")));
         }
         String header = Objects.equals(plan.headerLine(), 1)
                 ? ""
@@ -60,12 +63,12 @@ record RosterPreview(RosterInfo plan) {
         return List.of(Formatting.clean("Columns read: " + used + ". Ignored or empty: " + ignored + "." + header));
     }
 
-    private static String meaning(String word) {
-        return switch (word) {
+    private static String fieldLabel(String field) {
+        return switch (field) {
             case "user" -> "user name";
             case "number" -> "student number";
             case "email" -> "email address";
-            default -> word.replace('-', ' ');
+            default -> field.replace('-', ' ');
         };
     }
 
@@ -93,7 +96,7 @@ record RosterPreview(RosterInfo plan) {
                 line.why() == null ? String.join(",", line.groups()) : line.why());
     }
 
-    private long count(String what) {
-        return plan.items().stream().filter(it -> it.what().equals(what)).count();
+    private long count(String action) {
+        return plan.items().stream().filter(it -> it.what().equals(action)).count();
     }
 }

@@ -21,71 +21,74 @@ import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.RegisteredUser;
-import org.carrel.feature.users.InvitationLetters.Delivery;
-import org.carrel.feature.users.InvitationLetters.Letter;
+import org.carrel.feature.users.InvitationBatchMailer.Delivery;
+import org.carrel.feature.users.InvitationBatchMailer.Email;
 import org.carrel.feature.users.UserInvitations.Invitation;
 import org.carrel.feature.users.roster.Roster;
 import org.carrel.feature.users.roster.Roster.UnreadableException;
 import org.carrel.feature.users.roster.RosterColumn;
 import org.carrel.feature.users.roster.RosterImport;
+import org.carrel.feature.users.roster.RosterImport.Action;
 import org.carrel.feature.users.roster.RosterImport.Step;
-import org.carrel.feature.users.roster.RosterImport.What;
 import org.carrel.feature.users.roster.RosterInfo;
 import org.carrel.feature.users.roster.RosterInfo.RosterColumnInfo;
 import org.carrel.feature.users.roster.RosterLine;
-import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 import org.carrel.web.rest.Route.Parameter;
 import org.carrel.web.rest.Route.Shape;
 import org.jspecify.annotations.Nullable;
 
-/// A class list: first what it would change, then changing it.
+/// Provides the REST endpoint that previews or applies the import of a class list.
 public final class RosterResources {
-    private final Users users;
-    private final InvitationAddress address;
+    private final UserAdministration users;
+    private final InvitationLinkBuilder linkBuilder;
     private final Audit audit;
     private final AppCatalog catalog;
     private final InstantSource clock;
 
-    public RosterResources(Users users, InvitationAddress address, Audit audit, AppCatalog catalog, InstantSource clock) {
+    public RosterResources(
+            UserAdministration users,
+            InvitationLinkBuilder linkBuilder,
+            Audit audit,
+            AppCatalog catalog,
+            InstantSource clock) {
         this.users = users;
-        this.address = address;
+        this.linkBuilder = linkBuilder;
         this.audit = audit;
         this.catalog = catalog;
         this.clock = clock;
     }
 
     public List<Route> routes() {
-        return List.of(
-                Route.post(ApiWords.ROSTER, "importUsers", "Import users from a class list (CSV) or a users file")
-                        .to(AccessRule.ADMIN_PASSWORD)
-                        .takesFile("text/csv")
-                        .parameter(
-                                "apply",
-                                Parameter.Type.YES_OR_NO,
-                                "set to true to import the users. By default, the request only previews the import")
-                        .parameter(
-                                "groups",
-                                Parameter.Type.TEXT,
-                                "add all imported users to the groups in this comma-separated list")
-                        .parameter(
-                                "mail",
-                                Parameter.Type.YES_OR_NO,
-                                "email the invitation links to the addresses in the class list")
-                        .answers(
-                                200,
-                                new Shape.Record(RosterInfo.class),
-                                "the response contains the import result for each line of the file")
-                        .fails(409, "no mail server is configured")
-                        .fails(413, "the uploaded file is too large")
-                        .by(this::take));
+        return List.of(Route.post(
+                        ApiProtocol.ROSTER, "importUsers", "Import users from a class list (CSV) or a users file")
+                .requires(AccessRule.ADMIN_PASSWORD)
+                .fileBody("text/csv")
+                .parameter(
+                        "apply",
+                        Parameter.Type.BOOLEAN,
+                        "set to true to import the users. By default, the request only previews the import")
+                .parameter(
+                        "groups",
+                        Parameter.Type.TEXT,
+                        "add all imported users to the groups in this comma-separated list")
+                .parameter(
+                        "mail", Parameter.Type.BOOLEAN, "email the invitation links to the addresses in the class list")
+                .answers(
+                        200,
+                        new Shape.Record(RosterInfo.class),
+                        "the response contains the import result for each line of the file")
+                .fails(409, "no mail server is configured")
+                .fails(413, "the uploaded file is too large")
+                .handledBy(this::importUsers));
     }
 
-    private Answer take(ApiCall apiCall) throws IOException, InterruptedException {
+    private Answer importUsers(ApiCall apiCall) throws IOException, InterruptedException {
         boolean apply = apiCall.flag("apply");
         boolean mail = apiCall.flag("mail");
-        if (mail && users.post().isEmpty())
+        if (mail && users.invitationSender().isEmpty())
             throw apiCall.refuse(
                     409,
                     "no mail server is configured; set mail.server in the settings"
@@ -95,15 +98,15 @@ public final class RosterResources {
                 List.of(apiCall.parameter("groups").map(it -> it.split(",")).orElse(new String[0])));
         Roster roster;
         try {
-            roster = Roster.read(apiCall.file(Roster.BYTES_MOST));
-        } catch (UnreadableException unfit) {
-            throw apiCall.refuse(400, String.valueOf(unfit.getMessage()));
+            roster = Roster.read(apiCall.file(Roster.MAX_BYTES));
+        } catch (UnreadableException invalid) {
+            throw apiCall.refuse(400, String.valueOf(invalid.getMessage()));
         }
-        RosterImport rosterImport = new RosterImport(users.desk(), users.file(), groups, knownGroups());
+        RosterImport rosterImport = new RosterImport(users.service(), users.file(), groups, knownGroups());
         List<Step> steps = new ArrayList<>();
         for (Roster.Person person : roster.people()) {
-            Step step = apply ? rosterImport.carryOut(person) : rosterImport.plan(person);
-            if (apply) note(apiCall, step);
+            Step step = apply ? rosterImport.apply(person) : rosterImport.plan(person);
+            if (apply) recordAudit(apiCall, step);
             steps.add(step);
         }
         Map<Step, Link> links = apply ? links(steps, apiCall) : Map.of();
@@ -126,27 +129,29 @@ public final class RosterResources {
         Map<Step, Link> links = new LinkedHashMap<>();
         for (Step step : steps)
             invitee(step).ifPresent(user -> {
-                Invitation invitation = users.invitations().of(user, UserInvitations.USUAL_LIFE);
-                links.put(step, new Link(user, address.of(invitation, apiCall), invitation.expires()));
+                Invitation invitation = users.invitations().createForUser(user, UserInvitations.DEFAULT_LIFETIME);
+                links.put(step, new Link(user, linkBuilder.build(invitation, apiCall), invitation.expires()));
             });
         return links;
     }
 
     /// A row that happens to have the name of an invited administrator must not get that account's link.
     private Optional<RegisteredUser> invitee(Step step) {
-        return users.desk()
+        return users.service()
                 .user(step.user())
-                .filter(user -> step.what() != What.SKIPPED && user.isInvited())
-                .filter(user -> step.what() == What.NEW || !user.groups().contains(Account.ADMIN_GROUP));
+                .filter(user -> step.what() != Action.SKIPPED && user.isInvited())
+                .filter(user -> step.what() == Action.NEW || !user.groups().contains(Account.ADMIN_GROUP));
     }
 
     private Delivery mail(Map<Step, Link> links) throws InterruptedException {
-        List<Letter> letters = new ArrayList<>();
+        List<Email> emails = new ArrayList<>();
         links.forEach((step, link) -> {
             if (!step.profile().email().isEmpty())
-                letters.add(new Letter(link.user(), step.profile().email(), link.url()));
+                emails.add(new Email(link.user(), step.profile().email(), link.url()));
         });
-        return new InvitationLetters(users.post().orElseThrow(), users.desk().profiles(), clock).send(letters);
+        return new InvitationBatchMailer(
+                        users.invitationSender().orElseThrow(), users.service().profiles(), clock)
+                .send(emails);
     }
 
     private RosterInfo info(Roster roster, List<Step> steps, Map<Step, Link> links, Delivery delivery) {
@@ -155,11 +160,11 @@ public final class RosterResources {
         for (Roster.Skipped it : roster.skipped()) lines.add(RosterLine.skipped(it.line(), it.why()));
         lines.sort(Comparator.comparingInt(RosterLine::line));
         long invited = steps.stream()
-                .filter(step -> step.what() != What.NEW && invitee(step).isPresent())
+                .filter(step -> step.what() != Action.NEW && invitee(step).isPresent())
                 .count();
         return new RosterInfo(
                 lines,
-                orNull(roster.guessed()),
+                orNull(roster.guessedEncoding()),
                 roster.headerLine() == 0 ? null : roster.headerLine(),
                 roster.columns().stream().map(RosterResources::column).toList(),
                 (int) invited,
@@ -168,11 +173,12 @@ public final class RosterResources {
 
     private static RosterColumnInfo column(Roster.Column column) {
         return new RosterColumnInfo(
-                column.title(), column.readAs().stream().map(RosterColumn::word).toList());
+                column.title(),
+                column.readAs().stream().map(RosterColumn::apiName).toList());
     }
 
     private static RosterLine line(Step step, Optional<Link> link, Delivery delivery) {
-        boolean skipped = step.what() == What.SKIPPED;
+        boolean skipped = step.what() == Action.SKIPPED;
         String notes = orNull(String.join("; ", step.notes()));
         return new RosterLine(
                 step.person().line(),
@@ -192,16 +198,20 @@ public final class RosterResources {
         return text.isEmpty() ? null : text;
     }
 
-    private void note(ApiCall apiCall, Step step) {
+    private void recordAudit(ApiCall apiCall, Step step) {
         if (step.changesUser())
-            note(apiCall, step, step.what() == What.NEW ? Audit.What.USER_ADDED : Audit.What.USER_CHANGED);
-        if (step.what() != What.NEW && invitee(step).isPresent()) note(apiCall, step, Audit.What.USER_INVITED);
+            recordAudit(
+                    apiCall,
+                    step,
+                    step.what() == Action.NEW ? Audit.EventType.USER_ADDED : Audit.EventType.USER_CHANGED);
+        if (step.what() != Action.NEW && invitee(step).isPresent())
+            recordAudit(apiCall, step, Audit.EventType.USER_INVITED);
     }
 
-    private void note(ApiCall apiCall, Step step, Audit.What what) {
-        audit.note(Entry.of(what, apiCall.asker().user(), Entry.OK)
+    private void recordAudit(ApiCall apiCall, Step step, Audit.EventType what) {
+        audit.note(Entry.of(what, apiCall.caller().user(), Entry.OK)
                 .with("user", step.user())
                 .with("groups", String.join(",", step.groups()))
-                .asked(apiCall.head()));
+                .withRequest(apiCall.head()));
     }
 }

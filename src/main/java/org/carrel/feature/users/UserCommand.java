@@ -9,13 +9,13 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.carrel.base.json.Json;
 import org.carrel.cli.CommandEnvironment;
-import org.carrel.cli.Exit;
-import org.carrel.cli.Failure;
+import org.carrel.cli.CommandException;
+import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.cli.ServerOptions;
 import org.carrel.cli.TokenCommand;
 import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.PasswordRequest;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `carrel user list | add | import | invite | groups | password | sign-out | disable | enable | remove | hand-over`
+/// Implements `carrel user` and its subcommands, which manage the user registry.
 @Command(
         name = "user",
         description = {
@@ -52,7 +52,7 @@ public final class UserCommand implements Runnable {
         this.environment = environment;
     }
 
-    public static CommandLine line(CommandEnvironment environment) {
+    public static CommandLine commandLine(CommandEnvironment environment) {
         return new CommandLine(new UserCommand(environment))
                 .addSubcommand("list", new Listing(environment))
                 .addSubcommand("add", new Add(environment))
@@ -73,26 +73,28 @@ public final class UserCommand implements Runnable {
         spec.commandLine().usage(environment.out());
     }
 
-    private static String path(String user) throws Failure {
+    private static String path(String user) throws CommandException {
         if (!user.matches("[a-z0-9_][a-z0-9_.@-]{0,63}"))
-            throw new Failure(
-                    Exit.USAGE,
+            throw new CommandException(
+                    ExitCode.USAGE,
                     "\"" + Formatting.clean(user) + "\" is not a valid user name. Use 1 to 64 characters"
                             + " (`a-z 0-9 _ . @ -`), starting with a letter or a digit.");
-        return ApiWords.USERS + "/" + user;
+        return ApiProtocol.USERS + "/" + user;
     }
 
-    /// Typed twice, or once from a pipe.
-    private static String newPassword(CommandEnvironment environment, String of) throws Failure {
-        String password =
-                environment.askSecret().apply("New password for " + of + ": ").orElse("");
+    /// Reads a new password. On a terminal, the user must type it twice. From a pipe, it is read once.
+    private static String promptNewPassword(CommandEnvironment environment, String account) throws CommandException {
+        String password = environment
+                .promptSecret()
+                .apply("New password for " + account + ": ")
+                .orElse("");
         boolean isSame = !environment.terminal()
                 || environment
-                        .askSecret()
+                        .promptSecret()
                         .apply("Confirm new password: ")
                         .orElse("")
                         .equals(password);
-        if (!isSame) throw new Failure(Exit.USAGE, "The passwords do not match. Nothing was changed.");
+        if (!isSame) throw new CommandException(ExitCode.USAGE, "The passwords do not match. Nothing was changed.");
         return password;
     }
 
@@ -112,7 +114,7 @@ public final class UserCommand implements Runnable {
 
         @Override
         public Integer call() throws IOException {
-            List<UserInfo> users = server.client(environment).list(ApiWords.USERS, UserInfo.class);
+            List<UserInfo> users = server.client(environment).list(ApiProtocol.USERS, UserInfo.class);
             if (server.json) environment.out().println(Json.pretty(Map.of("items", users)));
             else
                 Formatting.table(
@@ -120,7 +122,7 @@ public final class UserCommand implements Runnable {
                                 users.stream().map(this::row).toList(),
                                 environment.colours())
                         .forEach(environment.out()::println);
-            return Exit.OK.code();
+            return ExitCode.OK.code();
         }
 
         private List<String> row(UserInfo user) {
@@ -137,46 +139,47 @@ public final class UserCommand implements Runnable {
         }
     }
 
-    /// What is asked with a password.
+    /// The base class of the subcommands that modify users and therefore require the caller's password.
     abstract static class Change implements Callable<Integer> {
         final CommandEnvironment environment;
 
         @Mixin
-        ProvenServer server = new ProvenServer();
+        PasswordAuthOptions server = new PasswordAuthOptions();
 
         Change(CommandEnvironment environment) {
             this.environment = environment;
         }
 
-        /// @param sentence for people; JSON is for programs
-        void say(Object answer, String sentence) {
-            environment.out().println(server.options.json ? Json.pretty(answer) : Formatting.clean(sentence));
+        /// Prints the response as JSON if `--json` is set, and the human-readable message otherwise.
+        void printResult(Object response, String message) {
+            environment.out().println(server.options.json ? Json.pretty(response) : Formatting.clean(message));
         }
 
-        void sayLink(UserInvitation made, String what) {
-            if (server.options.json) environment.out().println(Json.pretty(made));
-            else if (made.link() == null) environment.out().println(what + ".");
+        void printInvitation(UserInvitation invitation, String summary) {
+            if (server.options.json) environment.out().println(Json.pretty(invitation));
+            else if (invitation.link() == null) environment.out().println(summary + ".");
             else {
-                environment.out().println(made.link());
+                environment.out().println(invitation.link());
                 environment
                         .err()
-                        .println(what + ". Send this link to " + made.user().user()
-                                + " so that they can set a password. The link expires at " + made.expires()
+                        .println(summary + ". Send this link to "
+                                + invitation.user().user()
+                                + " so that they can set a password. The link expires at " + invitation.expires()
                                 + ". Anyone who has the link can sign in as this user.");
             }
         }
 
-        <T> T ask(ProvenServer.Request<T> request) throws IOException, Failure {
-            return server.ask(environment, true, request);
+        <T> T send(PasswordAuthOptions.Request<T> request) throws IOException, CommandException {
+            return server.send(environment, true, request);
         }
     }
 
-    /// A change of one user.
-    abstract static class ChangeOfOne extends Change {
+    /// The base class of the subcommands that modify a single user.
+    abstract static class SingleUserChange extends Change {
         @Parameters(index = "0", paramLabel = "USER", description = "User name, as shown by `carrel user list`.")
         String user = "";
 
-        ChangeOfOne(CommandEnvironment environment) {
+        SingleUserChange(CommandEnvironment environment) {
             super(environment);
         }
     }
@@ -185,7 +188,7 @@ public final class UserCommand implements Runnable {
             name = "add",
             description = "Add a user and print a link for setting their password.",
             footer = {"", "Example:", "  carrel user add ada --group stats", "  carrel user add ada --password"})
-    static final class Add extends ChangeOfOne {
+    static final class Add extends SingleUserChange {
         @Option(
                 names = "--group",
                 paramLabel = "GROUP",
@@ -204,13 +207,13 @@ public final class UserCommand implements Runnable {
         }
 
         @Override
-        public Integer call() throws IOException, Failure {
+        public Integer call() throws IOException, CommandException {
             path(user);
-            String chosen = password ? newPassword(environment, user) : null;
-            UserInvitation made = ask(client ->
-                    client.post(ApiWords.USERS, new NewUserRequest(user, groups, chosen), UserInvitation.class));
-            sayLink(made, "Added " + user);
-            return Exit.OK.code();
+            String chosen = password ? promptNewPassword(environment, user) : null;
+            UserInvitation invitation = send(client ->
+                    client.post(ApiProtocol.USERS, new NewUserRequest(user, groups, chosen), UserInvitation.class));
+            printInvitation(invitation, "Added " + user);
+            return ExitCode.OK.code();
         }
     }
 
@@ -247,7 +250,7 @@ public final class UserCommand implements Runnable {
                 names = "--places",
                 paramLabel = "N",
                 description = "Maximum number of members in the group, from 1 to 1000.")
-        int places;
+        int maxMembers;
 
         @Option(
                 names = "--expires",
@@ -263,42 +266,45 @@ public final class UserCommand implements Runnable {
         }
 
         @Override
-        public Integer call() throws IOException, Failure {
+        public Integer call() throws IOException, CommandException {
             if (user.isEmpty() == group.isEmpty())
-                throw new Failure(Exit.USAGE, "Specify either a user name, or --group with --places.");
-            if (end) return endLinks();
+                throw new CommandException(ExitCode.USAGE, "Specify either a user name, or --group with --places.");
+            if (end) return revokeLinks();
             if (group.isEmpty()) {
                 String path = path(user) + "/invitation";
-                sayLink(
-                        ask(client -> client.post(path, Map.of(), UserInvitation.class)),
+                printInvitation(
+                        send(client -> client.post(path, Map.of(), UserInvitation.class)),
                         "The old password stays valid until the link is used");
-                return Exit.OK.code();
+                return ExitCode.OK.code();
             }
-            if (places < 1)
-                throw new Failure(
-                        Exit.USAGE, "Specify the maximum size of the group with --places, such as --places 30.");
-            OpenInvitationRequest wanted = new OpenInvitationRequest(
-                    group, places, expires.map(TokenCommand::seconds).orElse(null));
-            OpenInvitation made = ask(client -> client.post(ApiWords.OPEN_INVITATIONS, wanted, OpenInvitation.class));
-            say(made, made.link());
+            if (maxMembers < 1)
+                throw new CommandException(
+                        ExitCode.USAGE, "Specify the maximum size of the group with --places, such as --places 30.");
+            OpenInvitationRequest request = new OpenInvitationRequest(
+                    group, maxMembers, expires.map(TokenCommand::parseSeconds).orElse(null));
+            OpenInvitation invitation =
+                    send(client -> client.post(ApiProtocol.OPEN_INVITATIONS, request, OpenInvitation.class));
+            printResult(invitation, invitation.link());
             if (!server.options.json)
                 environment
                         .err()
                         .println("Anyone who has this link can create an account in the group " + group
-                                + ". The link expires at " + made.expires() + ", or as soon as the group has " + places
+                                + ". The link expires at " + invitation.expires() + ", or as soon as the group has "
+                                + maxMembers
                                 + " members.");
-            return Exit.OK.code();
+            return ExitCode.OK.code();
         }
 
-        private int endLinks() throws IOException, Failure {
+        private int revokeLinks() throws IOException, CommandException {
             if (!group.matches("[a-zA-Z0-9_][a-zA-Z0-9_.@-]{0,63}"))
-                throw new Failure(Exit.USAGE, "--end requires a valid group name, such as --group stats --end.");
-            ask(client -> {
-                client.delete(ApiWords.OPEN_INVITATIONS + "/" + group);
+                throw new CommandException(
+                        ExitCode.USAGE, "--end requires a valid group name, such as --group stats --end.");
+            send(client -> {
+                client.delete(ApiProtocol.OPEN_INVITATIONS + "/" + group);
                 return group;
             });
-            say(Map.of(), "Revoked all existing sign-up links for the group " + group + ".");
-            return Exit.OK.code();
+            printResult(Map.of(), "Revoked all existing sign-up links for the group " + group + ".");
+            return ExitCode.OK.code();
         }
     }
 
@@ -306,7 +312,7 @@ public final class UserCommand implements Runnable {
             name = "groups",
             description = "Show or change the groups of a user.",
             footer = {"", "Example:", "  carrel user groups ada", "  carrel user groups ada --add stats --remove old"})
-    static final class Groups extends ChangeOfOne {
+    static final class Groups extends SingleUserChange {
         @Option(
                 names = "--add",
                 paramLabel = "GROUP",
@@ -326,24 +332,27 @@ public final class UserCommand implements Runnable {
         }
 
         @Override
-        public Integer call() throws IOException, Failure {
+        public Integer call() throws IOException, CommandException {
             String path = path(user) + "/groups";
-            UserInfo now = known(server.options.client(environment));
+            UserInfo current = findUser(server.options.client(environment));
             if (!add.isEmpty() || !remove.isEmpty()) {
-                GroupsRequest wanted = new GroupsRequest(add, remove);
-                now = ask(client -> client.post(path, wanted, UserInfo.class));
+                GroupsRequest request = new GroupsRequest(add, remove);
+                current = send(client -> client.post(path, request, UserInfo.class));
             }
-            say(now, now.groups().isEmpty() ? user + " is not in any group." : String.join(",", now.groups()));
-            return Exit.OK.code();
+            printResult(
+                    current,
+                    current.groups().isEmpty() ? user + " is not in any group." : String.join(",", current.groups()));
+            return ExitCode.OK.code();
         }
 
-        private UserInfo known(ApiClient client) throws IOException, Failure {
-            return client.list(ApiWords.USERS, UserInfo.class).stream()
-                    // A student number is stored with an underscore in front.
+        private UserInfo findUser(ApiClient client) throws IOException, CommandException {
+            return client.list(ApiProtocol.USERS, UserInfo.class).stream()
+                    // A student number is stored with a leading underscore.
                     .filter(it -> it.user().equals(user.replaceFirst("^[0-9]", "_$0")))
                     .findFirst()
-                    .orElseThrow(() -> new Failure(
-                            Exit.NOT_FOUND, "User " + user + " not found. To list the users, run: carrel user list"));
+                    .orElseThrow(() -> new CommandException(
+                            ExitCode.NOT_FOUND,
+                            "User " + user + " not found. To list the users, run: carrel user list"));
         }
     }
 
@@ -364,22 +373,24 @@ public final class UserCommand implements Runnable {
         }
 
         @Override
-        public Integer call() throws IOException, Failure {
+        public Integer call() throws IOException, CommandException {
             if (user.isEmpty()) {
-                server.ask(environment, false, client -> {
-                    client.post(ApiWords.OWN_PASSWORD, new PasswordRequest(newPassword(environment, "your account")));
+                server.send(environment, false, client -> {
+                    client.post(
+                            ApiProtocol.OWN_PASSWORD,
+                            new PasswordRequest(promptNewPassword(environment, "your account")));
                     return user;
                 });
-                say(
+                printResult(
                         Map.of(),
                         "Changed your password. Browsers that signed in with the old password are now signed out.");
-                return Exit.OK.code();
+                return ExitCode.OK.code();
             }
             String path = path(user) + "/password";
-            UserInfo now = ask(
-                    client -> client.post(path, new PasswordRequest(newPassword(environment, user)), UserInfo.class));
-            say(now, "Changed the password. " + user + " is now signed out of all browsers.");
-            return Exit.OK.code();
+            UserInfo current = send(client ->
+                    client.post(path, new PasswordRequest(promptNewPassword(environment, user)), UserInfo.class));
+            printResult(current, "Changed the password. " + user + " is now signed out of all browsers.");
+            return ExitCode.OK.code();
         }
     }
 
@@ -388,20 +399,20 @@ public final class UserCommand implements Runnable {
             description = "Sign a user out of all browsers. The user's API"
                     + " tokens and running app sessions are not affected.",
             footer = {"", "Example:", "  carrel user sign-out ada"})
-    static final class SignOut extends ChangeOfOne {
+    static final class SignOut extends SingleUserChange {
         SignOut(CommandEnvironment environment) {
             super(environment);
         }
 
         @Override
-        public Integer call() throws IOException, Failure {
+        public Integer call() throws IOException, CommandException {
             String path = path(user) + "/sign-out";
-            ask(client -> {
+            send(client -> {
                 client.post(path, Map.of());
                 return user;
             });
-            say(Map.of("signedOut", user), user + " is now signed out of all browsers.");
-            return Exit.OK.code();
+            printResult(Map.of("signedOut", user), user + " is now signed out of all browsers.");
+            return ExitCode.OK.code();
         }
     }
 
@@ -409,18 +420,18 @@ public final class UserCommand implements Runnable {
             name = "disable",
             description = "Disable a user immediately. The user's app sessions keep running.",
             footer = {"", "Example:", "  carrel user disable ada"})
-    static final class Disable extends ChangeOfOne {
+    static final class Disable extends SingleUserChange {
         Disable(CommandEnvironment environment) {
             super(environment);
         }
 
         @Override
-        public Integer call() throws IOException, Failure {
+        public Integer call() throws IOException, CommandException {
             String path = path(user) + "/disable";
-            say(
-                    ask(client -> client.post(path, Map.of(), UserInfo.class)),
+            printResult(
+                    send(client -> client.post(path, Map.of(), UserInfo.class)),
                     user + " is now disabled. To undo this, run: carrel user enable " + user);
-            return Exit.OK.code();
+            return ExitCode.OK.code();
         }
     }
 
@@ -428,18 +439,18 @@ public final class UserCommand implements Runnable {
             name = "enable",
             description = "Enable a disabled user.",
             footer = {"", "Example:", "  carrel user enable ada"})
-    static final class Enable extends ChangeOfOne {
+    static final class Enable extends SingleUserChange {
         Enable(CommandEnvironment environment) {
             super(environment);
         }
 
         @Override
-        public Integer call() throws IOException, Failure {
+        public Integer call() throws IOException, CommandException {
             String path = path(user) + "/enable";
-            say(
-                    ask(client -> client.post(path, Map.of(), UserInfo.class)),
+            printResult(
+                    send(client -> client.post(path, Map.of(), UserInfo.class)),
                     user + " is now enabled and can sign in again.");
-            return Exit.OK.code();
+            return ExitCode.OK.code();
         }
     }
 
@@ -465,18 +476,19 @@ public final class UserCommand implements Runnable {
         }
 
         @Override
-        public Integer call() throws IOException, Failure {
+        public Integer call() throws IOException, CommandException {
             List<String> paths = new ArrayList<>();
             for (String user : users) paths.add(path(user));
             String names = String.join(", ", users);
-            if (!yes && !environment.isAgreed("Remove " + names + "? Removed users can no longer sign in. [y/N] "))
-                throw new Failure(Exit.FAILED, "No users were removed. To skip the confirmation prompt, use --yes.");
-            ask(client -> {
+            if (!yes && !environment.confirm("Remove " + names + "? Removed users can no longer sign in. [y/N] "))
+                throw new CommandException(
+                        ExitCode.FAILED, "No users were removed. To skip the confirmation prompt, use --yes.");
+            send(client -> {
                 for (String path : paths) client.delete(path);
                 return users;
             });
-            say(Map.of("removed", users), "Removed " + names + ".");
-            return Exit.OK.code();
+            printResult(Map.of("removed", users), "Removed " + names + ".");
+            return ExitCode.OK.code();
         }
     }
 
@@ -497,23 +509,23 @@ public final class UserCommand implements Runnable {
         String removed = "";
 
         @Parameters(index = "1", paramLabel = "USER", description = "The user who receives the files and apps.")
-        String heir = "";
+        String recipient = "";
 
         HandOver(CommandEnvironment environment) {
             super(environment);
         }
 
         @Override
-        public Integer call() throws IOException, Failure {
+        public Integer call() throws IOException, CommandException {
             String path = path(removed) + "/hand-over";
-            ask(client -> {
-                client.post(path, new HandOverRequest(heir));
-                return heir;
+            send(client -> {
+                client.post(path, new HandOverRequest(recipient));
+                return recipient;
             });
-            say(
-                    Map.of("from", removed, "to", heir),
-                    "The files and apps of the removed user " + removed + " now belong to " + heir + ".");
-            return Exit.OK.code();
+            printResult(
+                    Map.of("from", removed, "to", recipient),
+                    "The files and apps of the removed user " + removed + " now belong to " + recipient + ".");
+            return ExitCode.OK.code();
         }
     }
 }

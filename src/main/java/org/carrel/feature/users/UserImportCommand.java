@@ -13,19 +13,19 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import org.carrel.base.json.Json;
 import org.carrel.cli.CommandEnvironment;
-import org.carrel.cli.Exit;
-import org.carrel.cli.Failure;
+import org.carrel.cli.CommandException;
+import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.feature.users.roster.RosterInfo;
 import org.carrel.feature.users.roster.RosterLine;
 import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.ApiProtocol;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `carrel user import`
+/// Implements `carrel user import`, which creates and updates users from a class list or a users file.
 @Command(
         name = "import",
         description = {
@@ -40,12 +40,12 @@ import picocli.CommandLine.Parameters;
             "  carrel user import class.csv --yes --csv > links.csv"
         })
 final class UserImportCommand implements Callable<Integer> {
-    private static final int BYTES_MOST = 1 << 20;
+    private static final int MAX_FILE_BYTES = 1 << 20;
 
     private final CommandEnvironment environment;
 
     @Mixin
-    ProvenServer server = new ProvenServer();
+    PasswordAuthOptions server = new PasswordAuthOptions();
 
     @Parameters(index = "0", paramLabel = "FILE", description = "Class list (CSV) or users file to import.")
     Path file = Path.of("");
@@ -73,42 +73,43 @@ final class UserImportCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure {
-        byte[] list = read(file);
-        return server.ask(environment, true, client -> take(client, list));
+    public Integer call() throws IOException, CommandException {
+        byte[] content = read(file);
+        return server.send(environment, true, client -> previewAndImport(client, content));
     }
 
-    private int take(ApiClient client, byte[] list) throws IOException, Failure {
-        RosterInfo plan = send(client, list, "");
+    private int previewAndImport(ApiClient client, byte[] content) throws IOException, CommandException {
+        RosterInfo plan = send(client, content, "");
         RosterPreview preview = new RosterPreview(plan);
         if (!server.options.json) preview.lines(environment.colours()).forEach(environment.err()::println);
-        if (preview.changes() == 0 && !(preview.invited() > 0 && isAgreed("Create new invitation links?"))) {
+        if (preview.changes() == 0 && !(preview.invited() > 0 && confirm("Create new invitation links?"))) {
             if (server.options.json) environment.out().println(Json.pretty(plan));
             else environment.err().println("There are no changes to import.");
-            return Exit.OK.code();
+            return ExitCode.OK.code();
         }
-        if (preview.changes() > 0 && !isAgreed("Import these users?"))
-            throw new Failure(Exit.FAILED, "No users were imported. To skip the confirmation prompt, use --yes.");
-        RosterInfo done = apply(client, list);
-        if (server.options.json) environment.out().println(Json.pretty(done));
-        else report(plan, done);
-        return Exit.OK.code();
+        if (preview.changes() > 0 && !confirm("Import these users?"))
+            throw new CommandException(
+                    ExitCode.FAILED, "No users were imported. To skip the confirmation prompt, use --yes.");
+        RosterInfo result = apply(client, content);
+        if (server.options.json) environment.out().println(Json.pretty(result));
+        else report(plan, result);
+        return ExitCode.OK.code();
     }
 
-    private RosterInfo send(ApiClient client, byte[] list, String how) throws IOException {
-        String all = URLEncoder.encode(String.join(",", groups), StandardCharsets.UTF_8);
-        String query = (groups.isEmpty() ? "" : "groups=" + all + "&") + how;
+    private RosterInfo send(ApiClient client, byte[] content, String extraQuery) throws IOException {
+        String encodedGroups = URLEncoder.encode(String.join(",", groups), StandardCharsets.UTF_8);
+        String query = (groups.isEmpty() ? "" : "groups=" + encodedGroups + "&") + extraQuery;
         return client.postFile(
-                ApiWords.ROSTER + (query.isEmpty() ? "" : "?" + query), "text/csv", list, RosterInfo.class);
+                ApiProtocol.ROSTER + (query.isEmpty() ? "" : "?" + query), "text/csv", content, RosterInfo.class);
     }
 
-    private boolean isAgreed(String question) {
-        return yes || environment.isAgreed(question + " [y/N] ");
+    private boolean confirm(String question) {
+        return yes || environment.confirm(question + " [y/N] ");
     }
 
-    private RosterInfo apply(ApiClient client, byte[] list) throws IOException {
+    private RosterInfo apply(ApiClient client, byte[] content) throws IOException {
         try {
-            return mail ? applyAndMail(client, list) : send(client, list, "apply=true");
+            return mail ? applyAndMail(client, content) : send(client, content, "apply=true");
         } catch (IOException interrupted) {
             environment
                     .err()
@@ -118,14 +119,15 @@ final class UserImportCommand implements Callable<Integer> {
         }
     }
 
-    /// One request sends only as many emails as it has time for, so it is repeated while it makes progress.
-    private RosterInfo applyAndMail(ApiClient client, byte[] list) throws IOException {
-        RosterInfo first = send(client, list, "apply=true&mail=true");
+    /// Imports the users and emails their invitations. The server limits the time that one request spends sending
+    /// emails, so this method repeats the request as long as it makes progress.
+    private RosterInfo applyAndMail(ApiClient client, byte[] content) throws IOException {
+        RosterInfo first = send(client, content, "apply=true&mail=true");
         RosterInfo last = first;
         Set<String> mailed = new HashSet<>();
         while (mailed.addAll(usersWithLink(last, true)) && Objects.requireNonNullElse(last.unsent(), 0) > 0) {
             environment.err().println("Emails left to send: " + last.unsent() + ".");
-            last = send(client, list, "apply=true&mail=true");
+            last = send(client, content, "apply=true&mail=true");
         }
         List<RosterLine> lines = first.items().stream()
                 .map(line -> line.link() != null && mailed.contains(line.user()) ? line.asMailed() : line)
@@ -134,23 +136,23 @@ final class UserImportCommand implements Callable<Integer> {
                 lines, first.guessed(), first.headerLine(), first.columns(), first.invited(), last.unsent());
     }
 
-    private static List<String> usersWithLink(RosterInfo done, boolean mailed) {
-        return done.items().stream()
+    private static List<String> usersWithLink(RosterInfo result, boolean mailed) {
+        return result.items().stream()
                 .filter(line -> line.link() != null && line.mailed() == mailed)
                 .map(line -> String.valueOf(line.user()))
                 .toList();
     }
 
-    private void report(RosterInfo plan, RosterInfo done) {
+    private void report(RosterInfo plan, RosterInfo result) {
         InvitationLink.print(
-                done.items().stream()
+                result.items().stream()
                         .filter(it -> it.link() != null)
                         .map(it -> new InvitationLink(it.user(), it.name(), it.link(), it.email(), it.expires()))
                         .toList(),
                 csv,
                 environment);
         Set<RosterLine> announced = Set.copyOf(plan.items());
-        for (RosterLine line : done.items())
+        for (RosterLine line : result.items())
             if (line.why() != null && !announced.contains(line))
                 environment
                         .err()
@@ -159,8 +161,8 @@ final class UserImportCommand implements Callable<Integer> {
         environment
                 .err()
                 .println("Links emailed now or in the last hour: "
-                        + usersWithLink(done, true).size() + ".");
-        List<String> unsent = usersWithLink(done, false);
+                        + usersWithLink(result, true).size() + ".");
+        List<String> unsent = usersWithLink(result, false);
         if (!unsent.isEmpty())
             environment
                     .err()
@@ -168,14 +170,14 @@ final class UserImportCommand implements Callable<Integer> {
                             + String.join(", ", unsent) + "). Run the command again, or send these links yourself."));
     }
 
-    private static byte[] read(Path file) throws IOException, Failure {
+    private static byte[] read(Path file) throws IOException, CommandException {
         try (InputStream in = Files.newInputStream(file)) {
-            byte[] list = in.readNBytes(BYTES_MOST + 1);
-            if (list.length > BYTES_MOST)
-                throw new Failure(
-                        Exit.USAGE,
+            byte[] content = in.readNBytes(MAX_FILE_BYTES + 1);
+            if (content.length > MAX_FILE_BYTES)
+                throw new CommandException(
+                        ExitCode.USAGE,
                         "The file is larger than 1 MiB. Remove the columns that are not needed and try again.");
-            return list;
+            return content;
         }
     }
 }

@@ -5,13 +5,14 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A user, as administrators see them.
-/// @param from  `file`: named in the users file of this machine; `register`: added here; else the provider's word
+/// A user, as shown to administrators.
+/// @param from the user's source: `file` for this node's users file, `register` for users who were added in Carrel, or
+///     the identity provider's ID
 /// @param state `active`, `invited` (has no password yet), `signed-out` (must sign in at the provider again) or
-///              `disabled`
-/// @param since was added, or signed in for the first time
-/// @param seen  signed in last, to the hour
-/// @param name  the real name, from a class list
+///     `disabled`
+/// @param since when the user was added or first signed in
+/// @param seen when the user last signed in, accurate to one hour
+/// @param name the real name, from a class list
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record UserInfo(
         String user,

@@ -13,33 +13,35 @@ import org.carrel.auth.Account;
 import org.carrel.auth.GroupInvitations;
 import org.carrel.auth.Signer;
 import org.carrel.auth.file.PasswordHash;
-import org.carrel.auth.registry.UserDesk;
+import org.carrel.auth.registry.UserService;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.Transliteration;
 import org.carrel.domain.user.UserId;
 
-/// Links by which people choose their password. Signed, and kept nowhere: a user's own holds until somebody has chosen
-/// a password with it, one for a group until that group is full or its links are ended.
+/// Creates and accepts invitation links, with which users choose their password. The links are signed and are not
+/// stored. A personal link becomes invalid once the password has been set. A group link becomes invalid when the group
+/// is full or its links are revoked.
 public final class UserInvitations {
-    public static final Duration USUAL_LIFE = Duration.ofDays(7);
-    public static final Duration LONGEST_LIFE = Duration.ofDays(60);
-    public static final int PLACES_MOST = 1_000;
+    public static final Duration DEFAULT_LIFETIME = Duration.ofDays(7);
+    public static final Duration MAX_LIFETIME = Duration.ofDays(60);
+    public static final int MAX_PLACES = 1_000;
     private static final String PURPOSE = "invitation of a user";
-    private static final String ONE = "user";
-    private static final String MANY = "group";
-    private static final Outcome GONE =
+    private static final String USER_TYPE = "user";
+    private static final String GROUP_TYPE = "group";
+    private static final Outcome ACCOUNT_INACTIVE =
             new Outcome.Refused("Your account is no longer active. Contact an administrator.");
 
     private final Signer signer;
-    private final UserDesk users;
+    private final UserService users;
     private final GroupInvitations groupLinks;
     private final Predicate<UserId> hasRightsByName;
     private final InstantSource clock;
 
-    /// @param hasRightsByName whether the settings give this name something that a newcomer would get too
+    /// @param hasRightsByName tests whether the settings grant permissions to a user name, which a new user with
+    ///     that name would inherit
     public UserInvitations(
             Signer signer,
-            UserDesk users,
+            UserService users,
             GroupInvitations groupLinks,
             Predicate<UserId> hasRightsByName,
             InstantSource clock) {
@@ -50,125 +52,130 @@ public final class UserInvitations {
         this.clock = clock;
     }
 
-    /// @param code to be opened at `/invitation?code=…`; whoever has it can come in
+    /// @param code the secret in the link `/invitation?code=…`. Anyone who has the code can accept the invitation
     public record Invitation(String code, Instant expires) {}
 
-    public sealed interface Found {
-        /// @param user who chooses a password; empty: somebody new, who chooses a name too
-        record Open(Optional<UserId> user) implements Found {}
+    public sealed interface Status {
+        /// The invitation is valid.
+        /// @param user the invited user, or empty if a new user must also choose a name
+        record Valid(Optional<UserId> user) implements Status {}
 
-        /// too late, used already, or none at all: the same to whoever has it
-        record Over() implements Found {}
+        /// The invitation has expired, was already used, or never existed. The user is not told which case
+        /// applies.
+        record Invalid() implements Status {}
 
-        /// @param places which are all taken
-        record Full(int places) implements Found {}
+        /// All places of a group invitation are taken.
+        record Full(int places) implements Status {}
     }
 
     public sealed interface Outcome {
-        record Welcome(Account account) implements Outcome {}
+        record Accepted(Account account) implements Outcome {}
 
-        /// @param why a sentence with the next step
-        record Refused(String why) implements Outcome {}
+        /// @param reason a message that tells the user what to do next
+        record Refused(String reason) implements Outcome {}
     }
 
-    /// For somebody who was added, or has forgotten the password.
-    public Invitation of(RegisteredUser user, Duration life) {
-        return signed(ONE + " " + user.user() + " " + standing(user), life, clock.millis());
+    /// Creates an invitation for a user who was just added or has forgotten the password.
+    public Invitation createForUser(RegisteredUser user, Duration lifetime) {
+        return sign(USER_TYPE + " " + user.user() + " " + accountStamp(user), lifetime, clock.millis());
     }
 
-    /// For a class: whoever has it becomes a user in the group, until it has so many members.
-    public Invitation into(String group, int places, Duration life) throws IOException {
-        require(places > 0 && places <= PLACES_MOST, "a group invitation must be for 1 to " + PLACES_MOST + " users");
+    /// Creates an invitation for a group, such as a class. Anyone who has the link can create an account in the
+    /// group, until the group has `places` members.
+    public Invitation createForGroup(String group, int places, Duration lifetime) throws IOException {
+        require(places > 0 && places <= MAX_PLACES, "a group invitation must be for 1 to " + MAX_PLACES + " users");
         require(!group.equals(Account.ADMIN_GROUP), "a group invitation cannot be used to create administrators");
-        return signed(MANY + " " + group + " " + places, life, groupLinks.issue(group));
+        return sign(GROUP_TYPE + " " + group + " " + places, lifetime, groupLinks.issue(group));
     }
 
-    /// All links into a group that were made until now, at every gateway.
-    public void end(String group) throws IOException {
+    /// Revokes all existing invitation links for a group, on every gateway.
+    public void revokeGroupLinks(String group) throws IOException {
         groupLinks.revoke(group);
     }
 
-    public Found find(String code) {
-        return read(code).<Found>map(this::find).orElseGet(Found.Over::new);
+    public Status find(String code) {
+        return read(code).<Status>map(this::find).orElseGet(Status.Invalid::new);
     }
 
-    /// @param name as typed, for somebody new
+    /// Accepts an invitation and sets the password.
+    /// @param name the name that a new user entered. A personal invitation ignores it
     public Outcome accept(String code, String name, String password) throws IOException, InterruptedException {
         Optional<String[]> read = read(code);
         return switch (find(code)) {
-            case Found.Over() ->
+            case Status.Invalid() ->
                 new Outcome.Refused("This link has expired or has already been used. Ask for a new link.");
-            case Found.Full(int places) ->
+            case Status.Full(int places) ->
                 new Outcome.Refused("All " + places
                         + " places on this invitation link are taken. Contact the person who sent you the link.");
-            case Found.Open(var user) -> {
-                Optional<UserId> wanted = user.or(() -> UserId.ofClient(Transliteration.latin(name)));
+            case Status.Valid(var user) -> {
+                Optional<UserId> wanted = user.or(() -> UserId.fromExternalName(Transliteration.toAscii(name)));
                 if (wanted.isEmpty())
                     yield new Outcome.Refused("Choose a user name that consists of letters and digits.");
                 if (user.isEmpty() && users.wasUsed(wanted.get()) && hasRightsByName.test(wanted.get()))
                     yield new Outcome.Refused("This user name is not available. Choose a different name.");
-                Optional<String> weak = PasswordHash.objection(password, wanted.get());
+                Optional<String> weak = PasswordHash.checkStrength(password, wanted.get());
                 if (weak.isPresent()) yield new Outcome.Refused(weak.get());
                 PasswordHash hash = PasswordHash.of(password);
-                yield said(
+                yield toOutcome(
                         user.isPresent()
-                                ? users.password(wanted.get(), hash)
+                                ? users.setPassword(wanted.get(), hash)
                                 : users.add(wanted.get(), Optional.of(hash), Set.of(read.orElseThrow()[1])));
             }
         };
     }
 
-    /// Whether accepting an invitation also signs this user in.
+    /// Returns whether accepting an invitation also signs this user in.
     public boolean signsIn(UserId user) {
         return !users.mustSignInAtProvider(user);
     }
 
-    private Outcome said(UserDesk.Outcome outcome) {
+    private Outcome toOutcome(UserService.Outcome outcome) {
         return switch (outcome) {
-            case UserDesk.Outcome.Done(var user) ->
-                users.account(user.user()).<Outcome>map(Outcome.Welcome::new).orElse(GONE);
-            case UserDesk.Outcome.Unknown() -> GONE;
-            case UserDesk.Outcome.Refused(var why) -> new Outcome.Refused(why);
+            case UserService.Outcome.Done(var user) ->
+                users.account(user.user()).<Outcome>map(Outcome.Accepted::new).orElse(ACCOUNT_INACTIVE);
+            case UserService.Outcome.Unknown() -> ACCOUNT_INACTIVE;
+            case UserService.Outcome.Refused(var reason) -> new Outcome.Refused(reason);
         };
     }
 
-    private Found find(String[] words) {
-        if (words[0].equals(MANY)) {
-            if (groupLinks.isRevoked(words[1], Long.parseLong(words[4]))) return new Found.Over();
-            int places = Integer.parseInt(words[2]);
+    private Status find(String[] fields) {
+        if (fields[0].equals(GROUP_TYPE)) {
+            if (groupLinks.isRevoked(fields[1], Long.parseLong(fields[4]))) return new Status.Invalid();
+            int places = Integer.parseInt(fields[2]);
             long taken = users.list().stream()
-                    .filter(it -> it.groups().contains(words[1]))
+                    .filter(it -> it.groups().contains(fields[1]))
                     .count();
-            return taken < places ? new Found.Open(Optional.empty()) : new Found.Full(places);
+            return taken < places ? new Status.Valid(Optional.empty()) : new Status.Full(places);
         }
-        return users.user(new UserId(words[1]))
+        return users.user(new UserId(fields[1]))
                 .filter(RegisteredUser::isActive)
-                .filter(it -> standing(it).equals(words[2]))
-                .<Found>map(it -> new Found.Open(Optional.of(it.user())))
-                .orElseGet(Found.Over::new);
+                .filter(it -> accountStamp(it).equals(fields[2]))
+                .<Status>map(it -> new Status.Valid(Optional.of(it.user())))
+                .orElseGet(Status.Invalid::new);
     }
 
-    /// Another one once a password was chosen, or the name went to somebody else.
-    private static String standing(RegisteredUser user) {
+    /// Returns a value that changes when the password is set or the name is given to another user.
+    private static String accountStamp(RegisteredUser user) {
         return Account.stampOf(user.generation() + " " + user.since() + " "
                 + user.administered().passwordHash().orElse(""));
     }
 
-    private Invitation signed(String words, Duration life, long serial) {
+    private Invitation sign(String fields, Duration lifetime, long serial) {
         require(
-                life.isPositive() && life.compareTo(LONGEST_LIFE) <= 0,
+                lifetime.isPositive() && lifetime.compareTo(MAX_LIFETIME) <= 0,
                 "an invitation can be valid for at most 60 days");
         Instant now = clock.instant();
-        Instant expires = Instant.ofEpochSecond(now.plus(life).getEpochSecond());
-        String text = words + " " + expires.getEpochSecond() + " " + serial;
+        Instant expires = Instant.ofEpochSecond(now.plus(lifetime).getEpochSecond());
+        String text = fields + " " + expires.getEpochSecond() + " " + serial;
         return new Invitation(signer.sign(PURPOSE, text), expires);
     }
 
-    /// @return what it is, two words about it, when it ends (seconds) and its serial number
+    /// Verifies a code, and returns its five fields: the invitation type, two type-specific values, the expiry time
+    /// in seconds, and the serial number.
     private Optional<String[]> read(String code) {
         return signer.verify(PURPOSE, code)
                 .map(text -> text.split(" ", -1))
-                .filter(words -> words.length == 5)
-                .filter(words -> clock.instant().isBefore(Instant.ofEpochSecond(Long.parseLong(words[3]))));
+                .filter(fields -> fields.length == 5)
+                .filter(fields -> clock.instant().isBefore(Instant.ofEpochSecond(Long.parseLong(fields[3]))));
     }
 }

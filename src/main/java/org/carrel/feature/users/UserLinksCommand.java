@@ -9,14 +9,14 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.carrel.base.json.Json;
 import org.carrel.cli.CommandEnvironment;
-import org.carrel.cli.Exit;
-import org.carrel.cli.Failure;
-import org.carrel.web.api.ApiWords;
+import org.carrel.cli.CommandException;
+import org.carrel.cli.ExitCode;
+import org.carrel.web.api.ApiProtocol;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `carrel user links`
+/// Implements `carrel user links`, which prints invitation links for users who have no password yet.
 @Command(
         name = "links",
         description = {
@@ -28,7 +28,7 @@ final class UserLinksCommand implements Callable<Integer> {
     private final CommandEnvironment environment;
 
     @Mixin
-    ProvenServer server = new ProvenServer();
+    PasswordAuthOptions server = new PasswordAuthOptions();
 
     @Option(names = "--group", paramLabel = "GROUP", description = "Include only the members of this group.")
     Optional<String> group = Optional.empty();
@@ -43,17 +43,19 @@ final class UserLinksCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure {
+    public Integer call() throws IOException, CommandException {
         String query = group.map(name -> "?group=" + URLEncoder.encode(name, StandardCharsets.UTF_8))
                 .orElse("");
-        Response response = server.ask(
-                environment, true, client -> client.post(ApiWords.INVITATION_LINKS + query, Map.of(), Response.class));
+        Response response = server.send(
+                environment,
+                true,
+                client -> client.post(ApiProtocol.INVITATION_LINKS + query, Map.of(), Response.class));
         if (server.options.json) environment.out().println(Json.pretty(response));
         else
             InvitationLink.print(
                     response.items().stream().map(UserLinksCommand::link).toList(), csv, environment);
         if (response.items().isEmpty()) environment.err().println("No users are waiting for an invitation.");
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 
     private static InvitationLink link(UserInvitation invitation) {

@@ -13,10 +13,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.carrel.auth.Account;
 import org.carrel.auth.file.PasswordHash;
-import org.carrel.auth.registry.UserDesk.Outcome;
+import org.carrel.auth.registry.UserService.Outcome;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
-import org.carrel.base.audit.Audit.What;
+import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
 import org.carrel.base.json.Items;
 import org.carrel.domain.access.AccessRule;
@@ -24,158 +24,161 @@ import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.UserProfile;
 import org.carrel.feature.users.UserInvitations.Invitation;
-import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.PasswordRequest;
 import org.carrel.web.rest.ApiCall;
-import org.carrel.web.rest.Refusal;
+import org.carrel.web.rest.ApiRefusal;
 import org.carrel.web.rest.Route;
 import org.carrel.web.rest.Route.Shape;
 
-/// Users, for administrators. Those of a users file are shown, and changed there.
+/// Provides the REST endpoints with which administrators manage users. Users who are defined in a users file are
+/// listed, but can be changed only in that file.
 public final class UserResources {
-    private static final String ONE = ApiWords.USERS + "/{user}";
+    private static final String USER_PATH = ApiProtocol.USERS + "/{user}";
 
-    private final Users users;
-    private final InvitationAddress address;
+    private final UserAdministration users;
+    private final InvitationLinkBuilder linkBuilder;
     private final Audit audit;
 
-    public UserResources(Users users, InvitationAddress address, Audit audit) {
+    public UserResources(UserAdministration users, InvitationLinkBuilder linkBuilder, Audit audit) {
         this.users = users;
-        this.address = address;
+        this.linkBuilder = linkBuilder;
         this.audit = audit;
     }
 
     @FunctionalInterface
     private interface Change {
-        Outcome of(UserId user, ApiCall apiCall) throws IOException, InterruptedException;
+        Outcome apply(UserId user, ApiCall apiCall) throws IOException, InterruptedException;
     }
 
     public List<Route> routes() {
         return List.of(
-                Route.get(ApiWords.USERS, "listUsers", "List all users, including disabled users")
-                        .to(AccessRule.ADMIN)
+                Route.get(ApiProtocol.USERS, "listUsers", "List all users, including disabled users")
+                        .requires(AccessRule.ADMIN)
                         .answers(200, new Shape.ListOf(UserInfo.class), "the response lists the users, sorted by name")
-                        .by(_ -> ApiCall.json(200, new Items<>(list()))),
+                        .handledBy(_ -> ApiCall.json(200, new Items<>(list()))),
                 Route.post(
-                                ApiWords.USERS,
+                                ApiProtocol.USERS,
                                 "addUser",
                                 "Add a user. Either set the user's password, or get an"
                                         + " invitation link so that the user can choose a password")
-                        .to(AccessRule.ADMIN_PASSWORD)
-                        .takes(NewUserRequest.class)
+                        .requires(AccessRule.ADMIN_PASSWORD)
+                        .requestBody(NewUserRequest.class)
                         .answers(
                                 201,
                                 new Shape.Record(UserInvitation.class),
                                 "the user was added and now exists on all nodes")
                         .fails(409, "a user with this name already exists, or the user cannot be added")
-                        .by(this::add),
-                change("groups", "setGroups", "Add a user to groups or remove the user from groups")
-                        .takes(GroupsRequest.class)
-                        .by(call -> changed(call, this::regroup)),
-                change(
+                        .handledBy(this::add),
+                changeRoute("groups", "setGroups", "Add a user to groups or remove the user from groups")
+                        .requestBody(GroupsRequest.class)
+                        .handledBy(call -> applyChange(call, this::changeGroups)),
+                changeRoute(
                                 "password",
                                 "setPassword",
                                 "Set a user's password. The user is signed out"
                                         + " wherever they signed in with the old password")
-                        .takes(PasswordRequest.class)
-                        .by(call -> changed(
+                        .requestBody(PasswordRequest.class)
+                        .handledBy(call -> applyChange(
                                 call,
-                                (user, it) -> users.desk()
-                                        .password(
+                                (user, it) -> users.service()
+                                        .setPassword(
                                                 user,
                                                 hash(
                                                         it,
                                                         user,
                                                         it.body(PasswordRequest.class)
                                                                 .password())))),
-                change(
+                changeRoute(
                                 "disable",
                                 "disableUser",
                                 "Disable a user: the user can no longer sign in, but their app sessions keep running")
-                        .by(call -> changed(call, (user, _) -> users.desk().disable(user))),
-                change("enable", "enableUser", "Enable a disabled user")
-                        .by(call -> changed(call, (user, _) -> users.desk().enable(user))),
-                Route.post(ONE + "/sign-out", "signOutUser", "Sign a user out of all browsers")
-                        .to(AccessRule.ADMIN_PASSWORD)
+                        .handledBy(call ->
+                                applyChange(call, (user, _) -> users.service().disable(user))),
+                changeRoute("enable", "enableUser", "Enable a disabled user")
+                        .handledBy(call ->
+                                applyChange(call, (user, _) -> users.service().enable(user))),
+                Route.post(USER_PATH + "/sign-out", "signOutUser", "Sign a user out of all browsers")
+                        .requires(AccessRule.ADMIN_PASSWORD)
                         .answers(
                                 204,
                                 new Shape.Nothing(),
                                 "the user was signed out of all browsers; their"
                                         + " tokens and running app sessions are not affected")
                         .fails(404, "the user does not exist")
-                        .by(this::signOut),
+                        .handledBy(this::signOut),
                 Route.post(
-                                ONE + "/invitation",
+                                USER_PATH + "/invitation",
                                 "inviteUser",
                                 "Create an invitation link that lets a user set a password")
-                        .to(AccessRule.ADMIN_PASSWORD)
+                        .requires(AccessRule.ADMIN_PASSWORD)
                         .answers(
                                 200,
                                 new Shape.Record(UserInvitation.class),
                                 "the invitation link was created; the link is shown only in this response")
                         .fails(404, "the user does not exist, or can only be changed in a users file")
                         .fails(409, "the user signs in through an identity provider and has no password in Carrel")
-                        .by(this::invite),
+                        .handledBy(this::invite),
                 Route.post(
-                                ApiWords.INVITATION_LINKS,
+                                ApiProtocol.INVITATION_LINKS,
                                 "inviteUsersAgain",
                                 "Create invitation links for all users who have no password yet, except administrators")
-                        .to(AccessRule.ADMIN_PASSWORD)
+                        .requires(AccessRule.ADMIN_PASSWORD)
                         .parameter(
                                 "group", Route.Parameter.Type.TEXT, "create links only for the members of this group")
                         .answers(200, new Shape.ListOf(UserInvitation.class), "the new links; earlier links stay valid")
-                        .by(this::inviteAgain),
+                        .handledBy(this::inviteAgain),
                 Route.delete(
-                                ONE,
+                                USER_PATH,
                                 "removeUser",
                                 "Remove a user. The user's app sessions are stopped. The user's"
                                         + " files are kept and can be handed over to another user")
-                        .to(AccessRule.ADMIN_PASSWORD)
+                        .requires(AccessRule.ADMIN_PASSWORD)
                         .answers(204, new Shape.Nothing(), "the user was removed and can no longer sign in")
                         .fails(404, "the user does not exist, or can only be changed in a users file")
                         .fails(409, "the user cannot be removed right now; the 'detail' field says why")
-                        .by(this::remove),
+                        .handledBy(this::remove),
                 Route.post(
-                                ONE + "/hand-over",
+                                USER_PATH + "/hand-over",
                                 "handOverUser",
                                 "Give a removed user's files and published apps to another user")
-                        .to(AccessRule.ADMIN_PASSWORD)
-                        .takes(HandOverRequest.class)
+                        .requires(AccessRule.ADMIN_PASSWORD)
+                        .requestBody(HandOverRequest.class)
                         .answers(204, new Shape.Nothing(), "the files and apps now belong to the other user")
                         .fails(409, "no removed user has this name, or the new owner does not exist")
-                        .by(this::handOver),
+                        .handledBy(this::handOver),
                 Route.post(
-                                ApiWords.OPEN_INVITATIONS,
+                                ApiProtocol.OPEN_INVITATIONS,
                                 "inviteMany",
                                 "Create an invitation link that lets the students in a class create their own accounts")
-                        .to(AccessRule.ADMIN_PASSWORD)
-                        .takes(OpenInvitationRequest.class)
+                        .requires(AccessRule.ADMIN_PASSWORD)
+                        .requestBody(OpenInvitationRequest.class)
                         .answers(
                                 201,
                                 new Shape.Record(OpenInvitation.class),
                                 "the invitation link was created; the link is shown only in this response")
-                        .by(this::inviteMany),
+                        .handledBy(this::inviteMany),
                 Route.delete(
-                                ApiWords.OPEN_INVITATIONS + "/{group}",
+                                ApiProtocol.OPEN_INVITATIONS + "/{group}",
                                 "endInvitations",
                                 "Revoke a group's invitation links, so that students"
                                         + " can no longer use them to create accounts")
-                        .to(AccessRule.ADMIN_PASSWORD)
+                        .requires(AccessRule.ADMIN_PASSWORD)
                         .answers(204, new Shape.Nothing(), "the group's existing invitation links were revoked")
-                        .by(this::endInvitations));
+                        .handledBy(this::endInvitations));
     }
 
-    private static Route.Builder change(String verb, String id, String summary) {
-        return Route.post(ONE + "/" + verb, id, summary)
-                .to(AccessRule.ADMIN_PASSWORD)
+    private static Route.Builder changeRoute(String verb, String id, String summary) {
+        return Route.post(USER_PATH + "/" + verb, id, summary)
+                .requires(AccessRule.ADMIN_PASSWORD)
                 .answers(200, new Shape.Record(UserInfo.class), "the updated user")
                 .fails(404, "the user does not exist, or can only be changed in a users file")
                 .fails(409, "the user cannot be changed; the 'detail' field says why");
     }
 
     private List<UserInfo> list() {
-        Stream<UserInfo> inFile = users.inFile().get().stream().map(this::info);
-        Stream<UserInfo> others = users.desk().list().stream()
+        Stream<UserInfo> inFile = users.fileAccounts().get().stream().map(this::info);
+        Stream<UserInfo> others = users.service().list().stream()
                 .filter(it -> users.file().find(it.user()).isEmpty())
                 .map(this::info);
         return Stream.concat(inFile, others)
@@ -184,140 +187,148 @@ public final class UserResources {
     }
 
     private Answer add(ApiCall apiCall) throws IOException, InterruptedException {
-        NewUserRequest wanted = apiCall.body(NewUserRequest.class);
-        UserId user = user(apiCall, wanted.user());
-        Optional<PasswordHash> password = Optional.ofNullable(wanted.password()).map(it -> hash(apiCall, user, it));
+        NewUserRequest request = apiCall.body(NewUserRequest.class);
+        UserId user = user(apiCall, request.user());
+        Optional<PasswordHash> password =
+                Optional.ofNullable(request.password()).map(it -> hash(apiCall, user, it));
         Set<String> groups =
-                groups(apiCall, Optional.ofNullable(wanted.groups()).orElse(List.of()));
-        RegisteredUser added = done(apiCall, users.desk().add(user, password, groups));
-        note(apiCall, What.USER_ADDED, user, groups);
+                groups(apiCall, Optional.ofNullable(request.groups()).orElse(List.of()));
+        RegisteredUser added = requireSuccess(apiCall, users.service().add(user, password, groups));
+        recordAudit(apiCall, EventType.USER_ADDED, user, groups);
         return ApiCall.json(
-                201, password.isPresent() ? new UserInvitation(info(added), null, null) : invited(apiCall, added));
+                201,
+                password.isPresent() ? new UserInvitation(info(added), null, null) : createInvitation(apiCall, added));
     }
 
-    private Answer changed(ApiCall apiCall, Change change) throws IOException, InterruptedException {
-        UserId user = user(apiCall, apiCall.name("user"));
-        RegisteredUser now = done(apiCall, change.of(user, apiCall));
-        UserInfo info = info(now);
-        audit.note(entry(apiCall, What.USER_CHANGED, user, now.groups()).with("state", info.state()));
+    private Answer applyChange(ApiCall apiCall, Change change) throws IOException, InterruptedException {
+        UserId user = user(apiCall, apiCall.pathParameter("user"));
+        RegisteredUser updated = requireSuccess(apiCall, change.apply(user, apiCall));
+        UserInfo info = info(updated);
+        audit.note(auditEntry(apiCall, EventType.USER_CHANGED, user, updated.groups())
+                .with("state", info.state()));
         return ApiCall.json(200, info);
     }
 
-    private Outcome regroup(UserId user, ApiCall apiCall) throws IOException, InterruptedException {
-        GroupsRequest wanted = apiCall.body(GroupsRequest.class);
+    private Outcome changeGroups(UserId user, ApiCall apiCall) throws IOException, InterruptedException {
+        GroupsRequest request = apiCall.body(GroupsRequest.class);
         Set<String> groups = new TreeSet<>(
-                users.desk().user(user).map(it -> it.administered().groups()).orElse(Set.of()));
-        groups.addAll(groups(apiCall, Optional.ofNullable(wanted.add()).orElse(List.of())));
-        groups.removeAll(groups(apiCall, Optional.ofNullable(wanted.remove()).orElse(List.of())));
-        return users.desk().groups(user, groups(apiCall, List.copyOf(groups)));
+                users.service().user(user).map(it -> it.administered().groups()).orElse(Set.of()));
+        groups.addAll(groups(apiCall, Optional.ofNullable(request.add()).orElse(List.of())));
+        groups.removeAll(groups(apiCall, Optional.ofNullable(request.remove()).orElse(List.of())));
+        return users.service().setGroups(user, groups(apiCall, List.copyOf(groups)));
     }
 
     private Answer remove(ApiCall apiCall) throws IOException, InterruptedException {
-        UserId user = user(apiCall, apiCall.name("user"));
-        done(apiCall, users.desk().remove(user));
-        note(apiCall, What.USER_REMOVED, user, Set.of());
+        UserId user = user(apiCall, apiCall.pathParameter("user"));
+        requireSuccess(apiCall, users.service().remove(user));
+        recordAudit(apiCall, EventType.USER_REMOVED, user, Set.of());
         return Answer.empty(204);
     }
 
     private Answer handOver(ApiCall apiCall) throws IOException {
-        UserId removed = user(apiCall, apiCall.name("user"));
-        UserId heir = user(
+        UserId removed = user(apiCall, apiCall.pathParameter("user"));
+        UserId newOwner = user(
                 apiCall,
                 Objects.requireNonNullElse(apiCall.body(HandOverRequest.class).to(), ""));
-        Optional<String> refusal = users.desk().handOver(removed, heir);
+        Optional<String> refusal = users.service().handOver(removed, newOwner);
         if (refusal.isPresent()) throw apiCall.refuse(409, refusal.get());
-        audit.note(Entry.of(What.USER_CHANGED, apiCall.asker().user(), "handed over")
-                .with("user", heir)
+        audit.note(Entry.of(EventType.USER_CHANGED, apiCall.caller().user(), "handed over")
+                .with("user", newOwner)
                 .with("from", removed)
-                .asked(apiCall.head()));
+                .withRequest(apiCall.head()));
         return Answer.empty(204);
     }
 
     private Answer signOut(ApiCall apiCall) throws IOException {
-        UserId user = user(apiCall, apiCall.name("user"));
-        if (users.desk().user(user).isEmpty() && users.file().find(user).isEmpty())
-            throw apiCall.refuse(404, "user not found: " + user + "; see GET " + ApiWords.USERS + " for all users");
-        users.signOuts().everywhere(user, apiCall.head());
-        audit.note(Entry.of(What.SIGN_OUT, apiCall.asker().user(), Entry.OK)
+        UserId user = user(apiCall, apiCall.pathParameter("user"));
+        if (users.service().user(user).isEmpty() && users.file().find(user).isEmpty())
+            throw apiCall.refuse(404, "user not found: " + user + "; see GET " + ApiProtocol.USERS + " for all users");
+        users.signOuts().signOutEverywhere(user, apiCall.head());
+        audit.note(Entry.of(EventType.SIGN_OUT, apiCall.caller().user(), Entry.OK)
                 .with("user", user)
-                .asked(apiCall.head()));
+                .withRequest(apiCall.head()));
         return Answer.empty(204);
     }
 
     private Answer invite(ApiCall apiCall) {
-        UserId name = user(apiCall, apiCall.name("user"));
-        RegisteredUser user = users.desk().user(name).orElseThrow(() -> unknown(apiCall));
-        if (!users.desk().mayHavePassword(user))
+        UserId name = user(apiCall, apiCall.pathParameter("user"));
+        RegisteredUser user = users.service().user(name).orElseThrow(() -> notFound(apiCall));
+        if (!users.service().mayHavePassword(user))
             throw apiCall.refuse(
                     409,
                     name + " signs in through " + user.subject().get().provider() + " and has no password in Carrel");
-        note(apiCall, What.USER_INVITED, name, user.groups());
-        return ApiCall.json(200, invited(apiCall, user));
+        recordAudit(apiCall, EventType.USER_INVITED, name, user.groups());
+        return ApiCall.json(200, createInvitation(apiCall, user));
     }
 
     private Answer inviteAgain(ApiCall apiCall) {
         Set<String> groups = groups(apiCall, apiCall.parameter("group").stream().toList());
-        List<RegisteredUser> waiting = users.desk().list().stream()
+        List<RegisteredUser> waiting = users.service().list().stream()
                 .filter(user -> user.isInvited() && user.groups().containsAll(groups))
                 .filter(user -> !user.groups().contains(Account.ADMIN_GROUP))
                 .toList();
-        waiting.forEach(user -> note(apiCall, What.USER_INVITED, user.user(), user.groups()));
+        waiting.forEach(user -> recordAudit(apiCall, EventType.USER_INVITED, user.user(), user.groups()));
         return ApiCall.json(
                 200,
-                new Items<>(waiting.stream().map(user -> invited(apiCall, user)).toList()));
+                new Items<>(waiting.stream()
+                        .map(user -> createInvitation(apiCall, user))
+                        .toList()));
     }
 
     private Answer inviteMany(ApiCall apiCall) throws IOException {
-        OpenInvitationRequest wanted = apiCall.body(OpenInvitationRequest.class);
-        String group = groups(apiCall, List.of(wanted.group())).iterator().next();
-        Duration life =
-                Optional.ofNullable(wanted.expiresIn()).map(Duration::ofSeconds).orElse(UserInvitations.USUAL_LIFE);
+        OpenInvitationRequest request = apiCall.body(OpenInvitationRequest.class);
+        String group = groups(apiCall, List.of(request.group())).iterator().next();
+        Duration lifetime = Optional.ofNullable(request.expiresIn())
+                .map(Duration::ofSeconds)
+                .orElse(UserInvitations.DEFAULT_LIFETIME);
         try {
-            Invitation invitation = users.invitations().into(group, wanted.places(), life);
-            note(apiCall, What.USER_INVITED, "", Set.of(group));
+            Invitation invitation = users.invitations().createForGroup(group, request.places(), lifetime);
+            recordAudit(apiCall, EventType.USER_INVITED, "", Set.of(group));
             return ApiCall.json(
                     201,
-                    new OpenInvitation(address.of(invitation, apiCall), group, wanted.places(), invitation.expires()));
+                    new OpenInvitation(
+                            linkBuilder.build(invitation, apiCall), group, request.places(), invitation.expires()));
         } catch (IllegalArgumentException wrong) {
             throw apiCall.refuse(400, String.valueOf(wrong.getMessage()));
         }
     }
 
     private Answer endInvitations(ApiCall apiCall) throws IOException {
-        String group =
-                groups(apiCall, List.of(apiCall.name("group"))).iterator().next();
-        users.invitations().end(group);
-        audit.note(Entry.of(What.USER_INVITED, apiCall.asker().user(), "ended")
+        String group = groups(apiCall, List.of(apiCall.pathParameter("group")))
+                .iterator()
+                .next();
+        users.invitations().revokeGroupLinks(group);
+        audit.note(Entry.of(EventType.USER_INVITED, apiCall.caller().user(), "ended")
                 .with("groups", group)
-                .asked(apiCall.head()));
+                .withRequest(apiCall.head()));
         return Answer.empty(204);
     }
 
-    private UserInvitation invited(ApiCall apiCall, RegisteredUser user) {
-        Invitation invitation = users.invitations().of(user, UserInvitations.USUAL_LIFE);
-        return new UserInvitation(info(user), address.of(invitation, apiCall), invitation.expires());
+    private UserInvitation createInvitation(ApiCall apiCall, RegisteredUser user) {
+        Invitation invitation = users.invitations().createForUser(user, UserInvitations.DEFAULT_LIFETIME);
+        return new UserInvitation(info(user), linkBuilder.build(invitation, apiCall), invitation.expires());
     }
 
-    private void note(ApiCall apiCall, What what, Object user, Set<String> groups) {
-        audit.note(entry(apiCall, what, user, groups));
+    private void recordAudit(ApiCall apiCall, EventType what, Object user, Set<String> groups) {
+        audit.note(auditEntry(apiCall, what, user, groups));
     }
 
-    private static Entry entry(ApiCall apiCall, What what, Object user, Set<String> groups) {
-        return Entry.of(what, apiCall.asker().user(), Entry.OK)
+    private static Entry auditEntry(ApiCall apiCall, EventType what, Object user, Set<String> groups) {
+        return Entry.of(what, apiCall.caller().user(), Entry.OK)
                 .with("user", user)
                 .with("groups", String.join(",", groups.stream().sorted().toList()))
-                .asked(apiCall.head());
+                .withRequest(apiCall.head());
     }
 
-    private static RegisteredUser done(ApiCall apiCall, Outcome outcome) {
+    private static RegisteredUser requireSuccess(ApiCall apiCall, Outcome outcome) {
         return switch (outcome) {
             case Outcome.Done(var user) -> user;
-            case Outcome.Unknown() -> throw unknown(apiCall);
-            case Outcome.Refused(var why) -> throw apiCall.refuse(409, why);
+            case Outcome.Unknown() -> throw notFound(apiCall);
+            case Outcome.Refused(var reason) -> throw apiCall.refuse(409, reason);
         };
     }
 
-    private static Refusal unknown(ApiCall apiCall) {
+    private static ApiRefusal notFound(ApiCall apiCall) {
         return apiCall.refuse(
                 404,
                 "user not found in the user registry; if the user is"
@@ -332,7 +343,7 @@ public final class UserResources {
     }
 
     static Set<String> groups(ApiCall apiCall, List<String> names) {
-        if (names.size() > RegisteredUser.GROUPS_MOST
+        if (names.size() > RegisteredUser.MAX_GROUPS
                 || !names.stream().allMatch(it -> it != null && it.matches("[a-zA-Z0-9_][a-zA-Z0-9_.@-]{0,63}")))
             throw apiCall.refuse(
                     400,
@@ -342,8 +353,8 @@ public final class UserResources {
     }
 
     private static PasswordHash hash(ApiCall apiCall, UserId user, String password) {
-        PasswordHash.objection(password, user).ifPresent(why -> {
-            throw apiCall.refuse(400, why);
+        PasswordHash.checkStrength(password, user).ifPresent(reason -> {
+            throw apiCall.refuse(400, reason);
         });
         return PasswordHash.of(password);
     }
@@ -367,7 +378,7 @@ public final class UserResources {
     }
 
     private UserInfo info(RegisteredUser user) {
-        UserProfile profile = users.desk().profiles().of(user.id());
+        UserProfile profile = users.service().profiles().of(user.id());
         return new UserInfo(
                 user.user().value(),
                 user.groups().stream().sorted().toList(),

@@ -10,22 +10,37 @@ import org.carrel.server.WebServices;
 
 /// Lets administrators add and invite users, and import class lists.
 public final class UsersFeature implements Feature {
-@Override public Startup open(NodeContext node) {
-UserServices core = node.users;
-Auth auth = core.auth;
-UserInvitations invitations = new UserInvitations(auth.signer(), core.administration, auth.groupInvitations(), name -> hasRightsByName(node, name), node.time);
-return running -> {
-Users users = new Users(core.administration, core.file::accounts, core.file, invitations, InvitationMail.post(node.settings), auth::signOutEverywhere);
-node.extensions.provide(Users.class, users);
-WebServices web = running.web();
-InvitationAddress address = new InvitationAddress(web.portalAddress);
-web.addRoutes(new UserResources(users, address, node.audit).routes());
-web.addRoutes(new RosterResources(users, address, node.audit, node.apps.catalog(), node.time).routes());
-};
-}
+    @Override
+    public Startup open(NodeContext node) {
+        UserServices core = node.users;
+        Auth auth = core.auth;
+        UserInvitations invitations = new UserInvitations(
+                auth.signer(),
+                core.administration,
+                auth.groupInvitations(),
+                name -> hasRightsByName(node, name),
+                node.time);
+        return running -> {
+            UserAdministration users = new UserAdministration(
+                    core.administration,
+                    core.file::accounts,
+                    core.file,
+                    invitations,
+                    InvitationMail.createSender(node.settings),
+                    auth::signOutEverywhere);
+            node.extensions.provide(UserAdministration.class, users);
+            WebServices web = running.web();
+            InvitationLinkBuilder address = new InvitationLinkBuilder(web.portalAddress);
+            web.addRoutes(new UserResources(users, address, node.audit).routes());
+            web.addRoutes(new RosterResources(users, address, node.audit, node.apps.catalog(), node.time).routes());
+        };
+    }
 
-/// The settings, Linux accounts and some features identify users only by name.
-private static boolean hasRightsByName(NodeContext node, UserId name) {
-return node.extensions.all(RightsByName.class).stream().anyMatch(rights -> rights.existFor(name)) || node.apps.configured.entries().stream().anyMatch(entry -> entry.app().audience().lists(name)) || node.settings.accounts().accountOf(name).isPresent();
-}
+    /// The settings, Linux accounts and some features identify users only by name.
+    private static boolean hasRightsByName(NodeContext node, UserId name) {
+        return node.extensions.all(RightsByName.class).stream().anyMatch(rights -> rights.existFor(name))
+                || node.apps.configured.entries().stream()
+                        .anyMatch(entry -> entry.app().audience().lists(name))
+                || node.settings.accounts().accountOf(name).isPresent();
+    }
 }

@@ -1,28 +1,29 @@
 package org.carrel.gateway.http1;
 
-/// What was sent has no single meaning, or is over a limit. Carries no stack trace: strangers can cause it as often as
-/// they like.
+/// Thrown when an HTTP message is malformed, ambiguous or over a limit. The exception has no stack trace, because
+/// unauthenticated clients can trigger it at any rate.
 public final class BadMessageException extends Exception {
     private final int status;
-    private final String why;
+    private final String reason;
 
-    /// @param why a sentence for whoever sent it; never repeats what was sent
-    public BadMessageException(int status, String why) {
-        super(why, null, false, false);
+    /// @param reason an explanation for the sender, which must never quote the received data
+    public BadMessageException(int status, String reason) {
+        super(reason, null, false, false);
         this.status = status;
-        this.why = why;
+        this.reason = reason;
     }
 
-    /// what a client is answered; for an answer of a workload it becomes 502
+    /// Returns the status for the client's error response. If the bad message was an app's response, 502 is sent
+    /// instead.
     public int status() {
         return status;
     }
 
-    public String why() {
-        return why;
+    public String reason() {
+        return reason;
     }
 
-    static BadMessageException bad(String why) {
-        return new BadMessageException(400, why);
+    static BadMessageException bad(String reason) {
+        return new BadMessageException(400, reason);
     }
 }

@@ -7,45 +7,49 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Which cookies pass. Ours never reach a workload, and no workload sets, clears or shadows one of ours.
+/// Filters the cookies between browsers and apps. Carrel's cookies never reach an app, and an app cannot set, clear or
+/// shadow them.
 final class CookieFilter {
-    private static final String OURS = "carrel_";
-    private static final String HOST_GUARD = "__host-";
-    private static final List<String> GUARDS = List.of(HOST_GUARD, "__secure-");
-    /// In path mode stands for `__Host-` of a workload's cookie, which browsers take for a whole host only.
-    private static final String LENT = "__Secure-carrel_host-";
+    private static final String CARREL_PREFIX = "carrel_";
+    private static final String HOST_PREFIX = "__host-";
+    private static final List<String> SECURITY_PREFIXES = List.of(HOST_PREFIX, "__secure-");
+    /// Replaces the `__Host-` prefix of an app's cookie in path mode, because browsers accept that prefix only for
+    /// cookies that apply to the whole host.
+    private static final String ESCAPED_HOST_PREFIX = "__Secure-carrel_host-";
 
     private CookieFilter() {}
 
-    static boolean isOurs(String name) {
+    static boolean isCarrelCookie(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
-        for (String guard : GUARDS) if (lower.startsWith(guard)) lower = lower.substring(guard.length());
-        return lower.startsWith(OURS);
+        for (String prefix : SECURITY_PREFIXES) if (lower.startsWith(prefix)) lower = lower.substring(prefix.length());
+        return lower.startsWith(CARREL_PREFIX);
     }
 
-    /// Whether there may be one of ours in this value; quick, and never wrongly no.
-    static boolean mayHoldOurs(byte[] bytes, int from, int to) {
-        for (int i = from; i + OURS.length() <= to; i++)
-            if ((bytes[i] | 0x20) == 'c' && Chars.same(bytes, i, i + OURS.length(), OURS)) return true;
+    /// Quickly tests whether the value might contain one of Carrel's cookies. There are no false negatives.
+    static boolean mayContainCarrelCookie(byte[] bytes, int from, int to) {
+        for (int i = from; i + CARREL_PREFIX.length() <= to; i++)
+            if ((bytes[i] | 0x20) == 'c'
+                    && HttpChars.matchesIgnoreCase(bytes, i, i + CARREL_PREFIX.length(), CARREL_PREFIX)) return true;
         return false;
     }
 
-    /// as they are compared
-    static Set<String> names(Set<String> names) {
+    /// Converts cookie names to lower case for comparison.
+    static Set<String> normalizeNames(Set<String> names) {
         return names.stream().map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toUnmodifiableSet());
     }
 
-    /// @param value    of a `Cookie` field
-    /// @param way      between the browser and the workload
-    /// @param withheld `names` that are taken out, as ours are
-    /// @return what is left for the workload; empty when nothing is
-    static String without(String value, Way way, Set<String> withheld) {
+    /// Removes the cookies that the app must not see.
+    /// @param value the value of a `Cookie` field
+    /// @param mapping the mapping between the browser's and the app's URLs
+    /// @param withheld the lower-case names of cookies to remove in addition to Carrel's own
+    /// @return the remaining cookies, or an empty string
+    static String filterCookies(String value, UrlMapping mapping, Set<String> withheld) {
         StringBuilder kept = new StringBuilder(value.length());
         for (String pair : value.split(";")) {
             String sent = pair.strip();
-            boolean lent = !way.ownOrigin() && sent.startsWith(LENT);
-            String trimmed = lent ? "__Host-" + sent.substring(LENT.length()) : sent;
-            if (trimmed.isEmpty() || isOurs(nameOf(trimmed)) || isOneOf(withheld, nameOf(trimmed))) continue;
+            boolean isEscaped = !mapping.ownOrigin() && sent.startsWith(ESCAPED_HOST_PREFIX);
+            String trimmed = isEscaped ? "__Host-" + sent.substring(ESCAPED_HOST_PREFIX.length()) : sent;
+            if (trimmed.isEmpty() || isCarrelCookie(nameOf(trimmed)) || isOneOf(withheld, nameOf(trimmed))) continue;
             if (!kept.isEmpty()) kept.append("; ");
             kept.append(trimmed);
         }
@@ -56,38 +60,40 @@ final class CookieFilter {
         return !names.isEmpty() && names.contains(name.strip().toLowerCase(Locale.ROOT));
     }
 
-    /// @param value    of a `Set-Cookie` field of a workload
-    /// @param withheld `names` that browsers never get
-    /// @return what the browser gets; empty when it must not get it
-    static Optional<String> mended(String value, Way way, Set<String> withheld) {
+    /// Rewrites a cookie that an app sets.
+    /// @param value the value of the app's `Set-Cookie` field
+    /// @param withheld the lower-case names of cookies that browsers must never receive
+    /// @return the value for the browser, or empty if the cookie must be dropped
+    static Optional<String> rewriteSetCookie(String value, UrlMapping mapping, Set<String> withheld) {
         String[] parts = value.split(";");
         if (parts.length == 0) return Optional.empty();
         String name = nameOf(parts[0].strip()).strip();
-        // a cookie without a name is sent as its bare value, which may look like one of ours
-        if (name.isEmpty() || parts[0].strip().startsWith("=") || isOurs(name)) return Optional.empty();
+        // Browsers send a nameless cookie as its bare value, which could imitate one of Carrel's cookies.
+        if (name.isEmpty() || parts[0].strip().startsWith("=") || isCarrelCookie(name)) return Optional.empty();
         if (isOneOf(withheld, name)) return Optional.empty();
         String pair = parts[0].strip();
-        boolean lends = !way.ownOrigin() && name.toLowerCase(Locale.ROOT).startsWith(HOST_GUARD);
+        boolean needsEscape =
+                !mapping.ownOrigin() && name.toLowerCase(Locale.ROOT).startsWith(HOST_PREFIX);
         List<String> kept = new ArrayList<>();
-        kept.add(lends ? LENT + pair.substring(HOST_GUARD.length()) : pair);
+        kept.add(needsEscape ? ESCAPED_HOST_PREFIX + pair.substring(HOST_PREFIX.length()) : pair);
         Optional<String> path = Optional.empty();
         for (int i = 1; i < parts.length; i++) {
             String attribute = parts[i].strip();
             String attributeName = nameOf(attribute).strip().toLowerCase(Locale.ROOT);
-            // without it a cookie is for this very host, which is all that a workload may speak for
+            // Drop the Domain attribute, so that an app can set cookies only for its own host.
             if (attributeName.equals("domain")) continue;
-            if (attributeName.equals("path") && !way.ownOrigin())
+            if (attributeName.equals("path") && !mapping.ownOrigin())
                 path = Optional.of(
                         attribute.substring(attribute.indexOf('=') + 1).strip());
             else if (!attribute.isEmpty()) kept.add(attribute);
         }
-        path.ifPresent(wanted -> kept.add("Path=" + mendedPath(wanted, way)));
+        path.ifPresent(wanted -> kept.add("Path=" + rewritePath(wanted, mapping)));
         return Optional.of(String.join("; ", kept));
     }
 
-    private static String mendedPath(String path, Way way) {
-        if (way.isBelowPrefix(path)) return path;
-        return way.strips() && path.startsWith("/") ? way.prefix() + path : way.prefix() + "/";
+    private static String rewritePath(String path, UrlMapping mapping) {
+        if (mapping.isBelowPrefix(path)) return path;
+        return mapping.stripsPrefix() && path.startsWith("/") ? mapping.prefix() + path : mapping.prefix() + "/";
     }
 
     private static String nameOf(String pair) {

@@ -3,8 +3,8 @@ package org.carrel.gateway.http1;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.carrel.gateway.http1.BadMessageException.bad;
 
-/// Shape of a `Host` value: a name of letters, digits, `-`, `_` and `.`, or an address, and perhaps a port. No user, no
-/// blanks, no escapes.
+/// Validates the value of a `SimulatedHost` header. The value is an IP address or a name of letters, digits, `-`, `_`
+/// and `.`, with an optional port. User information, white space and escapes are rejected.
 final class HostRules {
     private static final int NAME_LIMIT = 253;
 
@@ -20,28 +20,28 @@ final class HostRules {
         }
     }
 
-    /// @return where the host ends and its port, if any, begins
+    /// Validates the value and returns the index at which the host ends and the optional port starts.
     static int hostEnd(byte[] bytes, int from, int to) throws BadMessageException {
-        int at = from < to && bytes[from] == '[' ? bracketed(bytes, from, to) : named(bytes, from, to);
+        int at = from < to && bytes[from] == '[' ? skipIpv6Literal(bytes, from, to) : skipName(bytes, from, to);
         if (at == from || at - from > NAME_LIMIT) throw bad("malformed Host header");
-        if (at < to) port(bytes, at, to);
+        if (at < to) checkPort(bytes, at, to);
         return at;
     }
 
-    private static int named(byte[] bytes, int from, int to) {
+    private static int skipName(byte[] bytes, int from, int to) {
         int at = from;
         while (at < to && isNameByte(bytes[at])) at++;
         return at;
     }
 
-    private static int bracketed(byte[] bytes, int from, int to) throws BadMessageException {
+    private static int skipIpv6Literal(byte[] bytes, int from, int to) throws BadMessageException {
         int at = from + 1;
-        while (at < to && (Chars.HEX[bytes[at] & 0xff] >= 0 || bytes[at] == ':' || bytes[at] == '.')) at++;
+        while (at < to && (HttpChars.HEX[bytes[at] & 0xff] >= 0 || bytes[at] == ':' || bytes[at] == '.')) at++;
         if (at == to || bytes[at] != ']' || at - from < 3) throw bad("malformed Host header");
         return at + 1;
     }
 
-    private static void port(byte[] bytes, int colon, int to) throws BadMessageException {
+    private static void checkPort(byte[] bytes, int colon, int to) throws BadMessageException {
         if (bytes[colon] != ':' || to - colon < 2 || to - colon > 6) throw bad("malformed Host header");
         int port = 0;
         for (int i = colon + 1; i < to; i++) {

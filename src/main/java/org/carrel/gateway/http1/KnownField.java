@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.util.List;
 
-/// The field names the gateway has an opinion on. Names are compared normalised: lower case, `_` as `-`, because
-/// servers behind CGI-like interfaces cannot tell these apart.
+/// The header fields that the gateway treats specially. Names are compared in lower case and with `_` as `-`, because
+/// servers with CGI-like interfaces cannot distinguish these spellings.
 public enum KnownField {
     OTHER,
     HOST("host"),
@@ -24,7 +24,7 @@ public enum KnownField {
     SERVICE_WORKER("service-worker"),
     WEBSOCKET_EXTENSIONS("sec-websocket-extensions"),
 
-    /// belong to one connection, never passed on
+    /// The fields from here to `HTTP2_SETTINGS` are hop-by-hop fields, which are never forwarded.
     CONNECTION("connection"),
     UPGRADE("upgrade"),
     KEEP_ALIVE("keep-alive"),
@@ -33,7 +33,8 @@ public enum KnownField {
     TE("te"),
     HTTP2_SETTINGS("http2-settings"),
 
-    /// say who asks or where from: deleted, then set by us. Everything with one of the prefixes too.
+    /// The fields from here to `IDENTITY`, and all fields with one of the `IDENTITY_PREFIXES`, identify the client.
+    /// The gateway removes them and sets its own values.
     X_FORWARDED_FOR("x-forwarded-for"),
     X_FORWARDED_PROTO("x-forwarded-proto"),
     X_FORWARDED_HOST("x-forwarded-host"),
@@ -44,7 +45,7 @@ public enum KnownField {
             "remote-groups",
             "remote-name",
             "remote-email",
-            // by which Shiny and apps made for Posit Connect know who is there
+            // Shiny and apps written for Posit Connect identify the user by these fields.
             "shiny-server-credentials",
             "rstudio-connect-credentials",
             "posit-connect-user-session-token",
@@ -56,12 +57,12 @@ public enum KnownField {
             "x-rewrite-url",
             "x-request-id"),
 
-    /// of answers
+    /// The remaining fields occur in responses.
     SET_COOKIE("set-cookie"),
     LOCATION("location"),
     TRAILER("trailer"),
     CLEAR_SITE_DATA("clear-site-data"),
-    /// may not come from a workload that shares its origin with others
+    /// Fields that affect the whole origin. They are removed if the app shares its origin with others.
     WHOLE_ORIGIN(
             "service-worker-allowed",
             "strict-transport-security",
@@ -79,14 +80,14 @@ public enum KnownField {
     private static final List<String> IDENTITY_PREFIXES =
             List.of("x-forwarded-", "x-carrel-", "x-sp-", "x-auth-", "x-webauth-", "x-rstudio-", "x-rs-");
 
-    /// begin like those and say nothing of the kind
+    /// The names that have an identity prefix but do not assert an identity.
     private static final List<String> ALLOWED = List.of(
-            // pages of RStudio send these and need them
+            // RStudio's pages send these fields and depend on them.
             "x-rs-csrf-token",
             "x-csrf-token",
             "x-rstudio-refresh-auth-creds",
             "x-rstudio-session-required",
-            // a proof for the app itself, which looks at it
+            // These fields carry credentials that the app verifies itself.
             "x-auth-token",
             "x-auth-key",
             "x-auth-secret",
@@ -98,7 +99,7 @@ public enum KnownField {
     private static final byte[][] NAMES = new byte[SLOTS][];
     private static final KnownField[] MEANINGS = new KnownField[SLOTS];
 
-    /// its own, of the 64 that a `long` has
+    /// This constant's bit in a 64-bit mask.
     final long bit = 1L << ordinal();
 
     private final String[] names;
@@ -129,37 +130,38 @@ public enum KnownField {
         return compareTo(X_FORWARDED_FOR) >= 0 && compareTo(IDENTITY) <= 0;
     }
 
-    /// Names of trailers that would change what was already decided.
+    /// Returns whether the field is forbidden in trailers, because it could override a decision that was based on
+    /// the head.
     boolean isForbiddenTrailer() {
         return this != OTHER && this != ACCEPT && this != CONTENT_TYPE && this != WHOLE_ORIGIN;
     }
 
     static int hash(String name) {
         int hash = 0;
-        for (int i = 0; i < name.length(); i++) hash = hash * 31 + Chars.NAME[name.charAt(i)];
+        for (int i = 0; i < name.length(); i++) hash = hash * 31 + HttpChars.NAME[name.charAt(i)];
         return hash;
     }
 
-    /// @param hash of the normalised name
+    /// @param hash the hash of the normalized name
     static KnownField of(byte[] bytes, int from, int to, int hash) {
         for (int slot = hash & SLOTS - 1; NAMES[slot] != null; slot = slot + 1 & SLOTS - 1)
             if (isNamed(bytes, from, to, NAMES[slot])) return MEANINGS[slot];
         if ((bytes[from] | 0x20) != 'x') return OTHER;
-        for (String prefix : IDENTITY_PREFIXES) if (beginsWith(bytes, from, to, prefix)) return IDENTITY;
+        for (String prefix : IDENTITY_PREFIXES) if (startsWith(bytes, from, to, prefix)) return IDENTITY;
         return OTHER;
     }
 
-    /// @param name normalised
+    /// @param name the normalized name
     static boolean isNamed(byte[] bytes, int from, int to, byte[] name) {
         if (to - from != name.length) return false;
-        for (int i = 0; i < name.length; i++) if (Chars.NAME[bytes[from + i] & 0xff] != name[i]) return false;
+        for (int i = 0; i < name.length; i++) if (HttpChars.NAME[bytes[from + i] & 0xff] != name[i]) return false;
         return true;
     }
 
-    private static boolean beginsWith(byte[] bytes, int from, int to, String prefix) {
+    private static boolean startsWith(byte[] bytes, int from, int to, String prefix) {
         if (to - from < prefix.length()) return false;
         for (int i = 0; i < prefix.length(); i++)
-            if (Chars.NAME[bytes[from + i] & 0xff] != prefix.charAt(i)) return false;
+            if (HttpChars.NAME[bytes[from + i] & 0xff] != prefix.charAt(i)) return false;
         return true;
     }
 }

@@ -2,13 +2,13 @@ package org.carrel.gateway.http1;
 
 import static org.carrel.gateway.http1.BadMessageException.bad;
 
-/// What a path may hold, looked at once, at the edge, before anything is decided by it. The path itself is passed on as
-/// it was sent, never decoded.
+/// Validates a request path once, before any routing decision depends on it. The path is forwarded as it was received,
+/// and is never decoded.
 public final class PathRules {
     private PathRules() {}
 
-    /// Refuses dot segments in every spelling: plain, percent-encoded once or twice, behind encoded slashes and
-    /// backslashes, with path parameters (`..;x`). Refuses broken escapes and an encoded NUL.
+    /// Rejects dot segments in every spelling: plain, percent-encoded once or twice, after encoded slashes and
+    /// backslashes, and with path parameters (`..;x`). Also rejects invalid escapes and an encoded NUL.
     static void check(byte[] bytes, int from, int to) throws BadMessageException {
         boolean plain = true;
         for (int i = from; i < to; i++) {
@@ -19,8 +19,9 @@ public final class PathRules {
         if (!plain) checkDecoded(bytes, from, to);
     }
 
-    /// Stricter, for paths that our own code reads: nothing in them may be decoded into a separator.
-    public static void checkOurs(String path) throws BadMessageException {
+    /// Applies stricter rules to the paths that Carrel itself handles. No escape in such a path may decode to a
+    /// separator.
+    public static void checkStrict(String path) throws BadMessageException {
         for (int i = path.indexOf('%'); i >= 0; i = path.indexOf('%', i + 1)) {
             String digits = path.substring(i + 1, i + 3).toLowerCase(java.util.Locale.ROOT);
             if (digits.equals("2f") || digits.equals("5c") || digits.equals("25") || digits.equals("00"))
@@ -58,14 +59,14 @@ public final class PathRules {
         return b == '/' || b == '\\';
     }
 
-    /// @param strict a broken escape or a control byte is refused; else it is left as it is
+    /// @param strict whether to reject invalid escapes and encoded control characters
     private static int decode(byte[] in, int from, int to, byte[] out, boolean strict) throws BadMessageException {
         int length = 0;
         for (int i = from; i < to; i++) {
             byte b = in[i];
             if (b == '%') {
-                int high = i + 2 < to ? Chars.HEX[in[i + 1] & 0xff] : -1;
-                int low = i + 2 < to ? Chars.HEX[in[i + 2] & 0xff] : -1;
+                int high = i + 2 < to ? HttpChars.HEX[in[i + 1] & 0xff] : -1;
+                int low = i + 2 < to ? HttpChars.HEX[in[i + 2] & 0xff] : -1;
                 if (high >= 0 && low >= 0) {
                     b = (byte) (high << 4 | low);
                     i += 2;

@@ -5,21 +5,23 @@ import static org.carrel.gateway.http1.BadMessageException.bad;
 
 import java.util.List;
 
-/// A request head as positions in an array: one strict meaning, or refused. Reused from head to head by one event loop;
-/// positions hold until the next `parse`.
+/// A parsed request head, stored as offsets into a byte array. One event loop reuses the same instance, so its content
+/// is valid only until the next `parse`.
 ///
-/// Source: RFC 9112 2 to 7, read strictly: where it allows leniency, this refuses.
+/// The parser follows RFC 9112, sections 2 to 7. It rejects ambiguous requests, including those that the RFC allows a
+/// server to tolerate.
 public final class RawRequest {
     private static final int METHOD_LIMIT = 20;
 
-    private final Fields fields;
+    private final HeaderFields fields;
     private byte[] bytes = new byte[0];
     private int methodEnd;
     private int pathStart;
     private int pathEnd;
     private int targetEnd;
     private int minor;
-    /// `bytes`, or an address told by somebody else than `Host`
+    /// The array that holds the authority. This is `bytes`, unless `overrideAuthority` has overridden the
+    /// `SimulatedHost` header.
     private byte[] authority = bytes;
     private int authorityStart;
     private int authorityEnd;
@@ -29,17 +31,17 @@ public final class RawRequest {
     private List<String> connection = List.of();
     private String upgrade = "";
 
-    public RawRequest(int mostFields) {
-        fields = new Fields(mostFields);
+    public RawRequest(int maxFields) {
+        fields = new HeaderFields(maxFields);
     }
 
-    /// @param head   begins with the request line; may be longer than the head
-    /// @param length of the head, with its empty line
+    /// @param head an array that starts with the request line and may be longer than the head
+    /// @param length the length of the head, including its final empty line
     public void parse(byte[] head, int length) throws BadMessageException {
         bytes = head;
         int at = readRequestLine(head);
         fields.parse(head, at, length);
-        fields.refuseDisguises();
+        fields.rejectUnderscoreAliases();
         readFraming();
         readHost();
         readTarget();
@@ -52,15 +54,15 @@ public final class RawRequest {
         if (at == 0 || at > METHOD_LIMIT || head[at] != ' ') throw bad("malformed HTTP method");
         methodEnd = at++;
         pathStart = at;
-        while (Chars.PATH[head[at] & 0xff]) at++;
-        if (head[at] == '?') while (Chars.QUERY[head[at] & 0xff]) at++;
+        while (HttpChars.PATH[head[at] & 0xff]) at++;
+        if (head[at] == '?') while (HttpChars.QUERY[head[at] & 0xff]) at++;
         targetEnd = at;
         if (at == pathStart || head[at] != ' ') throw bad("malformed request target");
         int line = at + 1;
         while (head[at] != '\r') at++;
         if (head[at + 1] != '\n') throw bad("the request line contains a carriage return without a line feed");
-        if (Chars.exactly(head, line, at, "HTTP/1.1")) minor = 1;
-        else if (Chars.exactly(head, line, at, "HTTP/1.0")) minor = 0;
+        if (HttpChars.matches(head, line, at, "HTTP/1.1")) minor = 1;
+        else if (HttpChars.matches(head, line, at, "HTTP/1.0")) minor = 0;
         else if (isOtherVersion(head, line, at))
             throw new BadMessageException(505, "unsupported HTTP version; use HTTP/1.1 or HTTP/1.0");
         else throw bad("malformed HTTP version");
@@ -69,7 +71,7 @@ public final class RawRequest {
 
     private static boolean isOtherVersion(byte[] head, int from, int to) {
         return to - from == 8
-                && Chars.exactly(head, from, from + 5, "HTTP/")
+                && HttpChars.matches(head, from, from + 5, "HTTP/")
                 && Character.isDigit(head[from + 5])
                 && head[from + 6] == '.'
                 && Character.isDigit(head[from + 7]);
@@ -86,13 +88,13 @@ public final class RawRequest {
             throw new BadMessageException(417, "unsupported value in the Expect header");
     }
 
-    /// HTTP/1.0 knows none. Source: RFC 9112 3.2
+    /// Reads the `SimulatedHost` header, which is optional in HTTP/1.0. Source: RFC 9112 3.2.
     private void readHost() throws BadMessageException {
         authority = bytes;
         authorityStart = 0;
         authorityEnd = 0;
         hostEnd = 0;
-        int times = fields.times(KnownField.HOST);
+        int times = fields.occurrences(KnownField.HOST);
         if (times == 0 && minor == 0) return;
         if (times != 1) throw bad("the request must have exactly one Host header");
         int at = fields.first(KnownField.HOST);
@@ -101,7 +103,8 @@ public final class RawRequest {
         hostEnd = HostRules.hostEnd(bytes, authorityStart, authorityEnd);
     }
 
-    /// Origin form, or absolute form of the very host in `Host`.
+    /// Reads the request target. It must be in origin form, or in absolute form with the same authority as
+    /// `SimulatedHost`.
     private void readTarget() throws BadMessageException {
         if (bytes[pathStart] != '/') {
             int scheme = schemeLength();
@@ -123,25 +126,26 @@ public final class RawRequest {
         return authorityEnd > authorityStart;
     }
 
-    /// The browser asked for another address than `Host` says, or there is no `Host`.
-    /// @param told host, and perhaps port
-    public void addressedTo(String told) throws BadMessageException {
-        byte[] given = told.getBytes(ISO_8859_1);
+    /// Sets the authority, for a request whose `SimulatedHost` header is missing or differs from the address that
+    /// the browser used.
+    /// @param newAuthority the host and an optional port
+    public void overrideAuthority(String newAuthority) throws BadMessageException {
+        byte[] given = newAuthority.getBytes(ISO_8859_1);
         hostEnd = HostRules.hostEnd(given, 0, given.length);
         authority = given;
         authorityStart = 0;
         authorityEnd = given.length;
     }
 
-    /// Whether `Host` as it came isn't the address the browser asked for.
-    boolean isReaddressed() {
+    /// Returns whether the received `SimulatedHost` header has been overridden.
+    boolean isAuthorityOverridden() {
         return authority != bytes;
     }
 
     private int schemeLength() {
         for (String scheme : List.of("http://", "https://")) {
             int end = pathStart + scheme.length();
-            if (end < targetEnd && Chars.same(bytes, pathStart, end, scheme)) return scheme.length();
+            if (end < targetEnd && HttpChars.matchesIgnoreCase(bytes, pathStart, end, scheme)) return scheme.length();
         }
         return 0;
     }
@@ -149,29 +153,30 @@ public final class RawRequest {
     private void readConnection() throws BadMessageException {
         connection = fields.tokens(KnownField.CONNECTION);
         upgrade = "";
-        if (minor == 1 && connection.contains("upgrade") && fields.times(KnownField.UPGRADE) == 1) {
+        if (minor == 1 && connection.contains("upgrade") && fields.occurrences(KnownField.UPGRADE) == 1) {
             List<String> wanted = fields.tokens(KnownField.UPGRADE);
-            if (wanted.size() == 1 && isCarried(wanted.getFirst())) upgrade = wanted.getFirst();
+            if (wanted.size() == 1 && isForwardable(wanted.getFirst())) upgrade = wanted.getFirst();
         }
         if (!upgrade.isEmpty() && (chunked || contentLength > 0))
             throw bad("an HTTP upgrade request must not have a body");
         if (upgrade.equals("websocket") && !isMethod("GET")) throw bad("a WebSocket handshake must use the GET method");
     }
 
-    /// `h2c` and `TLS` would change what this connection means to us; an h2 preface is no use to a workload.
-    private static boolean isCarried(String protocol) {
+    /// Returns whether an upgrade to the protocol may be forwarded. `h2c` and `TLS` would change how the gateway
+    /// must interpret the connection, and an app cannot use an HTTP/2 preface.
+    private static boolean isForwardable(String protocol) {
         return !protocol.startsWith("h2")
                 && !protocol.startsWith("http/")
                 && !protocol.startsWith("tls")
-                && protocol.chars().allMatch(c -> Chars.NAME[c & 0xff] != 0 || c == '/');
+                && protocol.chars().allMatch(c -> HttpChars.NAME[c & 0xff] != 0 || c == '/');
     }
 
-    public Fields fields() {
+    public HeaderFields fields() {
         return fields;
     }
 
     public boolean isMethod(String method) {
-        return Chars.exactly(bytes, 0, methodEnd, method);
+        return HttpChars.matches(bytes, 0, methodEnd, method);
     }
 
     public String method() {
@@ -182,22 +187,21 @@ public final class RawRequest {
         return text(pathStart, pathEnd);
     }
 
-    /// @param name of a field, in any case
-    /// @return whether it is there with exactly this value
-    public boolean says(String name, String value) {
-        return fields.says(name, value);
+    /// Returns whether a field has this case-insensitive name and exactly this value.
+    public boolean hasHeader(String name, String value) {
+        return fields.contains(name, value);
     }
 
     public String query() {
         return pathEnd == targetEnd ? "" : text(pathEnd + 1, targetEnd);
     }
 
-    /// host and port as the browser sent them
+    /// Returns the host and port as the browser sent them.
     public String authority() {
         return new String(authority, authorityStart, authorityEnd - authorityStart, ISO_8859_1);
     }
 
-    /// lower case, without port
+    /// Returns the host in lower case, without the port.
     public String host() {
         return new String(authority, authorityStart, hostEnd - authorityStart, ISO_8859_1)
                 .toLowerCase(java.util.Locale.ROOT);
@@ -207,7 +211,7 @@ public final class RawRequest {
         return minor == 1;
     }
 
-    /// @return -1 when there is none
+    /// Returns the content length, or -1 if the request has none.
     public long contentLength() {
         return contentLength;
     }
@@ -228,7 +232,8 @@ public final class RawRequest {
         return minor == 0 || connection.contains("close");
     }
 
-    /// @return the protocol in lower case; empty when none is asked for that may be passed on
+    /// Returns the requested upgrade protocol in lower case, or an empty string if there is none that may be
+    /// forwarded.
     public String upgrade() {
         return upgrade;
     }
@@ -237,24 +242,25 @@ public final class RawRequest {
         return upgrade.equals("websocket");
     }
 
-    boolean isNominated(int field) {
+    boolean isListedInConnection(int field) {
         return fields.isNamedAnyOf(field, connection);
     }
 
-    /// All `Cookie` and `Authorization` values, each followed by a line feed, which none can hold.
-    public byte[] proof() {
-        Bytes proof = new Bytes(256);
+    /// Returns all `Cookie` and `Authorization` values. Each is followed by a line feed, which cannot occur in a
+    /// value.
+    public byte[] credentials() {
+        ByteArrayBuilder credentials = new ByteArrayBuilder(256);
         for (int i = 0; i < fields.count(); i++)
-            if (isProof(i))
-                proof.add(bytes, fields.valueStart(i), fields.valueEnd(i)).add('\n');
-        return java.util.Arrays.copyOf(proof.array(), proof.length());
+            if (isCredential(i))
+                credentials.add(bytes, fields.valueStart(i), fields.valueEnd(i)).add('\n');
+        return java.util.Arrays.copyOf(credentials.array(), credentials.length());
     }
 
-    /// Whether `proof()` would be these bytes.
-    public boolean hasProof(byte[] wanted) {
+    /// Returns whether `credentials()` would return these bytes.
+    public boolean hasCredentials(byte[] wanted) {
         int at = 0;
         for (int i = 0; i < fields.count(); i++) {
-            if (!isProof(i)) continue;
+            if (!isCredential(i)) continue;
             int from = fields.valueStart(i);
             int end = at + fields.valueEnd(i) - from;
             if (end >= wanted.length || wanted[end] != '\n') return false;
@@ -264,18 +270,20 @@ public final class RawRequest {
         return at == wanted.length;
     }
 
-    private boolean isProof(int field) {
-        KnownField knownField = fields.meaning(field);
+    private boolean isCredential(int field) {
+        KnownField knownField = fields.knownField(field);
         return knownField == KnownField.COOKIE || knownField == KnownField.AUTHORIZATION;
     }
 
-    /// May be sent again when an old connection turns out to be dead: it changes nothing and has no body.
-    public boolean isRepeatable() {
+    /// Returns whether the request may be retried after a reused connection fails. It must have a safe method and
+    /// no body.
+    public boolean isRetryable() {
         return !hasBody() && upgrade.isEmpty() && (isMethod("GET") || isMethod("HEAD") || isMethod("OPTIONS"));
     }
 
-    /// A browser's navigation of a whole tab. Over plain http browsers don't say so; their pages, in frames too, are
-    /// asked for with words that scripts don't use. Source: Fetch standard, "document `Accept` header value".
+    /// Returns whether the request is a top-level browser navigation. Over plain HTTP, browsers omit
+    /// `Sec-Fetch-Dest`, so the method looks for the `Accept` value that they send for pages and frames. Source:
+    /// Fetch standard, "document `Accept` header value".
     public boolean isDocument() {
         if (!isMethod("GET")) return false;
         int dest = fields.first(KnownField.SEC_FETCH_DEST);
@@ -284,26 +292,28 @@ public final class RawRequest {
         return accept >= 0 && fields.value(accept).startsWith("text/html,application/xhtml+xml");
     }
 
-    /// A browser that doesn't say what it is about, as over plain http, wants a page.
-    public boolean isOldNavigation() {
+    /// Returns whether the request asks for HTML without a `Sec-Fetch-Dest` header, as browsers do over plain HTTP.
+    public boolean isLegacyNavigation() {
         if (!isMethod("GET") || fields.first(KnownField.SEC_FETCH_DEST) >= 0) return false;
         for (int i = 0; i < fields.count(); i++)
             if (fields.name(i).equalsIgnoreCase("accept") && fields.value(i).contains("text/html")) return true;
         return false;
     }
 
-    /// A page that is shown within another one.
+    /// Returns whether the request loads a page into an iframe.
     public boolean isFrame() {
         if (!isMethod("GET")) return false;
         int dest = fields.first(KnownField.SEC_FETCH_DEST);
         return dest >= 0 && fields.valueIs(dest, "iframe");
     }
 
-    /// The same, within a page that isn't the app's own.
-    /// @param cookie that only such frames have: one that loads itself anew seems to come from its own origin
-    public boolean isFrameElsewhere(String cookie) {
+    /// Returns whether the request loads an iframe within a page that does not belong to the app.
+    /// @param cookie the name of a cookie that only such frames have; it is needed because a frame's reload appears
+    ///     to be same-origin
+    public boolean isEmbeddedFrame(String cookie) {
         return isFrame()
-                && (!says("Sec-Fetch-Site", "same-origin") || new String(proof(), ISO_8859_1).contains(cookie + "="));
+                && (!hasHeader("Sec-Fetch-Site", "same-origin")
+                        || new String(credentials(), ISO_8859_1).contains(cookie + "="));
     }
 
     byte[] bytes() {

@@ -4,10 +4,12 @@ import static org.carrel.gateway.http1.BadMessageException.bad;
 
 import java.util.List;
 
-/// A workload's answer head as positions in an array, nearly as strict as requests are: how long its body is may be
-/// told twice, as some frameworks do, since what browsers get is written anew. Reused by one event loop.
+/// A parsed head of an app's response, stored as offsets into a byte array. One event loop reuses the same instance.
+///
+/// Parsing is almost as strict as for requests. Duplicate framing headers, which some frameworks send, are accepted
+/// because the gateway writes its own for the browser.
 public final class RawResponse {
-    private final Fields fields;
+    private final HeaderFields fields;
     private byte[] bytes = new byte[0];
     private int length;
     private int status;
@@ -18,8 +20,8 @@ public final class RawResponse {
     private boolean chunked;
     private List<String> connection = List.of();
 
-    public RawResponse(int mostFields) {
-        fields = new Fields(mostFields);
+    public RawResponse(int maxFields) {
+        fields = new HeaderFields(maxFields);
     }
 
     public void parse(byte[] head, int length) throws BadMessageException {
@@ -28,15 +30,15 @@ public final class RawResponse {
         int at = statusLine(head, length);
         fields.parse(head, at, length);
         connection = fields.tokens(KnownField.CONNECTION);
-        chunked = fields.isChunkedAnswer();
+        chunked = fields.isChunkedResponse();
         // Source: RFC 9112 6.3, "the Transfer-Encoding overrides the Content-Length"
-        contentLength = chunked ? -1 : fields.agreedLength();
+        contentLength = chunked ? -1 : fields.responseContentLength();
         if (chunked && minor == 0) throw bad("Transfer-Encoding is not allowed in HTTP/1.0");
     }
 
     private int statusLine(byte[] head, int length) throws BadMessageException {
         boolean shaped = length > 14
-                && Chars.exactly(head, 0, 7, "HTTP/1.")
+                && HttpChars.matches(head, 0, 7, "HTTP/1.")
                 && (head[7] == '0' || head[7] == '1')
                 && head[8] == ' '
                 && (head[12] == ' ' || head[12] == '\r');
@@ -50,13 +52,13 @@ public final class RawResponse {
         if (status < 100 || status > 599) throw bad("malformed HTTP status code");
         int at = 12;
         reasonStart = head[at] == ' ' ? at + 1 : at;
-        while (Chars.VALUE[head[at] & 0xff]) at++;
+        while (HttpChars.VALUE[head[at] & 0xff]) at++;
         reasonEnd = at;
         if (head[at] != '\r' || head[at + 1] != '\n') throw bad("the HTTP status line contains a control character");
         return at + 2;
     }
 
-    public Fields fields() {
+    public HeaderFields fields() {
         return fields;
     }
 
@@ -72,34 +74,34 @@ public final class RawResponse {
         return minor == 1 && !connection.contains("close");
     }
 
-    /// @param head the request was HEAD
-    public Body body(boolean head) {
-        if (head || status < 200 || status == 204 || status == 304) return Body.none();
-        if (chunked) return Body.chunked();
-        return contentLength >= 0 ? Body.of(contentLength) : Body.untilClose();
+    /// @param head whether the request method was HEAD
+    public BodyFraming body(boolean head) {
+        if (head || status < 200 || status == 204 || status == 304) return BodyFraming.none();
+        if (chunked) return BodyFraming.chunked();
+        return contentLength >= 0 ? BodyFraming.of(contentLength) : BodyFraming.untilClose();
     }
 
     public boolean isEventStream() {
         int type = fields.first(KnownField.CONTENT_TYPE);
-        return type >= 0 && fields.valueBeginsWith(type, "text/event-stream");
+        return type >= 0 && fields.valueStartsWith(type, "text/event-stream");
     }
 
-    /// 200, HTML, as its author wrote it: not compressed, not a part
+    /// Returns whether the response is a complete, uncompressed HTML page with status 200.
     public boolean isPlainHtml() {
         if (status != 200) return false;
         int type = fields.first(KnownField.CONTENT_TYPE);
         int encoding = fields.first(KnownField.CONTENT_ENCODING);
         return type >= 0
-                && fields.valueBeginsWith(type, "text/html")
+                && fields.valueStartsWith(type, "text/html")
                 && (encoding < 0 || fields.valueIs(encoding, "identity"));
     }
 
-    /// It agreed to this protocol.
+    /// Returns whether the response accepts an upgrade to the protocol.
     public boolean upgradesTo(String protocol) throws BadMessageException {
         return status == 101 && fields.tokens(KnownField.UPGRADE).equals(List.of(protocol));
     }
 
-    boolean isNominated(int field) {
+    boolean isListedInConnection(int field) {
         return fields.isNamedAnyOf(field, connection);
     }
 
@@ -111,7 +113,7 @@ public final class RawResponse {
         return contentLength;
     }
 
-    /// The head as it came, for another `parse` later.
+    /// Returns a copy of the original head, which can be passed to `parse` later.
     public byte[] copyHead() {
         return java.util.Arrays.copyOf(bytes, length);
     }

@@ -7,7 +7,7 @@ import org.carrel.base.http.Header;
 import org.carrel.base.http.RequestHead;
 import org.carrel.base.http.RequestId;
 
-/// A request head as text, for code that isn't on the way of every byte.
+/// A request head converted to strings, for code that is not on the proxy's hot path.
 public record ReceivedHead(
         String method,
         String path,

@@ -9,8 +9,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.base.http.Header;
 
-/// Writes the head a workload gets: the same request with our fields away, identity made anew, and the prefix as its
-/// kind wants it. Made once for a client connection and session, used for many requests.
+/// Writes the request head that an app receives. It removes Carrel's own fields, replaces the identity fields, and
+/// keeps or strips the path prefix as the app's kind requires. An instance is reused for the requests of one client
+/// connection to one session.
 public final class RequestRewrite {
     private static final byte[] HTTP_11 = " HTTP/1.1\r\n".getBytes(ISO_8859_1);
     private static final byte[] HTTP_10 = " HTTP/1.0\r\n".getBytes(ISO_8859_1);
@@ -22,56 +23,58 @@ public final class RequestRewrite {
     private static final byte[] REQUEST_ID = "X-Request-Id: ".getBytes(ISO_8859_1);
     private static final byte[] CHUNKED = "Transfer-Encoding: chunked\r\n".getBytes(ISO_8859_1);
     private static final byte[] LENGTH = "Content-Length: ".getBytes(ISO_8859_1);
-    private static final byte[] END = "\r\n".getBytes(ISO_8859_1);
+    private static final byte[] CRLF = "\r\n".getBytes(ISO_8859_1);
 
     private static final String BEARER = "Bearer ";
-    /// what our tokens begin with
-    private static final String OUR_TOKEN = "carrel_";
+    /// The prefix of Carrel's tokens.
+    private static final String TOKEN_PREFIX = "carrel_";
 
-    private final Way way;
+    private final UrlMapping mapping;
     private final boolean dropsAuthorization;
-    private final byte[] ours;
-    /// names of cookies between us and the workload; none: cookies pass as they are
+    private final byte[] addedLines;
+    /// The names of the cookies that are private to the gateway and the app. If the set is empty, the app's cookies
+    /// pass unchanged.
     private final Set<String> withheld;
-    /// of ours, in front of the browser's
+    /// The cookies that the gateway inserts before the browser's cookies.
     private final String cookies;
     private final byte[][] droppedNames;
     private final int[] droppedHashes;
-    /// the `Cookie` that was filtered last, and what was left of it: the next one is nearly always the same
+    /// Caches the last `Cookie` value and its filtered form, because the next value is almost always the same.
     private byte[] lastCookie = new byte[0];
 
-    private String lastRest = "";
+    private String lastFiltered = "";
 
-    /// @param dropsAuthorization it was proof for us
-    /// @param untold             names of fields that are for us alone
-    /// @param identity           who asks and from where, as fields to set
-    /// @param all                of the session's launch; replaces fields of those names
-    /// @param withheld           names of cookies that no browser may send; where there are some, an injected
-    ///                           `Cookie` is put in front of those that it may
+    /// @param dropsAuthorization whether to remove the `Authorization` field because it was meant for Carrel
+    /// @param droppedHeaders the names of further fields that are meant only for Carrel
+    /// @param identity the fields to add that identify the user and the client
+    /// @param launchHeaders the fields that the session's launch injects, which replace fields of the same names
+    /// @param withheld the names of cookies that browsers may not send; if there are any, an injected `Cookie` is
+    ///     prepended to the browser's remaining cookies
     public RequestRewrite(
-            Way way,
+            UrlMapping mapping,
             boolean dropsAuthorization,
-            Set<String> untold,
+            Set<String> droppedHeaders,
             List<Header> identity,
-            List<Header> all,
+            List<Header> launchHeaders,
             Set<String> withheld) {
         List<Header> inject = withheld.isEmpty()
-                ? all
-                : all.stream().filter(header -> !isCookie(header)).toList();
-        this.withheld = CookieFilter.names(withheld);
+                ? launchHeaders
+                : launchHeaders.stream().filter(header -> !isCookie(header)).toList();
+        this.withheld = CookieFilter.normalizeNames(withheld);
         this.cookies = withheld.isEmpty()
                 ? ""
-                : all.stream()
+                : launchHeaders.stream()
                         .filter(RequestRewrite::isCookie)
                         .map(header -> printable(header.value()))
                         .collect(Collectors.joining("; "));
-        this.way = way;
+        this.mapping = mapping;
         this.dropsAuthorization = dropsAuthorization;
-        Bytes lines = new Bytes(256);
+        ByteArrayBuilder lines = new ByteArrayBuilder(256);
         for (Header header : identity) addLine(lines, header);
         for (Header header : inject) addLine(lines, header);
-        ours = Arrays.copyOf(lines.array(), lines.length());
-        List<String> dropped = Stream.concat(untold.stream(), inject.stream().map(Header::name))
+        addedLines = Arrays.copyOf(lines.array(), lines.length());
+        List<String> dropped = Stream.concat(
+                        droppedHeaders.stream(), inject.stream().map(Header::name))
                 .toList();
         droppedNames = new byte[dropped.size()][];
         droppedHashes = new int[dropped.size()];
@@ -85,11 +88,11 @@ public final class RequestRewrite {
         return header.name().equalsIgnoreCase("Cookie");
     }
 
-    private static void addLine(Bytes lines, Header header) {
+    private static void addLine(ByteArrayBuilder lines, Header header) {
         lines.add(header.name()).add(": ").add(printable(header.value())).add("\r\n");
     }
 
-    /// Nothing that came from a name or a group may end a line.
+    /// Replaces unprintable characters, so that a user or group name cannot inject a line break.
     private static String printable(String value) {
         StringBuilder safe = new StringBuilder(value.length());
         value.chars().forEach(c -> safe.append(c >= 0x20 && c < 0x7f ? (char) c : '?'));
@@ -98,96 +101,98 @@ public final class RequestRewrite {
 
     private static byte[] normalised(String name) {
         byte[] bytes = name.getBytes(ISO_8859_1);
-        for (int i = 0; i < bytes.length; i++) bytes[i] = Chars.NAME[bytes[i] & 0xff];
+        for (int i = 0; i < bytes.length; i++) bytes[i] = HttpChars.NAME[bytes[i] & 0xff];
         return bytes;
     }
 
-    /// @param uncoded ask for an answer that isn't compressed
-    public void write(RawRequest request, String id, boolean uncoded, Bytes out) {
+    /// @param uncompressed whether to request an uncompressed response
+    public void write(RawRequest request, String id, boolean uncompressed, ByteArrayBuilder out) {
         byte[] from = request.bytes();
         out.clear().add(from, 0, request.methodEnd()).add(' ');
-        int cut = way.strips() ? way.prefix().length() : 0;
+        int cut = mapping.stripsPrefix() ? mapping.prefix().length() : 0;
         out.add(from, request.pathStart() + cut, request.targetEnd());
         out.add(request.isHttp11() ? HTTP_11 : HTTP_10);
-        if (way.localhost()) out.add(LOCALHOST);
-        else if (request.isReaddressed()) out.add(HOST).add(request.authority()).add(END);
-        fields(request, uncoded, out);
+        if (mapping.localhost()) out.add(LOCALHOST);
+        else if (request.isAuthorityOverridden())
+            out.add(HOST).add(request.authority()).add(CRLF);
+        writeFields(request, uncompressed, out);
         if (request.isChunked()) out.add(CHUNKED);
         else if (request.contentLength() >= 0)
-            out.add(LENGTH).add(Long.toString(request.contentLength())).add(END);
-        if (uncoded) out.add(IDENTITY_CODING);
+            out.add(LENGTH).add(Long.toString(request.contentLength())).add(CRLF);
+        if (uncompressed) out.add(IDENTITY_CODING);
         if (!request.upgrade().isEmpty())
-            out.add(UPGRADE).add(request.upgrade()).add(END);
+            out.add(UPGRADE).add(request.upgrade()).add(CRLF);
         else if (!request.isHttp11()) out.add(CLOSE);
-        out.add(ours).add(REQUEST_ID).add(id).add(END).add(END);
+        out.add(addedLines).add(REQUEST_ID).add(id).add(CRLF).add(CRLF);
     }
 
-    /// Copies runs of kept lines at once, as they were sent.
-    private void fields(RawRequest request, boolean uncoded, Bytes out) {
-        Fields fields = request.fields();
+    /// Writes the forwarded fields. Consecutive unchanged lines are copied in one operation.
+    private void writeFields(RawRequest request, boolean uncompressed, ByteArrayBuilder out) {
+        HeaderFields fields = request.fields();
         byte[] from = fields.bytes();
         int runStart = -1;
         int runEnd = -1;
-        String together = cookies;
+        String mergedCookies = cookies;
         for (int i = 0; i < fields.count(); i++) {
-            if (keeps(request, fields, i, uncoded)) {
+            if (keeps(request, fields, i, uncompressed)) {
                 if (runStart < 0) runStart = fields.lineStart(i);
                 runEnd = fields.lineEnd(i);
                 continue;
             }
             if (runStart >= 0) out.add(from, runStart, runEnd);
             runStart = -1;
-            if (!isSharedCookie(fields, i)) continue;
-            String rest = restOfCookie(fields, i);
+            if (!needsCookieFiltering(fields, i)) continue;
+            String rest = filterCookie(fields, i);
             if (rest.isEmpty()) continue;
-            if (withheld.isEmpty()) out.add("Cookie: ").add(rest).add(END);
-            else together = together.isEmpty() ? rest : together + "; " + rest;
+            if (withheld.isEmpty()) out.add("Cookie: ").add(rest).add(CRLF);
+            else mergedCookies = mergedCookies.isEmpty() ? rest : mergedCookies + "; " + rest;
         }
         if (runStart >= 0) out.add(from, runStart, runEnd);
-        if (!together.isEmpty()) out.add("Cookie: ").add(together).add(END);
+        if (!mergedCookies.isEmpty()) out.add("Cookie: ").add(mergedCookies).add(CRLF);
     }
 
-    private String restOfCookie(Fields fields, int i) {
+    private String filterCookie(HeaderFields fields, int i) {
         byte[] from = fields.bytes();
         if (!Arrays.equals(from, fields.valueStart(i), fields.valueEnd(i), lastCookie, 0, lastCookie.length)) {
             lastCookie = Arrays.copyOfRange(from, fields.valueStart(i), fields.valueEnd(i));
-            lastRest = CookieFilter.without(fields.value(i), way, withheld);
+            lastFiltered = CookieFilter.filterCookies(fields.value(i), mapping, withheld);
         }
-        return lastRest;
+        return lastFiltered;
     }
 
-    private boolean keeps(RawRequest request, Fields fields, int i, boolean uncoded) {
-        KnownField knownField = fields.meaning(i);
+    private boolean keeps(RawRequest request, HeaderFields fields, int i, boolean uncompressed) {
+        KnownField knownField = fields.knownField(i);
         boolean kept = switch (knownField) {
             case OTHER, ACCEPT, CONTENT_TYPE, ORIGIN, SEC_FETCH_DEST, SEC_FETCH_SITE, SERVICE_WORKER -> true;
-            case HOST -> !way.localhost() && !request.isReaddressed();
-            case COOKIE -> !isSharedCookie(fields, i);
-            // ours, even where it proved nothing: it may hold elsewhere
-            case AUTHORIZATION -> !dropsAuthorization && !isOurToken(fields, i);
-            case ACCEPT_ENCODING -> !uncoded;
+            case HOST -> !mapping.localhost() && !request.isAuthorityOverridden();
+            case COOKIE -> !needsCookieFiltering(fields, i);
+            // Never forward a Carrel token. Even if it was not accepted here, it may be valid elsewhere.
+            case AUTHORIZATION -> !dropsAuthorization && !isCarrelToken(fields, i);
+            case ACCEPT_ENCODING -> !uncompressed;
             case EXPECT -> request.isHttp11();
-            // framing is written anew from what was understood
+            // The framing fields are regenerated from the parsed values.
             case CONTENT_LENGTH, TRANSFER_ENCODING -> false;
             default -> !knownField.isHopByHop() && !knownField.isIdentity();
         };
-        return kept && !isDropped(fields, i) && (knownField == KnownField.HOST || !request.isNominated(i));
+        return kept && !isDropped(fields, i) && (knownField == KnownField.HOST || !request.isListedInConnection(i));
     }
 
-    /// One that can't be passed on as it is.
-    private boolean isSharedCookie(Fields fields, int i) {
-        return fields.meaning(i) == KnownField.COOKIE
+    /// Returns whether the field is a `Cookie` that must be filtered before it is forwarded.
+    private boolean needsCookieFiltering(HeaderFields fields, int i) {
+        return fields.knownField(i) == KnownField.COOKIE
                 && (!withheld.isEmpty()
-                        || CookieFilter.mayHoldOurs(fields.bytes(), fields.valueStart(i), fields.valueEnd(i)));
+                        || CookieFilter.mayContainCarrelCookie(
+                                fields.bytes(), fields.valueStart(i), fields.valueEnd(i)));
     }
 
-    private static boolean isOurToken(Fields fields, int i) {
+    private static boolean isCarrelToken(HeaderFields fields, int i) {
         String value = fields.value(i);
         int at = value.regionMatches(true, 0, BEARER, 0, BEARER.length()) ? BEARER.length() : 0;
         while (at < value.length() && value.charAt(at) == ' ') at++;
-        return value.startsWith(OUR_TOKEN, at);
+        return value.startsWith(TOKEN_PREFIX, at);
     }
 
-    private boolean isDropped(Fields fields, int i) {
+    private boolean isDropped(HeaderFields fields, int i) {
         for (int j = 0; j < droppedNames.length; j++)
             if (fields.isNamed(i, droppedHashes[j], droppedNames[j])) return true;
         return false;

@@ -4,68 +4,69 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.Set;
 
-/// Writes the head a browser gets of a workload's answer.
+/// Rewrites the head of an app's response for the browser.
 public final class ResponseRewrite {
     private static final byte[] VERSION = "HTTP/1.1 ".getBytes(ISO_8859_1);
-    private static final byte[] END = "\r\n".getBytes(ISO_8859_1);
+    private static final byte[] CRLF = "\r\n".getBytes(ISO_8859_1);
     private static final byte[] CLOSE = "Connection: close\r\n".getBytes(ISO_8859_1);
     private static final byte[] CHUNKED = "Transfer-Encoding: chunked\r\n".getBytes(ISO_8859_1);
     private static final byte[] UPGRADE = "Connection: Upgrade\r\nUpgrade: ".getBytes(ISO_8859_1);
     private static final byte[] LENGTH = "Content-Length: ".getBytes(ISO_8859_1);
 
-    /// Makes a page's origin one of its own, whatever host serves it. Source: HTML Living Standard, "Sandboxing".
+    /// The header that gives a page a unique origin, regardless of the host that serves it. Source: HTML Living
+    /// Standard, "Sandboxing".
     private static final byte[] SANDBOX =
             ("Content-Security-Policy: sandbox allow-scripts allow-forms allow-popups allow-popups-to-escape-sandbox"
                             + " allow-downloads allow-modals\r\n")
                     .getBytes(ISO_8859_1);
 
-    private final Way way;
+    private final UrlMapping mapping;
     private final boolean sandboxed;
     private final Set<String> withheld;
 
-    /// @param sandboxed its pages must not act as those of the host that serves them
-    /// @param withheld names of cookies that browsers never get
-    public ResponseRewrite(Way way, boolean sandboxed, Set<String> withheld) {
-        this.way = way;
+    /// @param sandboxed whether the app's pages must be isolated from the origin that serves them
+    /// @param withheld the names of cookies that browsers must never receive
+    public ResponseRewrite(UrlMapping mapping, boolean sandboxed, Set<String> withheld) {
+        this.mapping = mapping;
         this.sandboxed = sandboxed;
-        this.withheld = CookieFilter.names(withheld);
+        this.withheld = CookieFilter.normalizeNames(withheld);
     }
 
-    /// @param close  the client's connection ends with this answer
-    /// @param longer bytes added to the body on its way
-    public void write(RawResponse response, boolean close, int longer, Bytes out) {
-        head(response, out);
-        framing(response, longer, out);
+    /// @param close whether the client's connection closes after this response
+    /// @param addedBytes the number of bytes that the gateway adds to the body
+    public void write(RawResponse response, boolean close, int addedBytes, ByteArrayBuilder out) {
+        writeHead(response, out);
+        writeFraming(response, addedBytes, out);
         if (close) out.add(CLOSE);
-        out.add(END);
+        out.add(CRLF);
     }
 
-    /// An interim answer: 100, 102, 103.
-    public void writeInterim(RawResponse response, Bytes out) {
-        head(response, out);
-        out.add(END);
+    /// Writes an interim response with status 100, 102 or 103.
+    public void writeInterim(RawResponse response, ByteArrayBuilder out) {
+        writeHead(response, out);
+        out.add(CRLF);
     }
 
-    /// @param protocol both sides agreed to
-    public void writeSwitch(RawResponse response, String protocol, Bytes out) {
-        head(response, out);
-        out.add(UPGRADE).add(protocol).add(END).add(END);
+    /// @param protocol the protocol that the client and the app agreed on
+    public void writeSwitch(RawResponse response, String protocol, ByteArrayBuilder out) {
+        writeHead(response, out);
+        out.add(UPGRADE).add(protocol).add(CRLF).add(CRLF);
     }
 
-    private static void framing(RawResponse response, int longer, Bytes out) {
+    private static void writeFraming(RawResponse response, int addedBytes, ByteArrayBuilder out) {
         if (response.isChunked()) out.add(CHUNKED);
         else if (response.contentLength() >= 0)
             out.add(LENGTH)
-                    .add(Long.toString(response.contentLength() + longer))
-                    .add(END);
+                    .add(Long.toString(response.contentLength() + addedBytes))
+                    .add(CRLF);
     }
 
-    private void head(RawResponse response, Bytes out) {
+    private void writeHead(RawResponse response, ByteArrayBuilder out) {
         byte[] from = response.bytes();
         out.clear().add(VERSION).add(from, 9, 12).add(' ');
-        out.add(from, response.reasonStart(), response.reasonEnd()).add(END);
+        out.add(from, response.reasonStart(), response.reasonEnd()).add(CRLF);
         if (sandboxed) out.add(SANDBOX);
-        Fields fields = response.fields();
+        HeaderFields fields = response.fields();
         int runStart = -1;
         int runEnd = -1;
         for (int i = 0; i < fields.count(); i++) {
@@ -76,31 +77,33 @@ public final class ResponseRewrite {
             }
             if (runStart >= 0) out.add(from, runStart, runEnd);
             runStart = -1;
-            mend(fields, i, out);
+            rewriteField(fields, i, out);
         }
         if (runStart >= 0) out.add(from, runStart, runEnd);
     }
 
-    private void mend(Fields fields, int i, Bytes out) {
-        switch (fields.meaning(i)) {
+    private void rewriteField(HeaderFields fields, int i, ByteArrayBuilder out) {
+        switch (fields.knownField(i)) {
             case LOCATION ->
-                out.add("Location: ").add(way.mended(fields.value(i))).add(END);
+                out.add("Location: ")
+                        .add(mapping.rewriteLocation(fields.value(i)))
+                        .add(CRLF);
             case SET_COOKIE ->
-                CookieFilter.mended(fields.value(i), way, withheld)
-                        .ifPresent(value -> out.add("Set-Cookie: ").add(value).add(END));
+                CookieFilter.rewriteSetCookie(fields.value(i), mapping, withheld)
+                        .ifPresent(value -> out.add("Set-Cookie: ").add(value).add(CRLF));
             default -> {}
         }
     }
 
-    private boolean keeps(RawResponse response, Fields fields, int i) {
-        KnownField knownField = fields.meaning(i);
+    private boolean keeps(RawResponse response, HeaderFields fields, int i) {
+        KnownField knownField = fields.knownField(i);
         boolean kept = switch (knownField) {
             case LOCATION, SET_COOKIE, CONTENT_LENGTH, TRANSFER_ENCODING -> false;
-            // could sign the user out where portal and sessions share a registrable domain
+            // This field could sign the user out if the portal and the sessions share a registrable domain.
             case CLEAR_SITE_DATA -> false;
-            case WHOLE_ORIGIN -> way.ownOrigin();
+            case WHOLE_ORIGIN -> mapping.ownOrigin();
             default -> !knownField.isHopByHop();
         };
-        return kept && !response.isNominated(i);
+        return kept && !response.isListedInConnection(i);
     }
 }

@@ -8,28 +8,29 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import java.nio.ByteBuffer;
-import org.carrel.gateway.http1.Bytes;
+import org.carrel.gateway.http1.ByteArrayBuilder;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the frames of one connection back to back, into buffers that each fill one TLS record: the answers to a batch
-/// of streams are encrypted and sent together. Source: RFC 9113 4.1 and 6.
+/// Writes the frames of one HTTP/2 connection into buffers that each fill one TLS record, so that the responses of
+/// several streams are encrypted and sent together. Source: RFC 9113 4.1 and 6.
 final class FrameWriter {
-    /// the largest payload that every client takes
+    /// The largest frame payload that every client must accept.
     static final int PAYLOAD_BYTES = Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE;
 
-    /// Source: RFC 8446 5.1
+    /// The maximum size of a TLS record. Source: RFC 8446 5.1.
     private static final int RECORD_BYTES = 16 * 1024;
 
-    /// "Dynamic table size update" to 0: answers use none, so no setting of a client matters. Source: RFC 7541 6.3
+    /// An HPACK dynamic table size update to 0. Responses use no dynamic table, so the client's table size setting
+    /// is irrelevant. Source: RFC 7541 6.3.
     private static final byte NO_TABLE = 0x20;
 
     private final Channel channel;
     private final Runnable wantsFlush;
     private final ByteBuffer digits = ByteBuffer.allocate(Long.BYTES);
     private @Nullable ByteBuf record;
-    private boolean tableGivenUp;
+    private boolean isTableDisabled;
 
-    /// @param wantsFlush called when something is written that a later `handOn` must follow
+    /// @param wantsFlush called when data has been buffered, so that `writeToChannel` must be called later
     FrameWriter(Channel channel, Runnable wantsFlush) {
         this.channel = channel;
         this.wantsFlush = wantsFlush;
@@ -37,28 +38,28 @@ final class FrameWriter {
 
     /// @param length at most `PAYLOAD_BYTES`
     void data(int stream, ByteBuf from, int at, int length, boolean last) {
-        begin(length, Http2FrameTypes.DATA, last ? Http2Flags.END_STREAM : 0, stream);
+        writeFrameHeader(length, Http2FrameTypes.DATA, last ? Http2Flags.END_STREAM : 0, stream);
         for (int done = 0; done < length; ) {
-            ByteBuf out = room();
+            ByteBuf out = writableBuffer();
             int piece = Math.min(length - done, out.writableBytes());
             out.writeBytes(from, at + done, piece);
             done += piece;
         }
     }
 
-    void headers(int stream, Bytes block, boolean last) {
+    void headers(int stream, ByteArrayBuilder block, boolean last) {
         byte type = Http2FrameTypes.HEADERS;
         int flags = last ? Http2Flags.END_STREAM : 0;
         for (int done = 0; done < block.length(); ) {
-            int before = tableGivenUp ? 0 : 1;
+            int before = isTableDisabled ? 0 : 1;
             int piece = Math.min(block.length() - done, PAYLOAD_BYTES - before);
-            begin(
+            writeFrameHeader(
                     before + piece,
                     type,
                     done + piece == block.length() ? flags | Http2Flags.END_HEADERS : flags,
                     stream);
-            if (!tableGivenUp) number(NO_TABLE, 1);
-            tableGivenUp = true;
+            if (!isTableDisabled) number(NO_TABLE, 1);
+            isTableDisabled = true;
             bytes(block.array(), done, piece);
             done += piece;
             type = Http2FrameTypes.CONTINUATION;
@@ -66,41 +67,41 @@ final class FrameWriter {
         }
     }
 
-    void settings(int mostStreams, int mostListBytes) {
-        begin(2 * Http2CodecUtil.SETTING_ENTRY_LENGTH, Http2FrameTypes.SETTINGS, 0, 0);
+    void settings(int maxStreams, int maxHeaderListBytes) {
+        writeFrameHeader(2 * Http2CodecUtil.SETTING_ENTRY_LENGTH, Http2FrameTypes.SETTINGS, 0, 0);
         number(Http2CodecUtil.SETTINGS_MAX_CONCURRENT_STREAMS, 2);
-        number(mostStreams, 4);
+        number(maxStreams, 4);
         number(Http2CodecUtil.SETTINGS_MAX_HEADER_LIST_SIZE, 2);
-        number(mostListBytes, 4);
+        number(maxHeaderListBytes, 4);
     }
 
     void settingsAck() {
-        begin(0, Http2FrameTypes.SETTINGS, Http2Flags.ACK, 0);
+        writeFrameHeader(0, Http2FrameTypes.SETTINGS, Http2Flags.ACK, 0);
     }
 
     void ping(long content, boolean ack) {
-        begin(8, Http2FrameTypes.PING, ack ? Http2Flags.ACK : 0, 0);
+        writeFrameHeader(8, Http2FrameTypes.PING, ack ? Http2Flags.ACK : 0, 0);
         number(content, 8);
     }
 
-    void windowUpdate(int stream, int more) {
-        begin(4, Http2FrameTypes.WINDOW_UPDATE, 0, stream);
-        number(more, 4);
+    void windowUpdate(int stream, int increment) {
+        writeFrameHeader(4, Http2FrameTypes.WINDOW_UPDATE, 0, stream);
+        number(increment, 4);
     }
 
-    void reset(int stream, Http2Error why) {
-        begin(4, Http2FrameTypes.RST_STREAM, 0, stream);
-        number(why.code(), 4);
+    void reset(int stream, Http2Error error) {
+        writeFrameHeader(4, Http2FrameTypes.RST_STREAM, 0, stream);
+        number(error.code(), 4);
     }
 
-    void goAway(int lastStream, Http2Error why) {
-        begin(8, Http2FrameTypes.GO_AWAY, 0, 0);
+    void goAway(int lastStream, Http2Error error) {
+        writeFrameHeader(8, Http2FrameTypes.GO_AWAY, 0, 0);
         number(lastStream, 4);
-        number(why.code(), 4);
+        number(error.code(), 4);
     }
 
-    /// Gives what has been written to the channel, without flushing it.
-    void handOn() {
+    /// Writes the buffered frames to the channel without flushing it.
+    void writeToChannel() {
         ByteBuf written = record;
         record = null;
         if (written != null) channel.write(written, channel.voidPromise());
@@ -110,12 +111,12 @@ final class FrameWriter {
         return channel.alloc();
     }
 
-    void drop() {
+    void release() {
         if (record != null) record.release();
         record = null;
     }
 
-    private void begin(int length, byte type, int flags, int stream) {
+    private void writeFrameHeader(int length, byte type, int flags, int stream) {
         number((long) length << 16 | type << 8 | flags, 5);
         number(stream, 4);
     }
@@ -126,17 +127,17 @@ final class FrameWriter {
 
     private void bytes(byte[] from, int at, int length) {
         for (int done = 0; done < length; ) {
-            ByteBuf out = room();
+            ByteBuf out = writableBuffer();
             int piece = Math.min(length - done, out.writableBytes());
             out.writeBytes(from, at + done, piece);
             done += piece;
         }
     }
 
-    /// @return a buffer that takes at least one more byte
-    private ByteBuf room() {
+    /// Returns a buffer that has space for at least one more byte.
+    private ByteBuf writableBuffer() {
         if (record != null && record.isWritable()) return record;
-        handOn();
+        writeToChannel();
         ByteBuf fresh = channel.alloc().directBuffer(RECORD_BYTES, RECORD_BYTES);
         record = fresh;
         wantsFlush.run();

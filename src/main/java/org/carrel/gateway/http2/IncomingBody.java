@@ -5,61 +5,61 @@ import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import org.jspecify.annotations.Nullable;
 
-/// What comes of a request's body and hasn't been taken yet. Its client may send only as much as was taken, so at most
-/// `WINDOW_BYTES` wait here, and 64 KiB of a body that nobody has begun to take. Source: RFC 9113 5.2 and 8.1.1.
+/// Buffers the part of a request body that has been received but not consumed. Flow control limits the buffer to
+/// `WINDOW_BYTES`, or to 64 KiB before the first read. Source: RFC 9113 5.2 and 8.1.1.
 final class IncomingBody {
-    /// What may be on its way: 5 MB a second where a round trip takes 50 ms.
+    /// The flow control window, which allows 5 MB per second at a round-trip time of 50 ms.
     private static final int WINDOW_BYTES = 256 * 1024;
 
-    private static final int SMALLEST_CREDIT = 16 * 1024;
+    private static final int MIN_WINDOW_INCREMENT = 16 * 1024;
 
-    private @Nullable ByteBuf held;
-    private int allowed = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
-    private int wanted = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
-    private long announced = -1;
+    private @Nullable ByteBuf buffered;
+    private int window = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
+    private int targetWindow = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
+    private long declaredLength = -1;
     private long received;
 
-    /// @param length -1 when none was told
-    void announce(long length) {
-        announced = length;
+    /// @param length the declared content length, or -1 if there is none
+    void setDeclaredLength(long length) {
+        declaredLength = length;
     }
 
-    /// @param counted bytes of a frame, padding included
+    /// @param counted the size of a frame's payload, including padding
     boolean allows(int counted) {
-        return counted <= allowed;
+        return counted <= window;
     }
 
-    /// Whether this many more bytes agree with the length that was told.
-    boolean agrees(int more, boolean last) {
-        return announced < 0 || (last ? received + more == announced : received + more <= announced);
+    /// Returns whether this many more bytes are consistent with the declared content length.
+    boolean matchesDeclaredLength(int more, boolean last) {
+        return declaredLength < 0 || (last ? received + more == declaredLength : received + more <= declaredLength);
     }
 
-    /// Copies, so that many small frames hold no more than their bytes.
+    /// Buffers a copy of the data, so that many small frames do not retain their larger read buffers.
     void put(ByteBuf data, int counted) {
-        allowed -= counted;
+        window -= counted;
         received += data.readableBytes();
         if (!data.isReadable()) return;
-        if (held == null) held = data.alloc().directBuffer(data.readableBytes());
-        held.writeBytes(data);
+        if (buffered == null) buffered = data.alloc().directBuffer(data.readableBytes());
+        buffered.writeBytes(data);
     }
 
     boolean isEmpty() {
-        return held == null;
+        return buffered == null;
     }
 
-    /// @return to be released by the caller
+    /// Removes and returns the buffered data. The caller must release the buffer.
     ByteBuf take() {
-        ByteBuf taken = held == null ? Unpooled.EMPTY_BUFFER : held;
-        held = null;
-        wanted = WINDOW_BYTES;
+        ByteBuf taken = buffered == null ? Unpooled.EMPTY_BUFFER : buffered;
+        buffered = null;
+        targetWindow = WINDOW_BYTES;
         return taken;
     }
 
-    /// @return how much more the client is now to be allowed; 0 when that isn't worth a frame
+    /// Returns the increment for a WINDOW_UPDATE frame, or 0 if the increment is too small to be worth sending.
     int credit() {
-        int more = wanted - allowed - (held == null ? 0 : held.readableBytes());
-        if (more < SMALLEST_CREDIT) return 0;
-        allowed += more;
+        int more = targetWindow - window - (buffered == null ? 0 : buffered.readableBytes());
+        if (more < MIN_WINDOW_INCREMENT) return 0;
+        window += more;
         return more;
     }
 }

@@ -11,20 +11,21 @@ import io.netty.util.AsciiString;
 import java.util.Arrays;
 import java.util.Optional;
 import org.carrel.gateway.http1.BadMessageException;
-import org.carrel.gateway.http1.Bytes;
+import org.carrel.gateway.http1.ByteArrayBuilder;
 import org.jspecify.annotations.Nullable;
 
-/// The fields of one block, as the head that an HTTP/1.1 client would have sent. What that head means is said by
-/// `RawRequest`, as for any other; here it is seen to that no field can become more than its own line, and that
-/// nothing but the frames says where the body ends. Reused from block to block by one connection.
+/// Converts an HTTP/2 header block to the equivalent HTTP/1.1 request head, which `RawRequest` then parses like any
+/// other. The conversion ensures that no field can inject another line, and that only the frames determine where the
+/// body ends. One connection reuses the same instance.
 ///
 /// Source: RFC 9113 8.2 and 8.3.
 public final class RequestFields {
-    /// what each field counts beside its name and value. Source: RFC 9113 6.5.2
+    /// The overhead that each field adds to the header list size. Source: RFC 9113 6.5.2.
     private static final int FIELD_OVERHEAD = 32;
 
-    /// A block unpacks to at most twice its bytes and this: each entry of the tables named once. One that names a large
-    /// entry again and again would make us keep much for next to nothing. Source: RFC 7541 7.3
+    /// A block may decompress to twice its size plus this allowance, which covers one reference to each table
+    /// entry. Without a limit, a small block that repeats a large entry could consume much memory. Source: RFC 7541
+    /// 7.3.
     private static final int TABLE_BYTES = 8 * 1024;
 
     private static final boolean[] NAME = new boolean[256];
@@ -33,41 +34,42 @@ public final class RequestFields {
         for (char c : "!#$%&'*+-.^_`|~0123456789abcdefghijklmnopqrstuvwxyz".toCharArray()) NAME[c] = true;
     }
 
-    private final int mostHeadBytes;
-    private final int mostListBytes;
-    private final Bytes lines = new Bytes(512);
-    private final Bytes cookies = new Bytes(256);
-    private final Bytes head = new Bytes(1024);
+    private final int maxHeadBytes;
+    private final int maxHeaderListBytes;
+    private final ByteArrayBuilder lines = new ByteArrayBuilder(512);
+    private final ByteArrayBuilder cookies = new ByteArrayBuilder(256);
+    private final ByteArrayBuilder head = new ByteArrayBuilder(1024);
     private @Nullable AsciiString method;
     private @Nullable AsciiString scheme;
     private @Nullable AsciiString authority;
     private @Nullable AsciiString path;
     private @Nullable AsciiString host;
     private @Nullable String fault;
-    private boolean ordinaryCame;
-    private boolean lengthCame;
+    private boolean hasRegularField;
+    private boolean hasContentLength;
     private boolean tooLong;
-    private long unpacked;
+    private long decodedBytes;
 
-    RequestFields(int mostHeadBytes, int mostFields) {
-        this.mostHeadBytes = mostHeadBytes;
-        this.mostListBytes = mostHeadBytes + mostFields * FIELD_OVERHEAD;
+    RequestFields(int maxHeadBytes, int maxFields) {
+        this.maxHeadBytes = maxHeadBytes;
+        this.maxHeaderListBytes = maxHeadBytes + maxFields * FIELD_OVERHEAD;
     }
 
-    int mostListBytes() {
-        return mostListBytes;
+    int maxHeaderListBytes() {
+        return maxHeaderListBytes;
     }
 
-    /// Each block that it decodes is found here afterwards, and not in what it returns.
+    /// Returns a decoder that stores each block in this object. The headers that the decoder returns are always
+    /// empty.
     Http2HeadersDecoder decoder() {
         Http2Headers passing = new DefaultHttp2Headers(false, 2) {
             @Override
             public Http2Headers add(CharSequence name, CharSequence value) {
-                field(AsciiString.of(name), AsciiString.of(value));
+                addField(AsciiString.of(name), AsciiString.of(value));
                 return this;
             }
         };
-        return new DefaultHttp2HeadersDecoder(false, mostListBytes) {
+        return new DefaultHttp2HeadersDecoder(false, maxHeaderListBytes) {
             @Override
             protected Http2Headers newHeaders() {
                 return passing;
@@ -76,13 +78,13 @@ public final class RequestFields {
             @Override
             public Http2Headers decodeHeaders(int stream, ByteBuf block) throws Http2Exception {
                 clear();
-                long most = 2L * block.readableBytes() + TABLE_BYTES;
+                long maxDecodedBytes = 2L * block.readableBytes() + TABLE_BYTES;
                 try {
                     super.decodeHeaders(stream, block);
                 } catch (Http2Exception.HeaderListSizeException decodedAllTheSame) {
                     tooLong = true;
                 }
-                if (unpacked > most)
+                if (decodedBytes > maxDecodedBytes)
                     throw Http2Exception.connectionError(
                             Http2Error.ENHANCE_YOUR_CALM, "the headers are too large after decompression");
                 return passing;
@@ -95,21 +97,21 @@ public final class RequestFields {
         cookies.clear();
         method = scheme = authority = path = host = null;
         fault = null;
-        unpacked = 0;
-        ordinaryCame = lengthCame = tooLong = false;
+        decodedBytes = 0;
+        hasRegularField = hasContentLength = tooLong = false;
     }
 
-    private void field(AsciiString name, AsciiString value) {
-        unpacked += name.length() + value.length();
+    private void addField(AsciiString name, AsciiString value) {
+        decodedBytes += name.length() + value.length();
         if (!isValue(value)) fault = "a header value contains a line break or a NUL, or starts or ends with whitespace";
-        else if (!name.isEmpty() && name.byteAt(0) == ':') pseudo(name, value);
+        else if (!name.isEmpty() && name.byteAt(0) == ':') addPseudoHeader(name, value);
         else if (!isName(name)) fault = "malformed header name";
-        else ordinary(name, value);
+        else addRegularField(name, value);
     }
 
-    private void pseudo(AsciiString name, AsciiString value) {
-        if (ordinaryCame) fault = "a pseudo-header follows a regular header";
-        if (value.isEmpty() || !isWord(value)) fault = "a pseudo-header is empty or contains whitespace";
+    private void addPseudoHeader(AsciiString name, AsciiString value) {
+        if (hasRegularField) fault = "a pseudo-header follows a regular header";
+        if (value.isEmpty() || !hasNoWhitespace(value)) fault = "a pseudo-header is empty or contains whitespace";
         switch (name.toString()) {
             case ":method" -> method = once(method, value);
             case ":scheme" -> scheme = once(scheme, value);
@@ -119,8 +121,8 @@ public final class RequestFields {
         }
     }
 
-    private void ordinary(AsciiString name, AsciiString value) {
-        ordinaryCame = true;
+    private void addRegularField(AsciiString name, AsciiString value) {
+        hasRegularField = true;
         switch (name.toString()) {
             case "host" -> host = once(host, value);
             case "cookie" -> {
@@ -133,7 +135,7 @@ public final class RequestFields {
                     fault = "in HTTP/2, the `TE` header can only have the value `trailers`";
             }
             case "content-length" -> {
-                lengthCame = true;
+                hasContentLength = true;
                 line(name, value);
             }
             default -> line(name, value);
@@ -149,8 +151,8 @@ public final class RequestFields {
         return value;
     }
 
-    /// @return why it is no request of HTTP/2 at all
-    Optional<String> faultAsRequest() {
+    /// Returns the reason why the block is not a valid HTTP/2 request, if any.
+    Optional<String> requestError() {
         if (fault != null || tooLong) return Optional.ofNullable(fault);
         if (isMethod("CONNECT")) return Optional.empty();
         if (method == null || scheme == null || path == null) return Optional.of("a required pseudo-header is missing");
@@ -160,7 +162,7 @@ public final class RequestFields {
         return Optional.empty();
     }
 
-    Optional<String> faultAsTrailers() {
+    Optional<String> trailersError() {
         boolean pseudo = method != null || scheme != null || authority != null || path != null;
         return pseudo ? Optional.of("pseudo-headers are not allowed in trailers") : Optional.ofNullable(fault);
     }
@@ -169,8 +171,8 @@ public final class RequestFields {
         return method != null && method.contentEquals(wanted);
     }
 
-    /// @param bodyFollows where no length is told, it is said to come in chunks
-    /// @return with its empty line
+    /// Returns the HTTP/1.1 head, including its final empty line.
+    /// @param bodyFollows whether the request has a body; a body without a content length is declared as chunked
     public byte[] head(boolean bodyFollows) throws BadMessageException {
         if (tooLong) throw new BadMessageException(431, "the headers are too large");
         if (method == null || path == null) throw new BadMessageException(405, "this HTTP method is not supported");
@@ -180,13 +182,13 @@ public final class RequestFields {
         head.add(lines.array(), 0, lines.length());
         if (cookies.length() > 0)
             head.add("Cookie: ").add(cookies.array(), 0, cookies.length()).add("\r\n");
-        if (bodyFollows && !lengthCame) head.add("Transfer-Encoding: chunked\r\n");
+        if (bodyFollows && !hasContentLength) head.add("Transfer-Encoding: chunked\r\n");
         head.add("\r\n");
-        if (head.length() > mostHeadBytes) throw new BadMessageException(431, "the headers are too large");
+        if (head.length() > maxHeadBytes) throw new BadMessageException(431, "the headers are too large");
         return Arrays.copyOf(head.array(), head.length());
     }
 
-    private static Bytes add(Bytes to, AsciiString text) {
+    private static ByteArrayBuilder add(ByteArrayBuilder to, AsciiString text) {
         return to.add(text.array(), text.arrayOffset(), text.arrayOffset() + text.length());
     }
 
@@ -208,7 +210,7 @@ public final class RequestFields {
         return start == end || !isBlank(bytes[start]) && !isBlank(bytes[end - 1]);
     }
 
-    private static boolean isWord(AsciiString value) {
+    private static boolean hasNoWhitespace(AsciiString value) {
         for (int i = 0; i < value.length(); i++) if (isBlank(value.byteAt(i))) return false;
         return true;
     }

@@ -23,45 +23,46 @@ import io.netty.util.collection.IntObjectMap;
 import java.util.List;
 import java.util.Optional;
 
-/// The server's end of one connection: which streams are open, and what each frame means for them.
+/// The server end of one HTTP/2 connection. It tracks the open streams and dispatches frames to them.
 ///
-/// ```
-/// open --announceEnd: GOAWAY and PING--> ending --PING answered, or stopTaking: GOAWAY--> takes no more streams
-/// ```
-/// Bounds: `STREAMS` at once; `WASTE_BURST` frames that make work and no answer, `WASTE_PER_SECOND` more with time.
-/// Source: RFC 9113 5.1, 6.8 and 10.5.
+/// A graceful shutdown has two steps. `announceShutdown` sends GOAWAY and PING. When the PING is acknowledged or
+/// `stopAccepting` is called, a second GOAWAY is sent and new streams are refused.
+///
+/// A client may have `MAX_STREAMS` concurrent streams. Frames that cause work but no response are limited to a burst of
+/// `MAX_OVERHEAD_FRAMES`, plus `OVERHEAD_FRAMES_PER_SECOND` each second. Source: RFC 9113 5.1, 6.8 and 10.5.
 public final class ServerConnection {
-    public static final int STREAMS = 128;
+    public static final int MAX_STREAMS = 128;
 
-    /// Resets by either side, refusals, settings, pings and empty data. A page that is left resets all its streams.
-    public static final int WASTE_BURST = 1000;
+    /// The burst limit for resets by either endpoint, refusals, settings, pings and empty DATA frames. It must be
+    /// generous, because a browser resets all of a page's streams when the user leaves the page.
+    public static final int MAX_OVERHEAD_FRAMES = 1000;
 
-    private static final int WASTE_PER_SECOND = 50;
-    private static final long NANOS_PER_WASTE = 1_000_000_000 / WASTE_PER_SECOND;
+    private static final int OVERHEAD_FRAMES_PER_SECOND = 50;
+    private static final long NANOS_PER_OVERHEAD_FRAME = 1_000_000_000 / OVERHEAD_FRAMES_PER_SECOND;
 
-    /// Given back as bytes come, not as they are taken: the streams' own windows bound what waits, and an upload that
-    /// stands still holds up no other.
+    /// The connection's receive window. It is replenished when bytes arrive, not when they are consumed, so that a
+    /// stalled upload does not block others. The streams' own windows limit the buffered data.
     private static final int RECEIVE_WINDOW = 4 * 1024 * 1024;
 
-    private static final long ENDING_PING = 0x676f61776179L;
+    private static final long SHUTDOWN_PING = 0x676f61776179L;
 
-    /// Who serves its streams.
+    /// Handles the connection's streams.
     public interface Owner {
-        /// @param request holds until this returns
+        /// @param request the request's fields, which are valid only during this call
         void opened(ServerStream stream, RequestFields request);
 
-        /// A stream was reset because its request has no single meaning.
-        void malformed(String why);
+        /// Called when a stream is reset because its request is malformed or ambiguous.
+        void malformed(String reason);
 
-        /// `handOn` and a flush of the channel are to follow soon.
+        /// Asks the owner to call `writeToChannel` and flush the channel soon.
         void wantsFlush();
     }
 
     private final FrameWriter out;
-    private final SendTurns turns;
+    private final SendScheduler scheduler;
     private final Owner owner;
     private final RequestFields fields;
-    private final FrameCutter cutter;
+    private final ClientFrameReader reader;
     private final UnreadUploads unreadUploads;
     private final Table table = new Table();
     private final Frames frames = new Frames();
@@ -69,82 +70,85 @@ public final class ServerConnection {
     private int streamWindow = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
     private int uncredited;
     private int lastOpened;
-    private int lastTaken = Integer.MAX_VALUE;
-    /// On streams up to this one, frames may still come that were sent before our reset arrived.
+    private int lastAccepted = Integer.MAX_VALUE;
+    /// The highest stream ID that the server has reset. Streams up to this ID may still receive frames that the
+    /// client sent before the reset arrived.
     private int lastReset;
-    private int waste;
+    private int overheadFrames;
     private boolean ending;
-    private boolean taking = true;
+    private boolean accepting = true;
 
-    /// Says its settings at once. WebSockets (RFC 8441) aren't among them: browsers open those in HTTP/1.1.
-    public ServerConnection(Channel channel, Owner owner, int mostHeadBytes, int mostFields) {
+    /// Creates the connection and writes its SETTINGS frame. WebSockets over HTTP/2 (RFC 8441) are not advertised,
+    /// so browsers open them over HTTP/1.1.
+    public ServerConnection(Channel channel, Owner owner, int maxHeadBytes, int maxFields) {
         this.owner = owner;
-        this.fields = new RequestFields(mostHeadBytes, mostFields);
-        this.cutter = new FrameCutter(fields.decoder());
+        this.fields = new RequestFields(maxHeadBytes, maxFields);
+        this.reader = new ClientFrameReader(fields.decoder());
         this.out = new FrameWriter(channel, owner::wantsFlush);
-        this.turns = new SendTurns(channel, owner::wantsFlush);
-        this.unreadUploads = new UnreadUploads(out, STREAMS, stream -> table.sendReset(stream, NO_ERROR));
-        out.settings(STREAMS, fields.mostListBytes());
+        this.scheduler = new SendScheduler(channel, owner::wantsFlush);
+        this.unreadUploads = new UnreadUploads(out, MAX_STREAMS, stream -> table.sendReset(stream, NO_ERROR));
+        out.settings(MAX_STREAMS, fields.maxHeaderListBytes());
         out.windowUpdate(0, RECEIVE_WINDOW - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
     }
 
-    /// @param in now owned by the connection
-    /// @throws Http2Exception to be followed by `fail`
+    /// @param in the received bytes, of which this method takes ownership
+    /// @throws Http2Exception on a connection error, after which the caller must call `fail`
     public void read(ChannelHandlerContext context, ByteBuf in) throws Http2Exception {
-        cutter.read(context, in, frames);
+        reader.read(context, in, frames);
     }
 
-    /// Gives the channel all that may be sent now.
-    public void handOn() {
-        turns.serve();
-        out.handOn();
+    /// Writes everything that may be sent now to the channel.
+    public void writeToChannel() {
+        scheduler.sendQueued();
+        out.writeToChannel();
     }
 
     public void timePassed(long nanos) {
-        waste = (int) Math.max(0, waste - nanos / NANOS_PER_WASTE);
+        overheadFrames = (int) Math.max(0, overheadFrames - nanos / NANOS_PER_OVERHEAD_FRAME);
         unreadUploads.timePassed(nanos);
     }
 
-    /// The client is to open no more streams. Those that are on their way are still taken.
-    public void announceEnd() {
+    /// Asks the client to open no more streams. Streams that are already in flight are still accepted.
+    public void announceShutdown() {
         if (ending) return;
         ending = true;
         out.goAway(Integer.MAX_VALUE, NO_ERROR);
-        out.ping(ENDING_PING, false);
+        out.ping(SHUTDOWN_PING, false);
     }
 
-    /// The client may ask elsewhere for what it opens from now on: nothing of it is done here.
-    public void stopTaking() {
-        if (!taking) return;
+    /// Refuses all further streams. They are not processed, so the client can safely retry them on another
+    /// connection.
+    public void stopAccepting() {
+        if (!accepting) return;
         ending = true;
-        taking = false;
-        lastTaken = lastOpened;
-        out.goAway(lastTaken, NO_ERROR);
+        accepting = false;
+        lastAccepted = lastOpened;
+        out.goAway(lastAccepted, NO_ERROR);
     }
 
     public boolean isEnding() {
         return ending;
     }
 
-    /// No stream is open, and none will be.
+    /// Returns whether all streams are closed and no new streams are accepted.
     public boolean isOver() {
-        return !taking && streams.isEmpty();
+        return !accepting && streams.isEmpty();
     }
 
-    /// Ends all streams, and tells the client why.
-    public void fail(Http2Error why) {
+    /// Closes all streams and sends the error to the client.
+    public void fail(Http2Error reason) {
         ending = true;
-        taking = false;
-        lastTaken = Math.min(lastTaken, lastOpened);
-        out.goAway(lastTaken, why);
+        accepting = false;
+        lastAccepted = Math.min(lastAccepted, lastOpened);
+        out.goAway(lastAccepted, reason);
         closeStreams();
     }
 
-    /// The channel is closed.
+    /// Releases all resources after the channel has closed.
     public void close() {
         closeStreams();
-        cutter.drop();
-        out.drop();
+        reader.release();
+        out.release();
     }
 
     private void closeStreams() {
@@ -153,9 +157,9 @@ public final class ServerConnection {
 
     private void open(int id, boolean requestEnded) {
         lastOpened = id;
-        ServerStream stream = new ServerStream(table, out, turns, id, streamWindow, requestEnded);
-        Optional<String> fault = fields.faultAsRequest();
-        if (id > lastTaken || streams.size() == STREAMS) table.provoked(stream, REFUSED_STREAM);
+        ServerStream stream = new ServerStream(table, out, scheduler, id, streamWindow, requestEnded);
+        Optional<String> fault = fields.requestError();
+        if (id > lastAccepted || streams.size() == MAX_STREAMS) table.resetForClientError(stream, REFUSED_STREAM);
         else if (fault.isPresent()) table.malformed(stream, fault.get());
         else {
             streams.put(id, stream);
@@ -165,7 +169,7 @@ public final class ServerConnection {
 
     private void trailers(ServerStream stream, boolean last) {
         Optional<String> fault = last
-                ? fields.faultAsTrailers()
+                ? fields.trailersError()
                 : Optional.of("an HTTP/2 frame with trailers must have the END_STREAM flag");
         if (fault.isPresent() && !stream.isRequestEnded()) table.malformed(stream, fault.get());
         else stream.received(Unpooled.EMPTY_BUFFER, 0, true);
@@ -176,21 +180,21 @@ public final class ServerConnection {
             throw connectionError(PROTOCOL_ERROR, "received a frame for an HTTP/2 stream that was never opened");
     }
 
-    private void requireCalm() throws Http2Exception {
-        if (waste > WASTE_BURST)
+    private void checkOverheadLimit() throws Http2Exception {
+        if (overheadFrames > MAX_OVERHEAD_FRAMES)
             throw connectionError(ENHANCE_YOUR_CALM, "the client sent too many RST_STREAM, SETTINGS or PING frames");
     }
 
-    private void wasted() throws Http2Exception {
-        waste++;
-        requireCalm();
+    private void countOverheadFrame() throws Http2Exception {
+        overheadFrames++;
+        checkOverheadLimit();
     }
 
     private final class Table implements ServerStream.Table {
         @Override
-        public void sendReset(int stream, Http2Error why) {
+        public void sendReset(int stream, Http2Error reason) {
             lastReset = Math.max(lastReset, stream);
-            out.reset(stream, why);
+            out.reset(stream, reason);
         }
 
         @Override
@@ -199,22 +203,22 @@ public final class ServerConnection {
             unreadUploads.add(stream);
         }
 
-        /// Counts like a reset that the client sent.
+        /// The reset counts toward the same rate limit as a reset that the client sends.
         @Override
-        public void provoked(ServerStream stream, Http2Error why) {
-            waste++;
-            stream.reset(why);
+        public void resetForClientError(ServerStream stream, Http2Error reason) {
+            overheadFrames++;
+            stream.reset(reason);
         }
 
         @Override
-        public void malformed(ServerStream stream, String why) {
-            owner.malformed(why);
-            provoked(stream, PROTOCOL_ERROR);
+        public void malformed(ServerStream stream, String reason) {
+            owner.malformed(reason);
+            resetForClientError(stream, PROTOCOL_ERROR);
         }
 
         @Override
         public void refused() {
-            waste++;
+            overheadFrames++;
         }
 
         @Override
@@ -226,7 +230,7 @@ public final class ServerConnection {
 
     private final class Frames extends Http2FrameAdapter {
         @Override
-        public void onHeadersRead(ChannelHandlerContext at, int id, Http2Headers empty, int padding, boolean last)
+        public void onHeadersRead(ChannelHandlerContext context, int id, Http2Headers empty, int padding, boolean last)
                 throws Http2Exception {
             if (id % 2 == 0)
                 throw connectionError(PROTOCOL_ERROR, "HTTP/2 streams opened by a client must have odd IDs");
@@ -234,13 +238,13 @@ public final class ServerConnection {
             else if (streams.get(id) instanceof ServerStream stream) trailers(stream, last);
             else if (id > lastReset)
                 throw connectionError(STREAM_CLOSED, "received a frame for a closed HTTP/2 stream");
-            else waste++;
-            requireCalm();
+            else overheadFrames++;
+            checkOverheadLimit();
         }
 
         @Override
         public void onHeadersRead(
-                ChannelHandlerContext at,
+                ChannelHandlerContext context,
                 int id,
                 Http2Headers empty,
                 int dependency,
@@ -249,11 +253,11 @@ public final class ServerConnection {
                 int padding,
                 boolean last)
                 throws Http2Exception {
-            onHeadersRead(at, id, empty, padding, last);
+            onHeadersRead(context, id, empty, padding, last);
         }
 
         @Override
-        public int onDataRead(ChannelHandlerContext at, int id, ByteBuf data, int padding, boolean last)
+        public int onDataRead(ChannelHandlerContext context, int id, ByteBuf data, int padding, boolean last)
                 throws Http2Exception {
             requireOpened(id);
             int counted = data.readableBytes() + padding;
@@ -262,42 +266,42 @@ public final class ServerConnection {
                 out.windowUpdate(0, uncredited);
                 uncredited = 0;
             }
-            if (!data.isReadable() && !last) waste++;
+            if (!data.isReadable() && !last) overheadFrames++;
             if (streams.get(id) instanceof ServerStream stream) stream.received(data, counted, last);
             else if (id > lastReset) table.sendReset(id, STREAM_CLOSED);
             else if (last) unreadUploads.remove(id);
-            requireCalm();
+            checkOverheadLimit();
             return counted;
         }
 
         @Override
-        public void onRstStreamRead(ChannelHandlerContext at, int id, long why) throws Http2Exception {
+        public void onRstStreamRead(ChannelHandlerContext context, int id, long reason) throws Http2Exception {
             requireOpened(id);
             unreadUploads.remove(id);
             if (!(streams.get(id) instanceof ServerStream stream)) return;
             stream.close(false);
-            wasted();
+            countOverheadFrame();
         }
 
         @Override
-        public void onWindowUpdateRead(ChannelHandlerContext at, int id, int more) throws Http2Exception {
+        public void onWindowUpdateRead(ChannelHandlerContext context, int id, int more) throws Http2Exception {
             if (id == 0) {
-                if (!turns.widen(more))
+                if (!scheduler.increaseWindow(more))
                     throw connectionError(FLOW_CONTROL_ERROR, "the HTTP/2 flow control window is too large");
                 return;
             }
             requireOpened(id);
-            if (streams.get(id) instanceof ServerStream stream && !stream.widen(more))
-                table.provoked(stream, FLOW_CONTROL_ERROR);
+            if (streams.get(id) instanceof ServerStream stream && !stream.adjustWindow(more))
+                table.resetForClientError(stream, FLOW_CONTROL_ERROR);
         }
 
         @Override
-        public void onSettingsRead(ChannelHandlerContext at, Http2Settings settings) throws Http2Exception {
-            wasted();
+        public void onSettingsRead(ChannelHandlerContext context, Http2Settings settings) throws Http2Exception {
+            countOverheadFrame();
             Integer window = settings.initialWindowSize();
             if (window != null) {
                 for (ServerStream stream : streams.values())
-                    if (!stream.widen((long) window - streamWindow))
+                    if (!stream.adjustWindow((long) window - streamWindow))
                         throw connectionError(FLOW_CONTROL_ERROR, "the HTTP/2 flow control window is too large");
                 streamWindow = window;
             }
@@ -305,19 +309,20 @@ public final class ServerConnection {
         }
 
         @Override
-        public void onPingRead(ChannelHandlerContext at, long content) throws Http2Exception {
-            wasted();
+        public void onPingRead(ChannelHandlerContext context, long content) throws Http2Exception {
+            countOverheadFrame();
             out.ping(content, true);
         }
 
-        /// Whatever the client opened before it heard of the end has come before this.
+        /// The acknowledgment arrives after every stream that the client opened before it received the GOAWAY.
         @Override
-        public void onPingAckRead(ChannelHandlerContext at, long content) {
-            if (ending && content == ENDING_PING) stopTaking();
+        public void onPingAckRead(ChannelHandlerContext context, long content) {
+            if (ending && content == SHUTDOWN_PING) stopAccepting();
         }
 
         @Override
-        public void onPushPromiseRead(ChannelHandlerContext at, int id, int promised, Http2Headers empty, int padding)
+        public void onPushPromiseRead(
+                ChannelHandlerContext context, int id, int promised, Http2Headers empty, int padding)
                 throws Http2Exception {
             throw connectionError(PROTOCOL_ERROR, "clients must not send PUSH_PROMISE frames");
         }

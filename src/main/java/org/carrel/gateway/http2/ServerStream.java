@@ -4,42 +4,44 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;
-import org.carrel.gateway.http1.Bytes;
+import org.carrel.gateway.http1.ByteArrayBuilder;
 import org.jspecify.annotations.Nullable;
 
-/// One stream: the body of its request as it comes, and its answer as the windows allow. What can't be sent yet waits
-/// here; over `FULL_BYTES`, or at once where its connection has plenty, the stream says that it isn't writable. Once it
-/// is closed, whatever is asked of it is dropped.
-public final class ServerStream implements SendTurns.Sender {
-    /// A full read from a workload (64 KiB) must fit below, or each one would stop and start the reading.
-    private static final int FULL_BYTES = 96 * 1024;
+/// One HTTP/2 stream, which receives a request body and sends a response under flow control.
+///
+/// Data that cannot be sent yet is buffered. The stream becomes unwritable when it buffers more than `HIGH_WATER_MARK`,
+/// or when the connection's total buffer is full. After the stream is closed, all operations are ignored.
+public final class ServerStream implements SendScheduler.Sender {
+    /// The buffer size above which the stream is unwritable. It must exceed a full read from an app (64 KiB), or
+    /// every read would pause and resume reading.
+    private static final int HIGH_WATER_MARK = 96 * 1024;
 
-    private static final int WRITABLE_BYTES = 32 * 1024;
+    private static final int LOW_WATER_MARK = 32 * 1024;
 
-    /// Who answers it.
+    /// Receives the stream's events and produces the response.
     public interface Listener {
-        /// There is more of the body, or its end.
-        void bodyCame();
+        /// Called when more of the request body has arrived, or the body has ended.
+        void onBodyReceived();
 
         void writabilityChanged();
 
-        /// @param whole the answer was sent to its end
-        void closed(boolean whole);
+        /// @param isComplete whether the complete response was sent
+        void closed(boolean isComplete);
     }
 
-    /// Its connection.
+    /// The operations that a stream needs from its connection.
     interface Table {
-        void sendReset(int stream, Http2Error why);
+        void sendReset(int stream, Http2Error reason);
 
         /// The response is complete, so the rest of the request is not needed.
         void discardUpload(int stream);
 
-        /// Resets it for what its client did.
-        void provoked(ServerStream stream, Http2Error why);
+        /// Resets the stream because of a client error.
+        void resetForClientError(ServerStream stream, Http2Error reason);
 
-        void malformed(ServerStream stream, String why);
+        void malformed(ServerStream stream, String reason);
 
-        /// Counts like a reset that the client sent.
+        /// Counts a rejected request toward the same rate limit as a reset that the client sends.
         void refused();
 
         void forget(ServerStream stream);
@@ -48,22 +50,22 @@ public final class ServerStream implements SendTurns.Sender {
     final int id;
     private final Table table;
     private final FrameWriter out;
-    private final SendTurns turns;
+    private final SendScheduler scheduler;
     private final @Nullable IncomingBody incoming;
     private @Nullable Listener listener;
     private boolean requestEnded;
     private long window;
     private @Nullable ByteBuf unsent;
-    private boolean endsBehindUnsent;
+    private boolean endsAfterUnsent;
     private boolean awaitsTurn;
     private boolean full;
-    private boolean moved;
+    private boolean madeProgress;
     private boolean closed;
 
-    ServerStream(Table table, FrameWriter out, SendTurns turns, int id, int window, boolean requestEnded) {
+    ServerStream(Table table, FrameWriter out, SendScheduler scheduler, int id, int window, boolean requestEnded) {
         this.table = table;
         this.out = out;
-        this.turns = turns;
+        this.scheduler = scheduler;
         this.id = id;
         this.window = window;
         this.requestEnded = requestEnded;
@@ -74,33 +76,34 @@ public final class ServerStream implements SendTurns.Sender {
         listener = answerer;
     }
 
-    /// Its request is answered with a refusal, which would end a connection of HTTP/1.1.
+    /// Records that the request was rejected with an error that would close an HTTP/1.1 connection.
     public void refused() {
         table.refused();
     }
 
-    /// The client has sent all of its request; not all of it need have been taken.
+    /// Returns whether the client has sent the whole request. Part of the body may still be buffered.
     public boolean isRequestEnded() {
         return requestEnded;
     }
 
-    /// A body of another length resets the stream, before a byte too many is taken.
-    /// @param length -1 when none was told
+    /// Sets the expected body length. A body of a different length resets the stream before any excess byte is
+    /// delivered.
+    /// @param length the declared content length, or -1 if there is none
     public void expectLength(long length) {
-        if (incoming != null) incoming.announce(length);
+        if (incoming != null) incoming.setDeclaredLength(length);
         else if (length > 0) table.malformed(this, "the request body is shorter than its Content-Length");
     }
 
     void received(ByteBuf data, int counted, boolean last) {
-        if (incoming == null || requestEnded) table.provoked(this, Http2Error.STREAM_CLOSED);
-        else if (!incoming.allows(counted)) table.provoked(this, Http2Error.FLOW_CONTROL_ERROR);
-        else if (!incoming.agrees(data.readableBytes(), last))
+        if (incoming == null || requestEnded) table.resetForClientError(this, Http2Error.STREAM_CLOSED);
+        else if (!incoming.allows(counted)) table.resetForClientError(this, Http2Error.FLOW_CONTROL_ERROR);
+        else if (!incoming.matchesDeclaredLength(data.readableBytes(), last))
             table.malformed(this, "the length of the request body does not match its Content-Length");
         else {
             incoming.put(data, counted);
             requestEnded = last;
             credit(incoming);
-            if (listener != null) listener.bodyCame();
+            if (listener != null) listener.onBodyReceived();
         }
     }
 
@@ -108,8 +111,8 @@ public final class ServerStream implements SendTurns.Sender {
         return incoming != null && !incoming.isEmpty();
     }
 
-    /// The client may send as much again.
-    /// @return all that waits; to be released by the caller
+    /// Removes the buffered request body and replenishes the client's flow control window.
+    /// @return the buffered data, which the caller must release
     public ByteBuf takeBody() {
         if (incoming == null) return Unpooled.EMPTY_BUFFER;
         ByteBuf taken = incoming.take();
@@ -122,18 +125,18 @@ public final class ServerStream implements SendTurns.Sender {
         if (more > 0) out.windowUpdate(id, more);
     }
 
-    void sendHeaders(Bytes block, boolean last) {
+    void sendHeaders(ByteArrayBuilder block, boolean last) {
         if (closed) return;
         out.headers(id, block, last);
         if (last) sentAll();
     }
 
-    /// Copies; `from` stays the caller's.
+    /// Sends or buffers a copy of the data. The caller keeps ownership of `from`.
     void sendData(ByteBuf from, int at, int length, boolean last) {
-        if (closed || endsBehindUnsent) return;
+        if (closed || endsAfterUnsent) return;
         int sent = 0;
         while (unsent == null) {
-            int piece = piece(length - sent, turns.free());
+            int piece = piece(length - sent, scheduler.sendableBytes());
             if (piece == 0 && sent < length) break;
             frame(from, at + sent, piece, last && sent + piece == length);
             sent += piece;
@@ -141,55 +144,55 @@ public final class ServerStream implements SendTurns.Sender {
             if (last) sentAll();
             return;
         }
-        hold(from, at + sent, length - sent);
-        endsBehindUnsent = last;
+        buffer(from, at + sent, length - sent);
+        endsAfterUnsent = last;
     }
 
-    private void hold(ByteBuf from, int at, int length) {
+    private void buffer(ByteBuf from, int at, int length) {
         ByteBuf held = unsent == null ? out.allocator().directBuffer(length) : unsent;
-        if (unsent == null) moved = true;
+        if (unsent == null) madeProgress = true;
         unsent = held.discardSomeReadBytes().writeBytes(from, at, length);
-        turns.held(length);
+        scheduler.addBufferedBytes(length);
         askForTurn();
-        if (held.readableBytes() > FULL_BYTES || turns.hasPlenty()) setFull(true);
+        if (held.readableBytes() > HIGH_WATER_MARK || scheduler.isBufferFull()) setFull(true);
     }
 
     private void askForTurn() {
         if (awaitsTurn || unsent == null || window <= 0) return;
         awaitsTurn = true;
-        turns.join(this);
+        scheduler.enqueue(this);
     }
 
     @Override
-    public void takeTurn(long shared) {
+    public void takeTurn(long connectionWindow) {
         awaitsTurn = false;
         ByteBuf held = unsent;
         if (held == null || window <= 0) return;
-        int piece = piece(held.readableBytes(), shared);
+        int piece = piece(held.readableBytes(), connectionWindow);
         int left = held.readableBytes() - piece;
-        frame(held, held.readerIndex(), piece, left == 0 && endsBehindUnsent);
+        frame(held, held.readerIndex(), piece, left == 0 && endsAfterUnsent);
         held.skipBytes(piece);
-        turns.held(-piece);
+        scheduler.addBufferedBytes(-piece);
         if (left == 0) dropUnsent();
         askForTurn();
-        if (left == 0 && endsBehindUnsent) sentAll();
-        else if (left == 0 || left <= WRITABLE_BYTES && !turns.hasPlenty()) setFull(false);
+        if (left == 0 && endsAfterUnsent) sentAll();
+        else if (left == 0 || left <= LOW_WATER_MARK && !scheduler.isBufferFull()) setFull(false);
     }
 
-    private int piece(int wanted, long shared) {
-        return Math.clamp(Math.min(window, shared), 0, Math.min(wanted, FrameWriter.PAYLOAD_BYTES));
+    private int piece(int wanted, long connectionWindow) {
+        return Math.clamp(Math.min(window, connectionWindow), 0, Math.min(wanted, FrameWriter.PAYLOAD_BYTES));
     }
 
     private void frame(ByteBuf from, int at, int length, boolean last) {
         window -= length;
-        turns.spend(length);
-        moved = true;
+        scheduler.consumeWindow(length);
+        madeProgress = true;
         out.data(id, from, at, length, last);
     }
 
-    /// @param bytes less than 0 when the client has made all its windows smaller
-    /// @return false when the window has grown beyond what one can be
-    boolean widen(long bytes) {
+    /// @param bytes the change, which is negative if the client has reduced its initial window size
+    /// @return false if the window now exceeds the protocol's maximum
+    boolean adjustWindow(long bytes) {
         window += bytes;
         askForTurn();
         return window <= Http2CodecUtil.MAX_INITIAL_WINDOW_SIZE;
@@ -205,10 +208,10 @@ public final class ServerStream implements SendTurns.Sender {
         if (listener != null) listener.writabilityChanged();
     }
 
-    /// Whether bytes wait and none has gone since this was asked last.
+    /// Returns whether data is buffered and none has been sent since the previous call.
     public boolean isStuck() {
-        boolean stuck = unsent != null && !moved;
-        moved = false;
+        boolean stuck = unsent != null && !madeProgress;
+        madeProgress = false;
         return stuck;
     }
 
@@ -217,20 +220,20 @@ public final class ServerStream implements SendTurns.Sender {
         close(true);
     }
 
-    public void reset(Http2Error why) {
+    public void reset(Http2Error reason) {
         if (closed) return;
-        table.sendReset(id, why);
+        table.sendReset(id, reason);
         close(false);
     }
 
-    void close(boolean whole) {
+    void close(boolean isComplete) {
         if (closed) return;
         closed = true;
         dropUnsent();
         if (incoming != null) incoming.take().release();
-        if (awaitsTurn) turns.leave(this);
+        if (awaitsTurn) scheduler.remove(this);
         table.forget(this);
-        if (listener != null) listener.closed(whole);
+        if (listener != null) listener.closed(isComplete);
     }
 
     public boolean isClosed() {
@@ -239,7 +242,7 @@ public final class ServerStream implements SendTurns.Sender {
 
     private void dropUnsent() {
         if (unsent == null) return;
-        turns.held(-unsent.readableBytes());
+        scheduler.addBufferedBytes(-unsent.readableBytes());
         unsent.release();
         unsent = null;
     }

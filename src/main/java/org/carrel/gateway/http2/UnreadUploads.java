@@ -34,7 +34,7 @@ final class UnreadUploads {
         out.windowUpdate(stream, MAX_DISCARDED_BYTES);
     }
 
-    /// The client has ended or reset the stream.
+    /// Stops tracking a stream that the client has ended or reset.
     void remove(int stream) {
         deadlines.remove(stream);
     }

@@ -3,6 +3,6 @@
 /// Begin at `ServerConnection`, which keeps the states of a connection's streams. Netty cuts frames and decodes
 /// fields; `RequestFields` makes of those the head that an HTTP/1.1 client would have sent, and `IncomingBody` holds
 /// what
-/// follows it. `AnswerFrames` makes of an HTTP/1.1 answer what a `ServerStream` sends, in turn with the others
-/// (`SendTurns`), through one `FrameWriter`.
+/// follows it. `ResponseFramer` makes of an HTTP/1.1 answer what a `ServerStream` sends, in turn with the others
+/// (`SendScheduler`), through one `FrameWriter`.
 package org.carrel.gateway.http2;

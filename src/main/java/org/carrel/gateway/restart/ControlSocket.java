@@ -10,58 +10,61 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import org.carrel.gateway.restart.Message.Ask;
-import org.carrel.gateway.restart.Message.Me;
-import org.carrel.gateway.restart.Message.Place;
-import org.carrel.gateway.restart.Message.Ready;
-import org.carrel.gateway.restart.Message.Refused;
-import org.carrel.gateway.restart.Message.Who;
+import org.carrel.gateway.restart.HandoverMessage.Ask;
+import org.carrel.gateway.restart.HandoverMessage.Me;
+import org.carrel.gateway.restart.HandoverMessage.Place;
+import org.carrel.gateway.restart.HandoverMessage.Ready;
+import org.carrel.gateway.restart.HandoverMessage.Refused;
+import org.carrel.gateway.restart.HandoverMessage.Who;
 import org.carrel.gateway.restart.PacketSocket.Packet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Where a running Carrel can be asked who it is, and for its place. Answers root and its own user, nobody else.
+/// The Unix socket on which a running Carrel process reports its identity and accepts hot restart requests. Only root
+/// and the process's own user may use it.
 public final class ControlSocket implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ControlSocket.class);
-    private static final int ASKING_MOST = 4;
-    /// a program that has just begun, on a machine that is overloaded, takes many seconds from connecting to asking
-    private static final Duration QUESTION_PATIENCE = Duration.ofSeconds(60);
-    /// a successor prepares itself so long at most, then has to ask again
-    private static final Duration READY_PATIENCE = Duration.ofSeconds(120);
+    private static final int MAX_CLIENTS = 4;
+    /// The timeout for a client's request. On an overloaded machine, a newly started process can take many seconds
+    /// between connecting and sending.
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
+    /// The time that a new process has to become ready. After that, it must request the hot restart again.
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(120);
 
     private static final int[] OUTPUTS = {1, 2};
 
     private final PacketSocket socket;
     private final Path path;
-    private final Me me;
+    private final Me identity;
     private final Listeners listeners;
     private final Consumer<Successor> successors;
     private final int uid;
-    private final Semaphore room = new Semaphore(ASKING_MOST);
-    private final AtomicBoolean taken = new AtomicBoolean();
+    private final Semaphore clientPermits = new Semaphore(MAX_CLIENTS);
+    private final AtomicBoolean isHandoverInProgress = new AtomicBoolean();
 
-    /// Gives second descriptors of what listens.
+    /// Provides duplicate descriptors of the listening sockets.
     public interface Listeners {
-        /// @param door that of the door too, where there is one
-        List<Listening> duplicates(boolean door) throws IOException;
+        /// @param includePeerPort whether to include the peer port's socket, if there is one
+        List<ListeningSocket> duplicates(boolean includePeerPort) throws IOException;
     }
 
-    private ControlSocket(PacketSocket socket, Path path, Me me, Listeners listeners, Consumer<Successor> successors)
+    private ControlSocket(
+            PacketSocket socket, Path path, Me identity, Listeners listeners, Consumer<Successor> successors)
             throws IOException {
         this.socket = socket;
         this.path = path;
-        this.me = me;
+        this.identity = identity;
         this.listeners = listeners;
         this.successors = successors;
         this.uid = ownUid();
     }
 
-    /// @param path       in a directory where only this program and root can write
-    /// @param successors told of one at a time; must take it over without blocking
-    public static ControlSocket open(Path path, Me me, Listeners listeners, Consumer<Successor> successors)
+    /// @param path the socket's path, in a directory that only this process's user and root can write
+    /// @param successors receives one successor at a time, and must take ownership of it without blocking
+    public static ControlSocket open(Path path, Me identity, Listeners listeners, Consumer<Successor> successors)
             throws IOException {
         PacketSocket socket = PacketSocket.listen(path);
-        ControlSocket control = new ControlSocket(socket, path, me, listeners, successors);
+        ControlSocket control = new ControlSocket(socket, path, identity, listeners, successors);
         Thread.ofPlatform().daemon().name("control").start(control::accept);
         return control;
     }
@@ -73,10 +76,10 @@ public final class ControlSocket implements AutoCloseable {
     private void accept() {
         try {
             for (Optional<PacketSocket> next = socket.accept(); next.isPresent(); next = socket.accept()) {
-                PacketSocket asker = next.get();
-                if (room.tryAcquire())
-                    Thread.ofPlatform().daemon().name("control asker").start(() -> serve(asker));
-                else asker.close();
+                PacketSocket client = next.get();
+                if (clientPermits.tryAcquire())
+                    Thread.ofPlatform().daemon().name("control asker").start(() -> serve(client));
+                else client.close();
             }
         } catch (IOException broken) {
             log.error(
@@ -87,65 +90,68 @@ public final class ControlSocket implements AutoCloseable {
         }
     }
 
-    private void serve(PacketSocket asker) {
+    private void serve(PacketSocket client) {
         boolean kept = false;
         try {
-            int peer = asker.peerUid();
+            int peer = client.peerUid();
             if (peer != 0 && peer != uid) {
                 log.warn(
                         "refused a connection to the control socket because it came from another system user uid={}",
                         peer);
                 return;
             }
-            Packet packet = asker.receive(QUESTION_PATIENCE);
-            packet.drop(); // a question has no files
-            switch (Message.parse(packet.text())) {
-                case Who _ -> asker.send(Message.text(me));
-                case Ask ask -> kept = give(asker, ask);
-                default -> asker.send(Message.text(new Refused("unexpected message on the control socket")));
+            Packet packet = client.receive(REQUEST_TIMEOUT);
+            packet.drop(); // A request should carry no file descriptors.
+            switch (HandoverMessage.parse(packet.text())) {
+                case Who _ -> client.send(HandoverMessage.text(identity));
+                case Ask ask -> kept = startHandover(client, ask);
+                default -> client.send(HandoverMessage.text(new Refused("unexpected message on the control socket")));
             }
         } catch (IOException gone) {
             log.info("control socket client disconnected cause=\"{}\"", gone.getMessage());
         } finally {
-            if (!kept) asker.close();
-            room.release();
+            if (!kept) client.close();
+            clientPermits.release();
         }
     }
 
-    /// @return the socket is now the successor's
-    private boolean give(PacketSocket asker, Ask ask) throws IOException {
-        if (ask.protocol() != Message.PROTOCOL) {
-            asker.send(Message.text(new Refused("the new process uses handover protocol version " + ask.protocol()
-                    + ", but the running process uses version " + Message.PROTOCOL
-                    + "; stop the running Carrel, then start the new version")));
+    /// Offers the listening sockets to a new process and waits until it is ready.
+    /// @return whether ownership of the connection passed to a [Successor]
+    private boolean startHandover(PacketSocket client, Ask ask) throws IOException {
+        if (ask.protocol() != HandoverMessage.PROTOCOL) {
+            client.send(
+                    HandoverMessage.text(new Refused("the new process uses handover protocol version " + ask.protocol()
+                            + ", but the running process uses version " + HandoverMessage.PROTOCOL
+                            + "; stop the running Carrel, then start the new version")));
             return false;
         }
-        if (!taken.compareAndSet(false, true)) {
-            asker.send(Message.text(new Refused("another process is already taking over from the running Carrel")));
+        if (!isHandoverInProgress.compareAndSet(false, true)) {
+            client.send(HandoverMessage.text(
+                    new Refused("another process is already taking over from the running Carrel")));
             return false;
         }
         boolean ready = false;
         try {
             log.info("hot restart requested successor={} version={}", ask.pid(), ask.version());
-            if (!place(asker, ask.takesDoor())) return false;
-            awaitReady(asker, ask);
+            if (!sendListeners(client, ask.takesDoor())) return false;
+            awaitReady(client, ask);
             ready = true;
         } catch (InterruptedIOException late) {
-            asker.send(Message.text(new Refused("timed out waiting for the new process to become ready")));
+            client.send(HandoverMessage.text(new Refused("timed out waiting for the new process to become ready")));
             throw late;
         } finally {
-            if (!ready) taken.set(false);
+            if (!ready) isHandoverInProgress.set(false);
         }
-        successors.accept(new Successor(asker, ask, () -> taken.set(false)));
+        successors.accept(new Successor(client, ask, () -> isHandoverInProgress.set(false)));
         return true;
     }
 
-    private boolean place(PacketSocket asker, boolean door) throws IOException {
-        List<Listening> duplicates;
+    private boolean sendListeners(PacketSocket client, boolean includePeerPort) throws IOException {
+        List<ListeningSocket> duplicates;
         try {
-            duplicates = listeners.duplicates(door);
+            duplicates = listeners.duplicates(includePeerPort);
         } catch (IOException impossible) {
-            asker.send(Message.text(new Refused(String.valueOf(impossible.getMessage()))));
+            client.send(HandoverMessage.text(new Refused(String.valueOf(impossible.getMessage()))));
             return false;
         }
         try {
@@ -153,20 +159,21 @@ public final class ControlSocket implements AutoCloseable {
             System.arraycopy(OUTPUTS, 0, files, 0, OUTPUTS.length);
             for (int i = 0; i < duplicates.size(); i++)
                 files[OUTPUTS.length + i] = duplicates.get(i).descriptor();
-            asker.send(Message.text(new Place(me.pid(), me.uid(), me.version())), files);
+            client.send(HandoverMessage.text(new Place(identity.pid(), identity.uid(), identity.version())), files);
             return true;
         } finally {
-            duplicates.forEach(Listening::close);
+            duplicates.forEach(ListeningSocket::close);
         }
     }
 
-    private static void awaitReady(PacketSocket asker, Ask ask) throws IOException {
-        Message said = Message.parse(asker.receive(READY_PATIENCE).text());
-        if (!(said instanceof Ready))
-            throw new IOException("the new process " + ask.pid() + " sent an unexpected message: " + said);
+    private static void awaitReady(PacketSocket client, Ask ask) throws IOException {
+        HandoverMessage message =
+                HandoverMessage.parse(client.receive(READY_TIMEOUT).text());
+        if (!(message instanceof Ready))
+            throw new IOException("the new process " + ask.pid() + " sent an unexpected message: " + message);
     }
 
-    /// Its file stays: the next one takes its place.
+    /// Closes the socket. The socket file is kept, and the next process replaces it.
     @Override
     public void close() {
         socket.close();

@@ -2,24 +2,25 @@ package org.carrel.gateway.restart;
 
 import java.io.IOException;
 import java.util.List;
-import org.carrel.gateway.restart.Message.Handed;
+import org.carrel.gateway.restart.HandoverMessage.Handed;
 import org.carrel.gateway.restart.PacketSocket.Packet;
 
-/// A live connection on its way from one gateway to another: what must be known of it, and its sockets.
-/// @param files as many as `what` says; owned by whoever holds this
-public record HandedConnection(Handed what, List<Integer> files) {
+/// An open connection that is being handed from one gateway process to another, consisting of its state and its
+/// sockets.
+/// @param files the sockets' descriptors, as many as `state` specifies; the holder of this record owns them
+public record HandedConnection(Handed state, List<Integer> files) {
     public HandedConnection {
         files = List.copyOf(files);
-        if (files.size() != what.files())
+        if (files.size() != state.files())
             throw new IllegalArgumentException(
                     "the old Carrel process sent the wrong number of file descriptors for a connection: "
                             + files.size());
     }
 
-    /// @throws IOException when sockets are missing; those that came are closed
-    static HandedConnection of(Handed what, Packet packet) throws IOException {
+    /// @throws IOException if descriptors are missing, in which case the received descriptors are closed
+    static HandedConnection of(Handed state, Packet packet) throws IOException {
         try {
-            return new HandedConnection(what, packet.files());
+            return new HandedConnection(state, packet.files());
         } catch (IllegalArgumentException wrong) {
             packet.drop();
             throw new IOException(wrong.getMessage(), wrong);
@@ -30,7 +31,7 @@ public record HandedConnection(Handed what, List<Integer> files) {
         return files.stream().mapToInt(file -> file).toArray();
     }
 
-    /// The other holder goes on, or nobody.
+    /// Closes this process's descriptors. The connection stays open only if the other process also holds it.
     public void drop() {
         files.forEach(SystemCalls::close);
     }

@@ -22,23 +22,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// A unix socket that carries packets, each with file descriptors beside its bytes (`SOCK_SEQPACKET`, `SCM_RIGHTS`):
-/// what was sent together arrives together. Calls block; not for event loops or virtual threads.
+/// A Unix socket that carries packets of bytes together with file descriptors (`SOCK_SEQPACKET`, `SCM_RIGHTS`). The
+/// receiver gets duplicates of the descriptors, and the sender keeps its own.
 ///
-/// A descriptor that was sent is another one at the receiver, and the sender keeps its own.
-@SuppressWarnings("restricted") // what is received lies in native memory
+/// All calls block, so they must not run on event loops or virtual threads.
+@SuppressWarnings("restricted") // Received data is in native memory.
 public final class PacketSocket implements AutoCloseable {
-    /// bytes of one packet; over it neither sent nor received
-    public static final int PACKET_BYTES = 192 * 1024;
+    /// The maximum size of a packet that can be sent or received.
+    public static final int MAX_PACKET_BYTES = 192 * 1024;
 
-    /// descriptors of one packet
-    public static final int PACKET_FILES = 64;
+    /// The maximum number of descriptors in one packet.
+    public static final int MAX_PACKET_FILES = 64;
 
     private static final int UNIX = 1;
     private static final int SEQPACKET_CLOEXEC = 5 | 0x80000;
     private static final int CLOEXEC = 0x80000;
     private static final int BACKLOG = 8;
-    private static final int PATH_MOST = 107;
+    private static final int MAX_PATH_BYTES = 107;
     private static final int SOL_SOCKET = 1;
     private static final int SO_PEERCRED = 17;
     private static final int SCM_RIGHTS = 1;
@@ -47,8 +47,8 @@ public final class PacketSocket implements AutoCloseable {
     private static final int MSG_TRUNCATED = 0x08 | 0x20;
     private static final short POLLIN = 1;
     private static final int CONTROL_HEAD = 16;
-    /// too many descriptors are on their way: the other side must take some first
-    private static final int FULL_TRIES = 200;
+    /// How often sending is retried while too many descriptors are in flight, until the receiver has taken some.
+    private static final int MAX_SEND_RETRIES = 200;
 
     private final int descriptor;
     private boolean closed;
@@ -58,28 +58,28 @@ public final class PacketSocket implements AutoCloseable {
         this.descriptor = descriptor;
     }
 
-    /// @param files owned by whoever receives the packet
+    /// @param files the file descriptors, which the receiver of the packet owns
     public record Packet(String text, List<Integer> files) {
         public Packet {
             files = List.copyOf(files);
         }
 
-        /// Of a packet nobody wants.
+        /// Discards the packet by closing its descriptors.
         public void drop() {
             files.forEach(SystemCalls::close);
         }
     }
 
-    /// Takes the place of a socket that somebody left there. Only the owner of the file may connect, and root.
-    /// @param path at most 107 bytes
+    /// Listens on the path, replacing any existing socket file. Only the file's owner and root can connect.
+    /// @param path a path of at most 107 bytes
     public static PacketSocket listen(Path path) throws IOException {
         Files.deleteIfExists(path);
         PacketSocket socket = open();
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment address = address(arena, path);
-            SystemCalls.BIND.must(socket.descriptor, address, (int) address.byteSize());
+            SystemCalls.BIND.callOrThrow(socket.descriptor, address, (int) address.byteSize());
             Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
-            SystemCalls.LISTEN.must(socket.descriptor, BACKLOG);
+            SystemCalls.LISTEN.callOrThrow(socket.descriptor, BACKLOG);
             return socket;
         } catch (IOException | RuntimeException failed) {
             socket.close();
@@ -87,21 +87,21 @@ public final class PacketSocket implements AutoCloseable {
         }
     }
 
-    /// A socket is there, or was, but nobody listens.
-    static final class NobodyException extends IOException {
-        NobodyException(String why) {
-            super(why);
+    /// Thrown when no process is listening on a socket path.
+    static final class NoListenerException extends IOException {
+        NoListenerException(String reason) {
+            super(reason);
         }
     }
 
-    /// @throws NobodyException when nobody listens there
+    /// @throws NoListenerException if no process is listening on the path
     public static PacketSocket connect(Path path) throws IOException {
         PacketSocket socket = open();
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment address = address(arena, path);
             long result = SystemCalls.CONNECT.call(socket.descriptor, address, (int) address.byteSize());
             if (result == -SystemCalls.ENOENT || result == -SystemCalls.ECONNREFUSED)
-                throw new NobodyException("no process is listening on " + path);
+                throw new NoListenerException("no process is listening on " + path);
             if (result == -SystemCalls.EACCES)
                 throw new IOException(
                         path + ": permission denied; run the command as root or as the user that started Carrel");
@@ -114,21 +114,22 @@ public final class PacketSocket implements AutoCloseable {
     }
 
     private static PacketSocket open() throws IOException {
-        return new PacketSocket((int) SystemCalls.SOCKET.must(UNIX, SEQPACKET_CLOEXEC, 0));
+        return new PacketSocket((int) SystemCalls.SOCKET.callOrThrow(UNIX, SEQPACKET_CLOEXEC, 0));
     }
 
     private static MemorySegment address(Arena arena, Path path) {
         byte[] name = path.toString().getBytes(UTF_8);
-        require(name.length <= PATH_MOST, "the socket path is too long: " + path);
+        require(name.length <= MAX_PATH_BYTES, "the socket path is too long: " + path);
         MemorySegment address = arena.allocate(2 + name.length + 1, 2);
         address.set(JAVA_SHORT, 0, (short) UNIX);
         MemorySegment.copy(name, 0, address, JAVA_BYTE, 2, name.length);
         return address;
     }
 
-    /// Waits for the next one who connects. @return empty when this socket was closed
+    /// Waits for the next connection.
+    /// @return the connection, or empty if this socket was closed
     public Optional<PacketSocket> accept() throws IOException {
-        if (!enter()) return Optional.empty();
+        if (!retain()) return Optional.empty();
         try {
             long accepted;
             do accepted = SystemCalls.ACCEPT.call(descriptor, MemorySegment.NULL, MemorySegment.NULL, CLOEXEC);
@@ -137,26 +138,28 @@ public final class PacketSocket implements AutoCloseable {
             if (isClosed()) return Optional.empty();
             throw new IOException("accept failed: errno " + -accepted);
         } finally {
-            leave();
+            release();
         }
     }
 
-    /// who is at the other end, as the kernel knows it
+    /// Returns the user ID of the connected process, as reported by the kernel.
     public int peerUid() throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment credentials = arena.allocate(12, 4);
             MemorySegment length = arena.allocateFrom(JAVA_INT, 12);
-            SystemCalls.GETSOCKOPT.must(descriptor, SOL_SOCKET, SO_PEERCRED, credentials, length);
+            SystemCalls.GETSOCKOPT.callOrThrow(descriptor, SOL_SOCKET, SO_PEERCRED, credentials, length);
             return credentials.get(JAVA_INT, 4);
         }
     }
 
-    /// @throws IOException when the other side has gone
+    /// @throws IOException if the other process has disconnected
     public void send(String text, int... files) throws IOException {
         byte[] bytes = text.getBytes(UTF_8);
-        require(bytes.length > 0 && bytes.length <= PACKET_BYTES, "invalid packet size: " + bytes.length + " bytes");
-        require(files.length <= PACKET_FILES, "too many file descriptors in one packet: " + files.length);
-        if (!enter()) throw new IOException("closed");
+        require(
+                bytes.length > 0 && bytes.length <= MAX_PACKET_BYTES,
+                "invalid packet size: " + bytes.length + " bytes");
+        require(files.length <= MAX_PACKET_FILES, "too many file descriptors in one packet: " + files.length);
+        if (!retain()) throw new IOException("closed");
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment message = message(arena, arena.allocateFrom(JAVA_BYTE, bytes), files.length);
             if (files.length > 0) {
@@ -167,7 +170,7 @@ public final class PacketSocket implements AutoCloseable {
                 MemorySegment.copy(files, 0, control, JAVA_INT, CONTROL_HEAD, files.length);
             }
             long sent = SystemCalls.SENDMSG.call(descriptor, message, MSG_NOSIGNAL);
-            for (int tries = 0; isForNow(sent) && tries < FULL_TRIES; tries++) {
+            for (int tries = 0; isTransientError(sent) && tries < MAX_SEND_RETRIES; tries++) {
                 TimeUnit.MILLISECONDS.sleep(5);
                 sent = SystemCalls.SENDMSG.call(descriptor, message, MSG_NOSIGNAL);
             }
@@ -176,57 +179,57 @@ public final class PacketSocket implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while sending a packet");
         } finally {
-            leave();
+            release();
         }
     }
 
-    private static boolean isForNow(long result) {
+    private static boolean isTransientError(long result) {
         return result == -SystemCalls.EINTR || result == -SystemCalls.ETOOMANYREFS;
     }
 
-    /// @throws EOFException           when the other side has gone
-    /// @throws InterruptedIOException when the patience is over
-    public Packet receive(Duration patience) throws IOException {
-        if (!enter()) throw new EOFException("closed");
+    /// @throws EOFException if the other process has disconnected
+    /// @throws InterruptedIOException if the timeout expires
+    public Packet receive(Duration timeout) throws IOException {
+        if (!retain()) throw new EOFException("closed");
         try (Arena arena = Arena.ofConfined()) {
-            awaitPacket(arena, patience);
-            MemorySegment room = arena.allocate(PACKET_BYTES + 1);
-            MemorySegment message = message(arena, room, PACKET_FILES);
+            awaitPacket(arena, timeout);
+            MemorySegment buffer = arena.allocate(MAX_PACKET_BYTES + 1);
+            MemorySegment message = message(arena, buffer, MAX_PACKET_FILES);
             long length;
             do length = SystemCalls.RECVMSG.call(descriptor, message, MSG_CMSG_CLOEXEC);
             while (length == -SystemCalls.EINTR);
-            // reset: it went without having read what we sent
+            // ECONNRESET means that the other process disconnected without reading everything that was sent to it.
             if (length == 0 || length == -SystemCalls.ECONNRESET)
                 throw new EOFException("the other Carrel process closed the connection");
             if (length < 0) throw new IOException("could not receive a packet: errno " + -length);
             List<Integer> files = files(message);
-            if (length > PACKET_BYTES || (message.get(JAVA_INT, 48) & MSG_TRUNCATED) != 0) {
+            if (length > MAX_PACKET_BYTES || (message.get(JAVA_INT, 48) & MSG_TRUNCATED) != 0) {
                 files.forEach(SystemCalls::close);
                 throw new IOException("received a packet that exceeds the size limit");
             }
-            return new Packet(new String(room.asSlice(0, length).toArray(JAVA_BYTE), UTF_8), files);
+            return new Packet(new String(buffer.asSlice(0, length).toArray(JAVA_BYTE), UTF_8), files);
         } finally {
-            leave();
+            release();
         }
     }
 
-    private void awaitPacket(Arena arena, Duration patience) throws IOException {
-        MemorySegment asked = arena.allocate(8, 4);
-        asked.set(JAVA_INT, 0, descriptor);
-        asked.set(JAVA_SHORT, 4, POLLIN);
-        long deadline = System.nanoTime() + patience.toNanos();
+    private void awaitPacket(Arena arena, Duration timeout) throws IOException {
+        MemorySegment pollDescriptor = arena.allocate(8, 4);
+        pollDescriptor.set(JAVA_INT, 0, descriptor);
+        pollDescriptor.set(JAVA_SHORT, 4, POLLIN);
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
             long left = Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()));
-            long ready = SystemCalls.POLL.call(asked, 1L, (int) Math.min(left, Integer.MAX_VALUE));
+            long ready = SystemCalls.POLL.call(pollDescriptor, 1L, (int) Math.min(left, Integer.MAX_VALUE));
             if (ready > 0) return;
             if (ready < 0 && ready != -SystemCalls.EINTR) throw new IOException("poll failed: errno " + -ready);
             if (System.nanoTime() - deadline >= 0)
                 throw new InterruptedIOException(
-                        "the other Carrel process did not respond within " + patience.toMillis() + " ms");
+                        "the other Carrel process did not respond within " + timeout.toMillis() + " ms");
         }
     }
 
-    /// `struct msghdr` of a 64-bit Linux, with room for descriptors in its control part.
+    /// Allocates a `struct msghdr` for 64-bit Linux, with space for descriptors in its control data.
     private static MemorySegment message(Arena arena, MemorySegment bytes, int files) {
         MemorySegment vector = arena.allocate(16, 8);
         vector.set(ADDRESS, 0, bytes);
@@ -249,14 +252,14 @@ public final class PacketSocket implements AutoCloseable {
     private static List<Integer> files(MemorySegment message) {
         List<Integer> files = new ArrayList<>();
         if (message.get(JAVA_LONG, 40) < CONTROL_HEAD) return files;
-        MemorySegment control = control(message, PACKET_FILES);
+        MemorySegment control = control(message, MAX_PACKET_FILES);
         if (control.get(JAVA_INT, 8) != SOL_SOCKET || control.get(JAVA_INT, 12) != SCM_RIGHTS) return files;
         long count = (control.get(JAVA_LONG, 0) - CONTROL_HEAD) / 4;
         for (int i = 0; i < count; i++) files.add(control.get(JAVA_INT, CONTROL_HEAD + 4L * i));
         return files;
     }
 
-    private synchronized boolean enter() {
+    private synchronized boolean retain() {
         if (closed) return false;
         users++;
         return true;
@@ -266,13 +269,14 @@ public final class PacketSocket implements AutoCloseable {
         return closed;
     }
 
-    /// The descriptor is freed by whoever uses it last: its number may then mean something else.
-    private synchronized void leave() {
+    /// Ends one use of the socket. Only the last user closes the descriptor, because the kernel can then reuse its
+    /// number.
+    private synchronized void release() {
         users--;
         if (closed && users == 0) SystemCalls.close(descriptor);
     }
 
-    /// Wakes whoever waits in it.
+    /// Closes the socket and wakes all threads that are blocked on it.
     @Override
     public synchronized void close() {
         if (closed) return;

@@ -9,90 +9,95 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.carrel.gateway.restart.Message.Ask;
-import org.carrel.gateway.restart.Message.Busy;
-import org.carrel.gateway.restart.Message.Handed;
-import org.carrel.gateway.restart.Message.Me;
-import org.carrel.gateway.restart.Message.Place;
-import org.carrel.gateway.restart.Message.Ready;
-import org.carrel.gateway.restart.Message.Refused;
-import org.carrel.gateway.restart.Message.Took;
-import org.carrel.gateway.restart.Message.Use;
-import org.carrel.gateway.restart.Message.Who;
-import org.carrel.gateway.restart.Message.Yours;
+import org.carrel.gateway.restart.HandoverMessage.Ask;
+import org.carrel.gateway.restart.HandoverMessage.Busy;
+import org.carrel.gateway.restart.HandoverMessage.Handed;
+import org.carrel.gateway.restart.HandoverMessage.Me;
+import org.carrel.gateway.restart.HandoverMessage.Place;
+import org.carrel.gateway.restart.HandoverMessage.Ready;
+import org.carrel.gateway.restart.HandoverMessage.Refused;
+import org.carrel.gateway.restart.HandoverMessage.Took;
+import org.carrel.gateway.restart.HandoverMessage.Use;
+import org.carrel.gateway.restart.HandoverMessage.Who;
+import org.carrel.gateway.restart.HandoverMessage.Yours;
 import org.carrel.gateway.restart.PacketSocket.Packet;
 
-/// The Carrel whose place we take. What it sends is checked: it is our own user or root, but it may be another version.
+/// The connection to the old Carrel process during a hot restart. That process runs as the same user or as root, but
+/// its messages are validated because it may be a different version.
 public final class Predecessor implements AutoCloseable {
-    private static final Duration ANSWER_PATIENCE = Duration.ofSeconds(10);
-    /// it lets short requests end first
-    private static final Duration YOURS_PATIENCE = Duration.ofSeconds(60);
-    /// it speaks only when something changed
-    private static final Duration SILENCE = Duration.ofDays(2);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
+    /// The timeout for the handover, which allows the predecessor to finish short requests first.
+    private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(60);
+    /// The timeout for later messages. It is long because the predecessor sends a message only when something
+    /// changes.
+    private static final Duration IDLE_TIMEOUT = Duration.ofDays(2);
 
     private static final int OUTPUTS = 2;
 
-    /// Not this time; the message says why, and the predecessor goes on.
+    /// Thrown when the predecessor refuses the hot restart and keeps running. The message gives the reason.
     public static final class RefusedException extends IOException {
-        RefusedException(String why) {
-            super(why);
+        RefusedException(String reason) {
+            super(reason);
         }
     }
 
     private final PacketSocket socket;
     private final Place place;
     private final List<Integer> outputs;
-    private final List<Listening> listeners;
+    private final List<ListeningSocket> listeners;
 
-    private Predecessor(PacketSocket socket, Place place, List<Integer> outputs, List<Listening> listeners) {
+    private Predecessor(PacketSocket socket, Place place, List<Integer> outputs, List<ListeningSocket> listeners) {
         this.socket = socket;
         this.place = place;
         this.outputs = outputs;
         this.listeners = List.copyOf(listeners);
     }
 
-    /// @param path of its control socket
-    /// @return empty when nobody is there
-    public static Optional<Me> who(Path path) throws IOException {
-        String who = Message.text(new Who());
-        Optional<PacketSocket> there = connect(path);
-        if (there.isEmpty()) return Optional.empty();
-        try (PacketSocket socket = there.get()) {
+    /// Asks the running process to describe itself.
+    /// @param path the path of its control socket
+    /// @return the description, or empty if no process is running
+    public static Optional<Me> describe(Path path) throws IOException {
+        String who = HandoverMessage.text(new Who());
+        Optional<PacketSocket> connection = connect(path);
+        if (connection.isEmpty()) return Optional.empty();
+        try (PacketSocket socket = connection.get()) {
             socket.send(who);
-            Packet packet = socket.receive(ANSWER_PATIENCE);
+            Packet packet = socket.receive(RESPONSE_TIMEOUT);
             packet.drop();
-            return switch (Message.parse(packet.text())) {
+            return switch (HandoverMessage.parse(packet.text())) {
                 case Me me -> Optional.of(me);
-                case Refused(var why) -> throw new RefusedException(why);
+                case Refused(var reason) -> throw new RefusedException(reason);
                 default -> throw new IOException("the running Carrel process sent an unexpected response");
             };
         }
     }
 
-    /// Asks for its place and gets what listens; it still accepts.
-    /// @return empty when nobody is there
-    /// @throws RefusedException when it says no
-    public static Optional<Predecessor> ask(Path path, String version) throws IOException {
-        // before the other one listens for it: the first JSON of a new program takes seconds on a machine that is full
-        String ask =
-                Message.text(new Ask(Message.PROTOCOL, ProcessHandle.current().pid(), version, true));
-        Optional<PacketSocket> there = connect(path);
-        if (there.isEmpty()) return Optional.empty();
-        PacketSocket socket = there.get();
+    /// Requests a hot restart and receives the listening sockets. The predecessor still accepts connections at this
+    /// point.
+    /// @return empty if no process is running
+    /// @throws RefusedException if the running process refuses
+    public static Optional<Predecessor> requestHandover(Path path, String version) throws IOException {
+        // Encode the request before connecting, because a new process's first JSON call can take seconds on a busy
+        // machine.
+        String ask = HandoverMessage.text(
+                new Ask(HandoverMessage.PROTOCOL, ProcessHandle.current().pid(), version, true));
+        Optional<PacketSocket> connection = connect(path);
+        if (connection.isEmpty()) return Optional.empty();
+        PacketSocket socket = connection.get();
         try {
             socket.send(ask);
-            return Optional.of(placed(socket, socket.receive(ANSWER_PATIENCE)));
+            return Optional.of(fromResponse(socket, socket.receive(RESPONSE_TIMEOUT)));
         } catch (IOException | RuntimeException failed) {
             socket.close();
             throw failed;
         }
     }
 
-    private static Predecessor placed(PacketSocket socket, Packet answer) throws IOException {
+    private static Predecessor fromResponse(PacketSocket socket, Packet answer) throws IOException {
         try {
-            return switch (Message.parse(answer.text())) {
-                case Place place -> placed(socket, place, answer.files());
-                case Refused(var why) -> throw new RefusedException(why);
+            return switch (HandoverMessage.parse(answer.text())) {
+                case Place place -> fromResponse(socket, place, answer.files());
+                case Refused(var reason) -> throw new RefusedException(reason);
                 default -> throw new IOException("the running Carrel process sent an unexpected response");
             };
         } catch (IOException | RuntimeException failed) {
@@ -101,11 +106,11 @@ public final class Predecessor implements AutoCloseable {
         }
     }
 
-    private static Predecessor placed(PacketSocket socket, Place place, List<Integer> files) throws IOException {
+    private static Predecessor fromResponse(PacketSocket socket, Place place, List<Integer> files) throws IOException {
         if (files.size() <= OUTPUTS)
             throw new IOException("the running Carrel process did not hand over any listening sockets");
-        List<Listening> listeners = new ArrayList<>();
-        for (int file : files.subList(OUTPUTS, files.size())) listeners.add(Listening.received(file));
+        List<ListeningSocket> listeners = new ArrayList<>();
+        for (int file : files.subList(OUTPUTS, files.size())) listeners.add(ListeningSocket.received(file));
         return new Predecessor(socket, place, files.subList(0, OUTPUTS), listeners);
     }
 
@@ -114,7 +119,7 @@ public final class Predecessor implements AutoCloseable {
         PacketSocket socket;
         try {
             socket = PacketSocket.connect(path);
-        } catch (PacketSocket.NobodyException nobody) {
+        } catch (PacketSocket.NoListenerException nobody) {
             return Optional.empty();
         }
         int peer = socket.peerUid();
@@ -129,7 +134,7 @@ public final class Predecessor implements AutoCloseable {
         return place.pid();
     }
 
-    /// as whom it was started
+    /// Returns the user that started the predecessor.
     public int uid() {
         return place.uid();
     }
@@ -138,63 +143,65 @@ public final class Predecessor implements AutoCloseable {
         return place.version();
     }
 
-    /// owned by the caller
-    public List<Listening> listeners() {
+    /// Returns the listening sockets, which the caller then owns.
+    public List<ListeningSocket> listeners() {
         return listeners;
     }
 
-    /// We are prepared: from now on it accepts no more and gives what it has, all of which is added to `parcels`.
-    /// @param parcels what came, also when it broke off
-    /// @return how many connections stay with it
-    /// @throws RefusedException when it goes on itself
-    /// @throws EOFException     when it died: then the place is free, and what came is ours
+    /// Reports that this process is ready. The predecessor then stops accepting connections and hands over its open
+    /// ones.
+    /// @param handedConnections receives the connections, even if the handover later fails
+    /// @return the number of connections that stay with the predecessor
+    /// @throws RefusedException if the predecessor keeps running instead
+    /// @throws EOFException if the predecessor died, in which case this process can take over with the connections
+    ///     received so far
     public int receive(List<HandedConnection> handedConnections) throws IOException {
-        ready();
+        sendReady();
         while (true) {
-            Packet packet = socket.receive(YOURS_PATIENCE);
-            switch (Message.parse(packet.text())) {
+            Packet packet = socket.receive(HANDOVER_TIMEOUT);
+            switch (HandoverMessage.parse(packet.text())) {
                 case Handed handed -> handedConnections.add(HandedConnection.of(handed, packet));
                 case Yours(var busy) -> {
                     return busy;
                 }
-                case Refused(var why) -> throw new RefusedException(why);
+                case Refused(var reason) -> throw new RefusedException(reason);
                 default -> packet.drop();
             }
         }
     }
 
-    private void ready() throws EOFException {
+    private void sendReady() throws EOFException {
         try {
-            socket.send(Message.text(new Ready()));
+            socket.send(HandoverMessage.text(new Ready()));
         } catch (IOException gone) {
             throw new EOFException("the other Carrel process closed the connection");
         }
     }
 
-    /// The place is taken. It may already have gone; that is no harm.
-    public void took() {
+    /// Confirms the takeover. It is harmless if the predecessor has already exited.
+    public void confirmTakeover() {
         try {
-            socket.send(Message.text(new Took()));
+            socket.send(HandoverMessage.text(new Took()));
         } catch (IOException gone) {
-            // then nobody waits for it
+            // The predecessor has exited, so it needs no confirmation.
         }
     }
 
-    /// This program speaks from now on where the predecessor spoke: terminal, file or journal.
+    /// Redirects this process's standard output and error to the predecessor's terminal, file or journal.
     public void inheritOutputs() throws IOException {
         System.out.flush();
         System.err.flush();
-        for (int i = 0; i < OUTPUTS; i++) SystemCalls.become(outputs.get(i), i + 1);
+        for (int i = 0; i < OUTPUTS; i++) SystemCalls.redirect(outputs.get(i), i + 1);
         outputs.forEach(SystemCalls::close);
     }
 
-    /// Takes what comes later, until the predecessor has nothing left.
-    /// @param uses connections it still has; at the end none
-    public void follow(Consumer<HandedConnection> handedConnections, Consumer<List<Use>> uses) {
+    /// Receives further connections until the predecessor has none left.
+    /// @param uses receives the connections that the predecessor still has, and finally an empty list
+    public void receiveRemaining(Consumer<HandedConnection> handedConnections, Consumer<List<Use>> uses) {
         try {
             while (true) {
-                Packet packet = socket.receive(SILENCE);
-                switch (Message.parse(packet.text())) {
+                Packet packet = socket.receive(IDLE_TIMEOUT);
+                switch (HandoverMessage.parse(packet.text())) {
                     case Handed handed -> handedConnections.accept(HandedConnection.of(handed, packet));
                     case Busy(var present) -> uses.accept(present);
                     default -> packet.drop();

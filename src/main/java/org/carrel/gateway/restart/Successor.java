@@ -3,24 +3,24 @@ package org.carrel.gateway.restart;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import org.carrel.gateway.restart.Message.Ask;
-import org.carrel.gateway.restart.Message.Busy;
-import org.carrel.gateway.restart.Message.Refused;
-import org.carrel.gateway.restart.Message.Took;
-import org.carrel.gateway.restart.Message.Use;
-import org.carrel.gateway.restart.Message.Yours;
+import org.carrel.gateway.restart.HandoverMessage.Ask;
+import org.carrel.gateway.restart.HandoverMessage.Busy;
+import org.carrel.gateway.restart.HandoverMessage.Refused;
+import org.carrel.gateway.restart.HandoverMessage.Took;
+import org.carrel.gateway.restart.HandoverMessage.Use;
+import org.carrel.gateway.restart.HandoverMessage.Yours;
 
-/// The Carrel that takes our place, ready to: everything it needs to begin has been prepared over there.
+/// The connection to a new Carrel process that has finished preparing and is ready to take over from this one.
 public final class Successor implements AutoCloseable {
     private final PacketSocket socket;
-    private final Runnable farewell;
+    private final Runnable onClose;
     private final Ask ask;
-    private List<Use> told = List.of();
+    private List<Use> lastReported = List.of();
 
-    Successor(PacketSocket socket, Ask ask, Runnable farewell) {
+    Successor(PacketSocket socket, Ask ask, Runnable onClose) {
         this.socket = socket;
         this.ask = ask;
-        this.farewell = farewell;
+        this.onClose = onClose;
     }
 
     public String version() {
@@ -31,46 +31,48 @@ public final class Successor implements AutoCloseable {
         return ask.pid();
     }
 
-    /// Else the door's port must be free for it.
-    public boolean takesDoor() {
+    /// Returns whether the successor takes over the peer port's socket. Otherwise this process must release the
+    /// port.
+    public boolean takesPeerPort() {
         return ask.takesDoor();
     }
 
-    /// Our own sockets stay open; see `HandedConnection.drop`.
-    public void give(HandedConnection handedConnection) throws IOException {
-        socket.send(Message.text(handedConnection.what()), handedConnection.descriptors());
+    /// Sends a connection to the successor. This process's descriptors stay open; see `HandedConnection.drop`.
+    public void sendConnection(HandedConnection handedConnection) throws IOException {
+        socket.send(HandoverMessage.text(handedConnection.state()), handedConnection.descriptors());
     }
 
-    /// Everything that can be given at once has been, and what only one may hold is free.
-    public void yours(int busy) throws IOException {
-        socket.send(Message.text(new Yours(busy)));
+    /// Tells the successor to take over. Call this method after sending all transferable connections and releasing
+    /// all exclusive resources.
+    public void transferControl(int busy) throws IOException {
+        socket.send(HandoverMessage.text(new Yours(busy)));
     }
 
-    /// Only news is sent.
-    public void busy(List<Use> uses) throws IOException {
-        if (uses.equals(told)) return;
-        socket.send(Message.text(new Busy(uses)));
-        told = uses;
+    /// Reports the connections that this process still has, if they have changed since the last report.
+    public void reportBusy(List<Use> uses) throws IOException {
+        if (uses.equals(lastReported)) return;
+        socket.send(HandoverMessage.text(new Busy(uses)));
+        lastReported = uses;
     }
 
-    /// We go on ourselves.
-    public void refuse(String why) {
+    /// Cancels the hot restart, so that this process keeps running.
+    public void refuse(String reason) {
         try {
-            socket.send(Message.text(new Refused(why)));
+            socket.send(HandoverMessage.text(new Refused(reason)));
         } catch (IOException gone) {
-            // then it knows
+            // The successor has already disconnected.
         }
     }
 
-    /// @throws IOException when it didn't take the place: we are to go on
-    public void awaitTook(Duration patience) throws IOException {
-        Message said = Message.parse(socket.receive(patience).text());
-        if (!(said instanceof Took)) throw new IOException("the new process sent an unexpected message: " + said);
+    /// @throws IOException if the successor did not take over, in which case this process must keep running
+    public void awaitTakeover(Duration timeout) throws IOException {
+        HandoverMessage message = HandoverMessage.parse(socket.receive(timeout).text());
+        if (!(message instanceof Took)) throw new IOException("the new process sent an unexpected message: " + message);
     }
 
     @Override
     public void close() {
         socket.close();
-        farewell.run();
+        onClose.run();
     }
 }

@@ -16,8 +16,8 @@ import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The calls of the C library that pass file descriptors, which Java has no words for. All block, so none may be made
-/// on an event loop or a virtual thread. Sources: unix(7), cmsg(3), recvmsg(2), dup(2).
+/// The C library functions needed to pass file descriptors, for which Java has no API. All calls block, so they must
+/// not run on an event loop or a virtual thread. Sources: unix(7), cmsg(3), recvmsg(2), dup(2).
 @SuppressWarnings("restricted")
 enum SystemCalls {
     SOCKET("socket", JAVA_INT, JAVA_INT, JAVA_INT),
@@ -41,22 +41,23 @@ enum SystemCalls {
     static final int ETOOMANYREFS = 109;
     static final int ECONNREFUSED = 111;
     private static final int F_DUPFD_CLOEXEC = 1030;
-    /// below it lie the standard streams
-    private static final int FIRST_OWN = 3;
+    /// The first descriptor after the standard streams.
+    private static final int MIN_DESCRIPTOR = 3;
 
     private static final MemoryLayout STATE = Linker.Option.captureStateLayout();
     private static final VarHandle ERRNO = STATE.varHandle(PathElement.groupElement("errno"));
 
     private final String function;
-    private final FunctionDescriptor shape;
+    private final FunctionDescriptor signature;
     private @Nullable MethodHandle handle;
 
     SystemCalls(String function, MemoryLayout... arguments) {
         this.function = function;
-        this.shape = FunctionDescriptor.of(returns(function), arguments);
+        this.signature = FunctionDescriptor.of(returns(function), arguments);
     }
 
-    /// Each shape is code that the JVM has to make, and most are needed only in an upgrade.
+    /// Links the function on first use. The JVM generates code for each signature, and most functions are needed
+    /// only during an upgrade.
     private synchronized MethodHandle handle() {
         if (handle == null) handle = link();
         return handle;
@@ -67,15 +68,15 @@ enum SystemCalls {
         Linker linker = Linker.nativeLinker();
         MemorySegment address = linker.defaultLookup().findOrThrow(function);
         return function.equals("fcntl")
-                ? linker.downcallHandle(address, shape, errno, Linker.Option.firstVariadicArg(2))
-                : linker.downcallHandle(address, shape, errno);
+                ? linker.downcallHandle(address, signature, errno, Linker.Option.firstVariadicArg(2))
+                : linker.downcallHandle(address, signature, errno);
     }
 
     private static MemoryLayout returns(String function) {
         return function.endsWith("msg") ? JAVA_LONG : JAVA_INT;
     }
 
-    /// @return what the call returned, or its error number, negative
+    /// Returns the function's result, or the negated error number if the function failed.
     long call(Object... arguments) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(STATE);
@@ -89,21 +90,21 @@ enum SystemCalls {
         }
     }
 
-    /// The same, where a failure can't be chosen about.
-    long must(Object... arguments) throws IOException {
+    /// Calls the function and throws an exception if it fails.
+    long callOrThrow(Object... arguments) throws IOException {
         long result = call(arguments);
         if (result < 0) throw new IOException(function + " failed: errno " + -result);
         return result;
     }
 
-    /// A second descriptor of the same open socket or file: it lives on when the first is closed.
+    /// Returns a second descriptor for the same socket or file, which stays valid after the first is closed.
     static int duplicate(int descriptor) throws IOException {
-        return (int) FCNTL.must(descriptor, F_DUPFD_CLOEXEC, FIRST_OWN);
+        return (int) FCNTL.callOrThrow(descriptor, F_DUPFD_CLOEXEC, MIN_DESCRIPTOR);
     }
 
-    /// Makes `well` another name of what `descriptor` names; for the standard streams.
-    static void become(int descriptor, int well) throws IOException {
-        DUP2.must(descriptor, well);
+    /// Makes the standard stream `target` refer to the same file as `descriptor`.
+    static void redirect(int descriptor, int target) throws IOException {
+        DUP2.callOrThrow(descriptor, target);
     }
 
     static void close(int descriptor) {

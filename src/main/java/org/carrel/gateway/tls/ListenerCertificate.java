@@ -19,16 +19,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The certificate of the public listener, taken anew, without a restart, when its files change. New connections
-/// get the new one, those that stand go on.
+/// The public listener's certificate, which is reloaded when its files change. New connections use the new certificate,
+/// and existing connections are not affected.
 ///
-/// Files that can't be used leave the one in use alone; `problem` says why until they are mended.
+/// If the new files are unusable, the current certificate stays in use, and `problem` reports the reason until the
+/// files are fixed.
 public final class ListenerCertificate implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ListenerCertificate.class);
-    private static final Duration SOON = Duration.ofDays(14);
-    static final Duration LOOK = Duration.ofSeconds(5);
+    private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(14);
+    static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
-    /// What changes when a file is written or replaced, by a link as well.
+    /// The file attributes that change when a file is written or replaced, including through a symbolic link.
     private record Stamp(Object file, long modified, long size) {}
 
     private record InUse(SslContext context, ServerKey pair) {}
@@ -36,89 +37,95 @@ public final class ListenerCertificate implements AutoCloseable {
     private final Path chain;
     private final Path key;
     private final InstantSource time;
-    private final Duration look;
+    private final Duration pollInterval;
     private final Thread watcher;
     private volatile InUse inUse;
-    private volatile @Nullable String refused;
-    private List<Optional<Stamp>> taken;
-    private List<Optional<Stamp>> seen;
+    private volatile @Nullable String reloadError;
+    private List<Optional<Stamp>> loadedStamps;
+    private List<Optional<Stamp>> lastStamps;
 
-    private ListenerCertificate(Path chain, Path key, InstantSource time, Duration look) throws UnusableException {
+    private ListenerCertificate(Path chain, Path key, InstantSource time, Duration pollInterval)
+            throws UnusableException {
         this.chain = chain;
         this.key = key;
         this.time = time;
-        this.look = look;
-        this.taken = stamps();
-        this.seen = taken;
+        this.pollInterval = pollInterval;
+        this.loadedStamps = stamps();
+        this.lastStamps = loadedStamps;
         this.inUse = load();
         this.watcher = Thread.ofVirtual().name("certificate").unstarted(this::watch);
     }
 
-    /// @throws UnusableException when there is nothing to begin with
+    /// @throws UnusableException if the initial certificate cannot be loaded
     public static ListenerCertificate open(Path chain, Path key, InstantSource time) throws UnusableException {
-        return open(chain, key, time, LOOK);
+        return open(chain, key, time, POLL_INTERVAL);
     }
 
-    static ListenerCertificate open(Path chain, Path key, InstantSource time, Duration look) throws UnusableException {
-        ListenerCertificate listenerCertificate = new ListenerCertificate(chain, key, time, look);
+    static ListenerCertificate open(Path chain, Path key, InstantSource time, Duration pollInterval)
+            throws UnusableException {
+        ListenerCertificate listenerCertificate = new ListenerCertificate(chain, key, time, pollInterval);
         listenerCertificate.watcher.start();
         return listenerCertificate;
     }
 
-    /// To be asked for each new connection; never blocks.
+    /// Returns the current TLS context without blocking. Call this method for each new connection.
     public SslContext context() {
         return inUse.context;
     }
 
-    /// The same for those who make contexts of their own of it; another one after each change.
+    /// Returns the current key and certificate, for callers that build their own TLS context. Each reload creates a
+    /// new instance.
     public ServerKey pair() {
         return inUse.pair;
     }
 
-    public Instant ends() {
-        return inUse.pair.ends();
+    public Instant expiresAt() {
+        return inUse.pair.expiresAt();
     }
 
-    /// why changed files aren't in use, or that the one in use ends within two weeks
+    /// Returns a message if the changed files could not be loaded, or if the current certificate expires within two
+    /// weeks.
     public Optional<String> problem() {
-        String why = refused;
-        if (why != null)
-            return Optional.of("could not load the new certificate, so the current certificate stays in use: " + why);
-        Instant ends = inUse.pair.ends();
-        return time.instant().plus(SOON).isAfter(ends)
-                ? Optional.of("the certificate in " + chain + " expires at " + ends + "; renew the certificate")
+        String reason = reloadError;
+        if (reason != null)
+            return Optional.of(
+                    "could not load the new certificate, so the current certificate stays in use: " + reason);
+        Instant expiresAt = inUse.pair.expiresAt();
+        return time.instant().plus(EXPIRY_WARNING_PERIOD).isAfter(expiresAt)
+                ? Optional.of("the certificate in " + chain + " expires at " + expiresAt + "; renew the certificate")
                 : Optional.empty();
     }
 
     private void watch() {
         try {
             while (true) {
-                TimeUnit.NANOSECONDS.sleep(look.toNanos());
-                look();
+                TimeUnit.NANOSECONDS.sleep(pollInterval.toNanos());
+                poll();
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /// The two files are replaced one after the other: they are taken when they have been the same at two looks.
-    private void look() {
+    /// Reloads the files once they are the same in two consecutive polls, because the certificate and the key are
+    /// not replaced at the same moment.
+    private void poll() {
         List<Optional<Stamp>> now = stamps();
-        boolean settled = now.equals(seen);
-        seen = now;
-        if (!settled || now.equals(taken)) return;
-        taken = now;
+        boolean settled = now.equals(lastStamps);
+        lastStamps = now;
+        if (!settled || now.equals(loadedStamps)) return;
+        loadedStamps = now;
         try {
             inUse = load();
-            refused = null;
-            log.info("certificate reloaded file={} expires={}", chain, inUse.pair.ends());
+            reloadError = null;
+            log.info("certificate reloaded file={} expires={}", chain, inUse.pair.expiresAt());
         } catch (UnusableException | RuntimeException unusable) {
-            refused = unusable.getMessage();
+            reloadError = unusable.getMessage();
             log.error(
                     "could not reload the TLS certificate, so the current"
                             + " certificate stays in use expires={} why=\"{}\"",
-                    inUse.pair.ends(),
-                    refused);
+                    inUse.pair.expiresAt(),
+                    reloadError);
         }
     }
 
@@ -133,7 +140,7 @@ public final class ListenerCertificate implements AutoCloseable {
                             ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
                             "h2",
                             "http/1.1"));
-            return new InUse(ServerContexts.build(builder, pair.key()), pair);
+            return new InUse(ServerTlsContexts.build(builder, pair.key()), pair);
         } catch (IOException unfit) {
             throw new IllegalStateException(
                     "could not use the certificate in " + chain + ": " + unfit.getMessage(), unfit);

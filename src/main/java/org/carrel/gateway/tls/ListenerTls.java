@@ -9,53 +9,56 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import java.time.Duration;
-import org.carrel.cluster.transport.StreamBytes;
+import org.carrel.cluster.transport.StreamSocketAdapter;
 
-/// What the rest of the gateway needs to know of encrypted connections.
+/// TLS operations on the gateway's client connections.
 public final class ListenerTls {
     private ListenerTls() {}
 
-    /// Speaks TLS with whoever begins with it. Who begins in the clear stays in the clear, so that a browser can be
-    /// told the right address.
-    /// @param patience with a handshake
-    public static void offer(Channel channel, SslContext context, Duration patience) {
-        channel.pipeline().addLast(new Offer(context, patience));
+    /// Enables TLS if the client starts with a TLS handshake. A plaintext connection stays unencrypted, so that the
+    /// browser can be redirected to HTTPS.
+    /// @param timeout the handshake timeout
+    public static void offer(Channel channel, SslContext context, Duration timeout) {
+        channel.pipeline().addLast(new TlsDetector(context, timeout));
     }
 
-    /// Known from the first bytes on.
-    public static boolean isOn(Channel channel) {
+    /// Returns whether the connection uses TLS. The result is known once the first bytes have arrived.
+    public static boolean isEncrypted(Channel channel) {
         return channel.pipeline().get(SslHandler.class) != null;
     }
 
-    /// Known from the first bytes behind the handshake on.
+    /// Returns whether HTTP/2 was negotiated. The result is known once the first bytes after the handshake have
+    /// arrived.
     public static boolean isHttp2(Channel channel) {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         return tls != null && ApplicationProtocolNames.HTTP_2.equals(tls.applicationProtocol());
     }
 
-    /// The socket alone is the whole connection: another process could go on with it.
-    public static boolean isBare(Channel channel) {
-        Offer undecided = channel.pipeline().get(Offer.class);
-        return !isOn(channel) && (undecided == null || undecided.isEmpty());
+    /// Returns whether the connection has no TLS state or buffered bytes, so that another process can continue with
+    /// its socket alone.
+    public static boolean isTransferable(Channel channel) {
+        TlsDetector undecided = channel.pipeline().get(TlsDetector.class);
+        return !isEncrypted(channel) && (undecided == null || undecided.isEmpty());
     }
 
-    /// Ends the outgoing direction, behind all that was written; the other side may still send.
-    /// @return done when it is on its way
+    /// Shuts down the output after all pending writes. The client can still send.
+    /// @return a future that completes when the shutdown has been sent
     public static Future<?> finishOutput(Channel channel) {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
-        if (tls == null) return StreamBytes.endOutput(channel);
+        if (tls == null) return StreamSocketAdapter.endOutput(channel);
         Promise<Void> ended = channel.eventLoop().newPromise();
-        channel.flush(); // what isn't encrypted when the engine closes is dropped
-        tls.closeOutbound().addListener(_ -> StreamBytes.endOutput(channel).addListener(_ -> ended.trySuccess(null)));
+        channel.flush(); // Closing the TLS engine discards data that is not yet encrypted.
+        tls.closeOutbound()
+                .addListener(_ -> StreamSocketAdapter.endOutput(channel).addListener(_ -> ended.trySuccess(null)));
         return ended;
     }
 
-    private static final class Offer extends OptionalSslHandler {
-        private final Duration patience;
+    private static final class TlsDetector extends OptionalSslHandler {
+        private final Duration timeout;
 
-        Offer(SslContext context, Duration patience) {
+        TlsDetector(SslContext context, Duration timeout) {
             super(context);
-            this.patience = patience;
+            this.timeout = timeout;
         }
 
         boolean isEmpty() {
@@ -65,7 +68,7 @@ public final class ListenerTls {
         @Override
         protected SslHandler newSslHandler(ChannelHandlerContext at, SslContext context) {
             SslHandler handler = super.newSslHandler(at, context);
-            handler.setHandshakeTimeoutMillis(patience.toMillis());
+            handler.setHandshakeTimeoutMillis(timeout.toMillis());
             return handler;
         }
     }

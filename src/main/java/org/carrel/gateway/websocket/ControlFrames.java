@@ -5,22 +5,22 @@ import io.netty.buffer.ByteBufAllocator;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// The few frames the gateway makes itself.
+/// Builds the WebSocket control frames that the gateway itself sends.
 public final class ControlFrames {
     public static final int GOING_AWAY = 1001;
-    public static final int POLICY = 1008;
+    public static final int POLICY_VIOLATION = 1008;
 
     private ControlFrames() {}
 
-    /// An unmasked ping with no payload, toward a client.
+    /// Returns an unmasked, empty ping frame for a client.
     public static ByteBuf ping(ByteBufAllocator allocator) {
         return allocator.buffer(2).writeByte(0x89).writeByte(0);
     }
 
-    /// @param masked it goes to a server
-    /// @param why    at most 100 bytes of ASCII
-    public static ByteBuf close(ByteBufAllocator allocator, int code, String why, boolean masked) {
-        byte[] text = why.getBytes(StandardCharsets.US_ASCII);
+    /// @param masked whether to mask the frame, as required for frames sent to a server
+    /// @param reason the close reason, at most 100 ASCII characters
+    public static ByteBuf close(ByteBufAllocator allocator, int code, String reason, boolean masked) {
+        byte[] text = reason.getBytes(StandardCharsets.US_ASCII);
         byte[] payload = new byte[2 + text.length];
         payload[0] = (byte) (code >> 8);
         payload[1] = (byte) code;

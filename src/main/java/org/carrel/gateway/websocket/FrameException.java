@@ -1,18 +1,19 @@
 package org.carrel.gateway.websocket;
 
-/// A frame that breaks the protocol or a limit; without stack trace, because strangers cause it.
+/// Thrown when a WebSocket frame violates the protocol or a limit. The exception has no stack trace, because untrusted
+/// clients can trigger it.
 public final class FrameException extends Exception {
     public static final int PROTOCOL_ERROR = 1002;
     public static final int TOO_BIG = 1009;
 
     private final int code;
 
-    FrameException(int code, String why) {
-        super(why, null, false, false);
+    FrameException(int code, String reason) {
+        super(reason, null, false, false);
         this.code = code;
     }
 
-    /// for the close frame
+    /// Returns the status code for the close frame.
     public int code() {
         return code;
     }

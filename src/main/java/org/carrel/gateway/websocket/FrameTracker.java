@@ -5,12 +5,14 @@ import static org.carrel.domain.Require.require;
 import io.netty.buffer.ByteBuf;
 import java.util.OptionalInt;
 
-/// Follows the frames of one direction without copying or changing them, however the bytes are cut.
+/// Validates the WebSocket frames in one direction without copying or changing them. Frames may be split across
+/// buffers.
 ///
-/// Strict: masked exactly when they come from a client, lengths in their shortest form, control frames whole and of at
-/// most 125 bytes, fragments in order, no reserved opcode or bit (but RSV1 when an extension was agreed).
+/// Frames must be masked if and only if they come from a client. Lengths must use the shortest encoding, and fragments
+/// must be in order. Control frames must be unfragmented and have at most 125 bytes. Reserved opcodes and bits are
+/// rejected, except for RSV1 if an extension was negotiated.
 public final class FrameTracker {
-    private enum At {
+    private enum FramePart {
         FIRST,
         LENGTH,
         LONG_LENGTH,
@@ -23,10 +25,10 @@ public final class FrameTracker {
 
     private final boolean masked;
     private final boolean extended;
-    private final long mostPayload;
-    private final int letter;
+    private final long maxPayloadBytes;
+    private final int markerByte;
 
-    private At at = At.FIRST;
+    private FramePart at = FramePart.FIRST;
     private int opcode;
     private boolean last;
     private boolean fragmented;
@@ -39,24 +41,25 @@ public final class FrameTracker {
     private boolean begun;
     private boolean counts;
 
-    /// @param fromClient  its frames must be masked
-    /// @param extended    an extension was agreed, so that RSV1 may be set on data frames
-    /// @param mostPayload bytes of one frame
-    public FrameTracker(boolean fromClient, boolean extended, long mostPayload) {
-        this(fromClient, extended, mostPayload, OptionalInt.empty());
+    /// @param fromClient whether the frames come from a client and must be masked
+    /// @param extended whether an extension was negotiated, which allows RSV1 on data frames
+    /// @param maxPayloadBytes the maximum payload size of one frame, in bytes
+    public FrameTracker(boolean fromClient, boolean extended, long maxPayloadBytes) {
+        this(fromClient, extended, maxPayloadBytes, OptionalInt.empty());
     }
 
-    /// @param letter only messages that begin with this byte count; empty: all do
-    public FrameTracker(boolean fromClient, boolean extended, long mostPayload, OptionalInt letter) {
+    /// @param markerByte the first byte of the messages to count, or empty to count all messages
+    public FrameTracker(boolean fromClient, boolean extended, long maxPayloadBytes, OptionalInt markerByte) {
         this.masked = fromClient;
         this.extended = extended;
-        this.mostPayload = mostPayload;
-        this.letter = letter.orElse(ANY);
+        this.maxPayloadBytes = maxPayloadBytes;
+        this.markerByte = markerByte.orElse(ANY);
     }
 
-    /// Where a tracker stands, for one that goes on in its place.
-    /// @param at     part of a frame that comes next
-    /// @param length bytes of payload that are missing yet, or what is known of their number
+    /// A snapshot from which another tracker can resume.
+    /// @param at the next expected part of a frame
+    /// @param length the number of remaining payload bytes, or the part of the length field that has been read so
+    ///     far
     public record State(
             String at,
             int opcode,
@@ -70,7 +73,7 @@ public final class FrameTracker {
             boolean begun,
             boolean counts) {
         public State {
-            At part = At.valueOf(at);
+            FramePart part = FramePart.valueOf(at);
             require(opcode >= 0 && opcode < 16, "invalid WebSocket opcode: " + opcode);
             require(
                     lengthBytes == 0 || lengthBytes == 2 || lengthBytes == 8,
@@ -80,14 +83,14 @@ public final class FrameTracker {
                 case MASK -> 4;
                 case FIRST, LENGTH, PAYLOAD -> 0;
             };
-            boolean inHeader = part == At.LONG_LENGTH || part == At.MASK;
+            boolean inHeader = part == FramePart.LONG_LENGTH || part == FramePart.MASK;
             require(
                     headerLeft >= (inHeader ? 1 : 0) && headerLeft <= left,
                     "invalid WebSocket parser state: the count of remaining"
                             + " header bytes does not match the position in the frame");
             require(length >= 0, "the WebSocket payload length must not be negative");
             require(
-                    inHeader || (part == At.PAYLOAD) == (length > 0),
+                    inHeader || (part == FramePart.PAYLOAD) == (length > 0),
                     "invalid WebSocket parser state: the remaining payload"
                             + " length does not match the position in the frame");
             require(mask >= 0 && mask < 256, "invalid WebSocket mask byte: " + mask);
@@ -99,9 +102,9 @@ public final class FrameTracker {
                 at.name(), opcode, last, fragmented, headerLeft, lengthBytes, length, closed, mask, begun, counts);
     }
 
-    /// Goes on where another one of the same direction stood.
+    /// Resumes from the state of another tracker for the same direction.
     public void resume(State state) {
-        at = At.valueOf(state.at());
+        at = FramePart.valueOf(state.at());
         opcode = state.opcode();
         last = state.last();
         fragmented = state.fragmented();
@@ -114,13 +117,15 @@ public final class FrameTracker {
         counts = state.counts();
     }
 
-    /// @return bytes of data frames' payload among these that count (control frames never do)
+    /// Validates the bytes, and returns how many of them are payload of counted messages. Control frames are never
+    /// counted.
     public long advance(ByteBuf in, int from, int to) throws FrameException {
         long before = dataBytes;
         int i = from;
         while (i < to) {
-            if (closed && at == At.FIRST) throw broken("received a WebSocket frame after the close frame");
-            if (at == At.PAYLOAD) {
+            if (closed && at == FramePart.FIRST)
+                throw protocolError("received a WebSocket frame after the close frame");
+            if (at == FramePart.PAYLOAD) {
                 int run = (int) Math.min(length, to - i);
                 if (opcode < CLOSE) data(in.getByte(i), run);
                 length -= run;
@@ -132,7 +137,7 @@ public final class FrameTracker {
     }
 
     private void data(int first, int run) {
-        if (!begun) counts = letter == ANY || ((first ^ mask) & 0xff) == letter;
+        if (!begun) counts = markerByte == ANY || ((first ^ mask) & 0xff) == markerByte;
         begun = true;
         if (counts) dataBytes += run;
     }
@@ -160,23 +165,26 @@ public final class FrameTracker {
         opcode = b & 0x0f;
         boolean control = opcode >= CLOSE;
         if ((b & 0x30) != 0 || (b & 0x40) != 0 && (!extended || control))
-            throw broken("a WebSocket frame has a reserved bit set");
-        if (opcode > 2 && opcode < CLOSE || opcode > 10) throw broken("a WebSocket frame uses a reserved opcode");
-        if (control && !last) throw broken("WebSocket control frames must not be fragmented");
-        if (!control && (opcode == 0) != fragmented) throw broken("WebSocket message fragments are out of order");
+            throw protocolError("a WebSocket frame has a reserved bit set");
+        if (opcode > 2 && opcode < CLOSE || opcode > 10)
+            throw protocolError("a WebSocket frame uses a reserved opcode");
+        if (control && !last) throw protocolError("WebSocket control frames must not be fragmented");
+        if (!control && (opcode == 0) != fragmented)
+            throw protocolError("WebSocket message fragments are out of order");
         if (!control && opcode != 0) begun = false;
-        at = At.LENGTH;
+        at = FramePart.LENGTH;
     }
 
     private void length(int b) throws FrameException {
         if ((b & 0x80) != 0 != masked)
-            throw broken(
+            throw protocolError(
                     masked
                             ? "WebSocket frames from a client must be masked"
                             : "WebSocket frames from a server must not be masked");
         int seven = b & 0x7f;
-        if (opcode >= CLOSE && seven > 125) throw broken("a WebSocket control frame is too long");
-        if (opcode == CLOSE && seven == 1) throw broken("a WebSocket close frame has an invalid one-byte payload");
+        if (opcode >= CLOSE && seven > 125) throw protocolError("a WebSocket control frame is too long");
+        if (opcode == CLOSE && seven == 1)
+            throw protocolError("a WebSocket close frame has an invalid one-byte payload");
         length = 0;
         if (seven < 126) {
             length = seven;
@@ -184,47 +192,47 @@ public final class FrameTracker {
         } else {
             lengthBytes = seven == 126 ? 2 : 8;
             headerLeft = lengthBytes;
-            at = At.LONG_LENGTH;
+            at = FramePart.LONG_LENGTH;
         }
     }
 
     private void longLength() throws FrameException {
         if (length < 0 || length < (lengthBytes == 2 ? 126 : 65536))
-            throw broken("a WebSocket frame length does not use the shortest encoding");
+            throw protocolError("a WebSocket frame length does not use the shortest encoding");
         lengthKnown();
     }
 
     private void lengthKnown() throws FrameException {
-        if (length > mostPayload)
+        if (length > maxPayloadBytes)
             throw new FrameException(FrameException.TOO_BIG, "a WebSocket frame exceeds the size limit");
         if (masked) {
             headerLeft = 4;
-            at = At.MASK;
+            at = FramePart.MASK;
         } else payload();
     }
 
     private void payload() {
-        at = At.PAYLOAD;
+        at = FramePart.PAYLOAD;
         if (length == 0) frameEnds();
     }
 
     private void frameEnds() {
         if (opcode < CLOSE) fragmented = !last;
         closed |= opcode == CLOSE;
-        at = At.FIRST;
+        at = FramePart.FIRST;
     }
 
-    /// A control frame of ours may be put in here.
+    /// Returns whether the stream is at a frame boundary, where the gateway can insert a control frame.
     public boolean isBetweenFrames() {
-        return at == At.FIRST;
+        return at == FramePart.FIRST;
     }
 
-    /// A whole close frame has passed.
+    /// Returns whether a complete close frame has been seen.
     public boolean isClosed() {
         return closed;
     }
 
-    private static FrameException broken(String why) {
-        return new FrameException(FrameException.PROTOCOL_ERROR, why);
+    private static FrameException protocolError(String reason) {
+        return new FrameException(FrameException.PROTOCOL_ERROR, reason);
     }
 }

@@ -15,44 +15,48 @@ import java.time.format.DateTimeParseException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.domain.session.SessionId;
-import org.carrel.launch.Contained;
+import org.carrel.launch.ContainerSpec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What containers say, brought from the engine into the files where every session has its log. Nothing runs for
-/// it: whoever reads a log has it brought up to date first. The file's time is that of its last line, by which the
-/// next Carrel goes on. Source: Engine API v1.41, "Get container logs"; frames as in "Attach to a container",
+/// Copies containers' output from the engine to the sessions' log files. There is no background task; a log is updated
+/// just before it is read. The file's modification time is set to the time of its last line, so that Carrel can resume
+/// copying after a restart. Source: Engine API v1.41, "Get container logs", with frames as in "Attach to a container",
 /// "Stream format".
 final class ContainerLogs {
     private static final Logger log = LoggerFactory.getLogger(ContainerLogs.class);
-    private static final int FRAME_MOST = 1 << 20;
-    /// The stream of the engine's own words: that it can't read on, as after a full disk. They have no time.
-    private static final int OF_THE_ENGINE = 3;
+    private static final int MAX_FRAME_BYTES = 1 << 20;
+    /// The stream on which the engine reports that it cannot read the log, for example after the disk was full.
+    /// These frames have no timestamp.
+    private static final int ENGINE_ERROR_STREAM = 3;
 
-    /// Up to where a log has been brought.
-    /// @param last     of the last piece; several may share it, as those of a long line do
-    /// @param pieces   of that time that were taken
-    /// @param isBroken the engine has said why it can't read on, and says so each time
-    private record Mark(Instant last, long pieces, boolean isBroken) {
-        Mark with(Instant at) {
-            return new Mark(at, at.equals(last) ? pieces + 1 : 1, isBroken);
+    /// The position up to which a log has been copied.
+    /// @param last the timestamp of the last frame. Several frames can share a timestamp, such as the parts of a
+    ///     long line
+    /// @param frames the number of copied frames with that timestamp
+    /// @param isBroken whether the engine's read error has been copied. The engine repeats the error in every
+    ///     response
+    private record Cursor(Instant last, long frames, boolean isBroken) {
+        Cursor with(Instant at) {
+            return new Cursor(at, at.equals(last) ? frames + 1 : 1, isBroken);
         }
     }
 
     private final DockerApi dockerApi;
-    private final Map<SessionId, Mark> marks = new ConcurrentHashMap<>();
+    private final Map<SessionId, Cursor> cursors = new ConcurrentHashMap<>();
 
     ContainerLogs(DockerApi dockerApi) {
         this.dockerApi = dockerApi;
     }
 
-    /// An engine that doesn't answer, or has no such container: it stays as it is.
-    void bringUpToDate(SessionId id, Path file) {
+    /// Appends new output to the log. The file is unchanged if the engine is unreachable or the container does not
+    /// exist.
+    void update(SessionId id, Path file) {
         if (!Files.exists(file)) return;
-        marks.compute(id, (same, known) -> {
+        cursors.compute(id, (same, known) -> {
             try {
-                return bring(id, file, known == null ? markOf(file) : known);
-            } catch (DockerApi.Refused goneOrSilent) {
+                return fetch(id, file, known == null ? cursorOf(file) : known);
+            } catch (DockerApi.Refused unavailable) {
                 return known;
             } catch (IOException e) {
                 log.warn(
@@ -65,23 +69,23 @@ final class ContainerLogs {
     }
 
     void forget(SessionId id) {
-        marks.remove(id);
+        cursors.remove(id);
     }
 
-    private static Mark markOf(Path file) throws IOException {
+    private static Cursor cursorOf(Path file) throws IOException {
         return Files.size(file) == 0
-                ? new Mark(Instant.EPOCH, 0, false)
-                : new Mark(Files.getLastModifiedTime(file).toInstant(), Long.MAX_VALUE, false);
+                ? new Cursor(Instant.EPOCH, 0, false)
+                : new Cursor(Files.getLastModifiedTime(file).toInstant(), Long.MAX_VALUE, false);
     }
 
-    private Mark bring(SessionId id, Path file, Mark from) throws IOException {
+    private Cursor fetch(SessionId id, Path file, Cursor from) throws IOException {
         String since = from.last().getEpochSecond() + "."
                 + String.format("%09d", from.last().getNano());
-        Mark[] now = {from};
+        Cursor[] now = {from};
         try (OutputStream out =
                 new BufferedOutputStream(Files.newOutputStream(file, StandardOpenOption.APPEND), 64 * 1024)) {
             dockerApi.read(
-                    "/containers/" + Contained.name(id) + "/logs?stdout=1&stderr=1&timestamps=1&since=" + since,
+                    "/containers/" + ContainerSpec.name(id) + "/logs?stdout=1&stderr=1&timestamps=1&since=" + since,
                     bytes -> now[0] = copy(new DataInputStream(bytes), out, from));
         }
         if (!now[0].equals(from) && now[0].last().isAfter(Instant.EPOCH))
@@ -89,32 +93,33 @@ final class ContainerLogs {
         return now[0];
     }
 
-    /// Each piece: 1 byte for the stream, 3 of nothing, 4 for the length, then time, a space and what was said.
-    private static Mark copy(DataInputStream in, OutputStream out, Mark from) throws IOException {
-        Mark mark = from;
-        long skip = from.pieces();
+    /// Copies the new frames. Each frame has 1 byte for the stream, 3 bytes of padding and 4 bytes for the length,
+    /// followed by a timestamp, a space and the output.
+    private static Cursor copy(DataInputStream in, OutputStream out, Cursor from) throws IOException {
+        Cursor cursor = from;
+        long skip = from.frames();
         while (true) {
             int stream = in.read();
-            if (stream < 0) return mark;
+            if (stream < 0) return cursor;
             in.skipNBytes(3);
             int length = in.readInt();
-            if (length < 0 || length > FRAME_MOST)
+            if (length < 0 || length > MAX_FRAME_BYTES)
                 throw new IOException(
                         "the container engine sent a log frame with an invalid length of " + length + " bytes");
-            byte[] piece = in.readNBytes(length);
-            if (piece.length < length)
+            byte[] frame = in.readNBytes(length);
+            if (frame.length < length)
                 throw new EOFException("the container's log stream ended in the middle of a frame");
-            if (stream == OF_THE_ENGINE) {
-                if (!mark.isBroken()) out.write(piece);
-                mark = new Mark(mark.last(), mark.pieces(), true);
+            if (stream == ENGINE_ERROR_STREAM) {
+                if (!cursor.isBroken()) out.write(frame);
+                cursor = new Cursor(cursor.last(), cursor.frames(), true);
                 continue;
             }
             int space = 0;
-            while (space < length && piece[space] != ' ') space++;
-            Instant at = time(new String(piece, 0, space, StandardCharsets.US_ASCII));
+            while (space < length && frame[space] != ' ') space++;
+            Instant at = time(new String(frame, 0, space, StandardCharsets.US_ASCII));
             if (at.isBefore(from.last()) || at.equals(from.last()) && skip-- > 0) continue;
-            out.write(piece, space + 1, length - space - 1);
-            mark = mark.with(at);
+            out.write(frame, space + 1, length - space - 1);
+            cursor = cursor.with(at);
         }
     }
 

@@ -12,24 +12,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.carrel.base.http.client.HttpExchange;
-import org.carrel.launch.EngineGate;
+import org.carrel.launch.ContainerEngineProxy;
 
-/// Docker's Engine API, as much as sessions need: one connection for each request, since a local one costs nothing.
-/// Paths have no version, so an engine answers in its newest way; what is read here has been the same since v1.41
-/// (2020). Source: https://docs.docker.com/reference/api/engine/
+/// A minimal client for the Docker Engine API. Each request uses a new connection, because local connections are cheap.
+/// Paths have no version prefix, so the engine uses its latest API version. The fields that Carrel reads have not
+/// changed since v1.41 (2020). Source: https://docs.docker.com/reference/api/engine/
 final class DockerApi {
     static final ObjectMapper JSON = new ObjectMapper();
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final int ANSWER_MOST = 16 * 1024 * 1024;
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final int MAX_RESPONSE_BYTES = 16 * 1024 * 1024;
 
-    private final EngineGate.Engine way;
+    private final ContainerEngineProxy.Engine connector;
 
-    DockerApi(EngineGate.Engine way) {
-        this.way = way;
+    DockerApi(ContainerEngineProxy.Engine connector) {
+        this.connector = connector;
     }
 
-    /// An answer that says no.
+    /// An error response from the engine.
     static final class Refused extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -41,20 +41,20 @@ final class DockerApi {
         }
     }
 
-    /// @throws Refused for a status of 400 and more, with the engine's own sentence
-    JsonNode ask(String method, String target, Optional<JsonNode> content) throws IOException {
+    /// @throws Refused if the status is 400 or higher. The exception contains the engine's message
+    JsonNode request(String method, String target, Optional<JsonNode> content) throws IOException {
         byte[] body = content.isPresent() ? JSON.writeValueAsBytes(content.get()) : new byte[0];
-        try (HttpExchange exchange = send(method, target, List.of(), body, PATIENCE)) {
-            byte[] answer = exchange.body().readNBytes(ANSWER_MOST);
-            return answer.length == 0 ? MissingNode.getInstance() : JSON.readTree(answer);
+        try (HttpExchange exchange = send(method, target, List.of(), body, TIMEOUT)) {
+            byte[] response = exchange.body().readNBytes(MAX_RESPONSE_BYTES);
+            return response.length == 0 ? MissingNode.getInstance() : JSON.readTree(response);
         }
     }
 
     JsonNode get(String target) throws IOException {
-        return ask("GET", target, Optional.empty());
+        return request("GET", target, Optional.empty());
     }
 
-    /// @return empty when there is no such thing
+    /// Returns the resource, or empty if the engine responds with 404.
     Optional<JsonNode> find(String target) throws IOException {
         try {
             return Optional.of(get(target));
@@ -64,29 +64,29 @@ final class DockerApi {
         }
     }
 
-    /// An answer that comes piece by piece, each a JSON object.
-    /// @param silence longest wait for the next one
-    void follow(String method, String target, List<String> fields, Duration silence, Consumer<JsonNode> each)
+    /// Sends a request whose response is a stream of JSON objects.
+    /// @param readTimeout the maximum time to wait for the next object
+    void stream(String method, String target, List<String> headers, Duration readTimeout, Consumer<JsonNode> each)
             throws IOException {
-        try (HttpExchange exchange = send(method, target, fields, new byte[0], silence);
+        try (HttpExchange exchange = send(method, target, headers, new byte[0], readTimeout);
                 MappingIterator<JsonNode> all = JSON.readerFor(JsonNode.class).readValues(exchange.body())) {
             while (all.hasNextValue()) each.accept(all.nextValue());
         }
     }
 
-    interface Reading {
-        void of(InputStream bytes) throws IOException;
+    interface BodyReader {
+        void read(InputStream bytes) throws IOException;
     }
 
-    void read(String target, Reading reading) throws IOException {
-        try (HttpExchange exchange = send("GET", target, List.of(), new byte[0], PATIENCE)) {
-            reading.of(exchange.body());
+    void read(String target, BodyReader reader) throws IOException {
+        try (HttpExchange exchange = send("GET", target, List.of(), new byte[0], TIMEOUT)) {
+            reader.read(exchange.body());
         }
     }
 
-    private HttpExchange send(String method, String target, List<String> fields, byte[] body, Duration silence)
+    private HttpExchange send(String method, String target, List<String> headers, byte[] body, Duration readTimeout)
             throws IOException {
-        HttpExchange exchange = HttpExchange.send(open(), method, target, fields, body, silence);
+        HttpExchange exchange = HttpExchange.send(open(), method, target, headers, body, readTimeout);
         if (exchange.status() < 400) return exchange;
         try (exchange) {
             String text = new String(exchange.body().readNBytes(16 * 1024), java.nio.charset.StandardCharsets.UTF_8);
@@ -96,17 +96,17 @@ final class DockerApi {
 
     private SocketChannel open() throws Refused {
         try {
-            return way.open();
-        } catch (IOException silent) {
-            throw new Refused(503, EngineGate.silence(silent));
+            return connector.open();
+        } catch (IOException unreachable) {
+            throw new Refused(503, ContainerEngineProxy.unreachableMessage(unreachable));
         }
     }
 
-    private static String message(String answer) {
+    private static String message(String response) {
         try {
-            return JSON.readTree(answer).path("message").asText(answer.strip());
+            return JSON.readTree(response).path("message").asText(response.strip());
         } catch (IOException noJson) {
-            return answer.strip();
+            return response.strip();
         }
     }
 }

@@ -19,10 +19,10 @@ import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
-import org.carrel.launch.Boxes;
-import org.carrel.launch.Contained;
-import org.carrel.launch.Contained.Mount;
-import org.carrel.launch.EngineGate;
+import org.carrel.launch.ContainerEngineProxy;
+import org.carrel.launch.ContainerHost;
+import org.carrel.launch.ContainerSpec;
+import org.carrel.launch.ContainerSpec.Mount;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
@@ -30,9 +30,10 @@ import org.carrel.launch.PortRelay;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sessions in containers of this machine's Docker Engine (docs/adr/0033). A session's directories are those of every
-/// session, seen inside under the same paths; so it listens on its socket as a process would, and no port is published.
-/// The engine's list of containers with our labels is the only record: it outlives this program.
+/// Runs sessions in containers of the local Docker Engine (docs/adr/0033). A session has the same directories as any
+/// other session, mounted at the same paths in the container. It therefore listens on its Unix socket, and no port is
+/// published. The engine's list of containers with Carrel's labels is the launcher's only state, and it survives a
+/// restart of Carrel.
 public final class DockerLauncher implements Launcher {
     static final String NAME = "docker";
 
@@ -40,47 +41,46 @@ public final class DockerLauncher implements Launcher {
     private static final int VERSION = 1;
     private static final String RUNNING = "running";
     private static final String CREATED = "created";
-    private static final String USUAL_NETWORK = "bridge";
+    private static final String DEFAULT_NETWORK = "bridge";
     private static final String NO_NETWORK = "none";
-    /// of what the engine said about which containers run
-    private static final Duration LIST_AGE = Duration.ofMillis(200);
+    /// How long the list of containers is cached.
+    private static final Duration LIST_CACHE_TTL = Duration.ofMillis(200);
 
     private static final String ROOTLESS = "this node's container engine is rootless, so it cannot run each"
             + " user's sessions under a separate uid. To use containers, set"
             + " node.docker.socket to the socket of an engine that runs as root";
-    /// From here on what is mounted below a read-only mount is read-only too.
-    /// Source: Engine API, "Version history", v1.44
-    private static final Version ALL_BELOW = Version.parse("1.44");
+    /// The first API version in which read-only mounts are recursive. Source: Engine API, "Version history", v1.44.
+    private static final Version RECURSIVE_READ_ONLY_VERSION = Version.parse("1.44");
 
-    /// 007, as for every session: the socket is for its user and the gateway.
-    private static final String UMASK = """
+    /// A wrapper script that sets the umask to 007, as for all sessions, so that only the user and the gateway can
+    /// access the socket.
+    private static final String UMASK_SCRIPT = """
             umask 7; exec {$ARGV[0]} @ARGV; print STDERR "the program $ARGV[0] was not found in the image or is not executable\n"; exit 127""";
 
-    /// For an account of the machine, whose files a group may not share: the socket alone is opened to the gateway, by
-    /// a
-    /// process that is nobody's child.
-    private static final String OPENED = """
+    /// A wrapper script for personal system accounts, whose files must not be group-writable. A detached process
+    /// makes only the socket accessible to the gateway.
+    private static final String SHARE_SOCKET_SCRIPT = """
             umask 18; my $socket=shift; my $one=fork();
             if(defined $one && !$one){ fork() and exit; for(1..3000){ if(-S $socket){ chmod 0775,$socket; last } select undef,undef,undef,0.2 } exit }
             waitpid $one,0 if $one; exec {$ARGV[0]} @ARGV; print STDERR "the program $ARGV[0] was not found in the image or is not executable\\n"; exit 127""";
 
-    private final Boxes boxes;
+    private final ContainerHost host;
     private final DockerApi engine;
-    private final Images images;
+    private final DockerImages images;
     private final ContainerLogs logs;
     private final ImageUsers users;
-    private Optional<Perl> perl = Optional.empty();
+    private Optional<HostPerl> perl = Optional.empty();
     private Map<SessionId, String> listed = Map.of();
-    /// so that it is told of once
-    private volatile boolean isSilent;
+    /// Whether the engine is unreachable. The flag ensures that an outage is logged only once.
+    private volatile boolean isUnreachable;
 
-    private long listedAt = System.nanoTime() - LIST_AGE.toNanos();
+    private long listedAt = System.nanoTime() - LIST_CACHE_TTL.toNanos();
 
-    /// @param login a file as `docker login` writes it
-    public DockerLauncher(Boxes boxes, Optional<Path> login) {
-        this.boxes = boxes;
-        this.engine = new DockerApi(boxes::engine);
-        this.images = new Images(engine, login);
+    /// @param login the credentials file, in the format that `docker login` writes
+    public DockerLauncher(ContainerHost host, Optional<Path> login) {
+        this.host = host;
+        this.engine = new DockerApi(host::engine);
+        this.images = new DockerImages(engine, login);
         this.logs = new ContainerLogs(engine);
         this.users = new ImageUsers(engine);
     }
@@ -91,40 +91,40 @@ public final class DockerLauncher implements Launcher {
     }
 
     @Override
-    public boolean takes(App app) {
-        return app.isContained();
+    public boolean supports(App app) {
+        return app.runsInContainer();
     }
 
     @Override
-    public Optional<String> obstacle(App app) {
+    public Optional<String> problem(App app) {
         try {
             if (isRootless(engine.get("/version"))) return Optional.of(ROOTLESS);
             perl();
             Container container = app.launching().container().orElseThrow();
-            return images.obstacle(container);
-        } catch (IOException without) {
-            return Optional.of("this node cannot run containers: " + without.getMessage());
+            return images.problem(container);
+        } catch (IOException unavailable) {
+            return Optional.of("this node cannot run containers: " + unavailable.getMessage());
         }
     }
 
-    /// Source: moby, `fillRootlessVersion`
+    /// Detects a rootless engine. Source: moby, `fillRootlessVersion`.
     private static boolean isRootless(JsonNode version) {
         return version.path("Components").findValuesAsText("Name").contains("rootlesskit");
     }
 
     @Override
-    public Optional<String> edition(App app) {
+    public Optional<String> contentVersion(App app) {
         return app.launching().container().flatMap(container -> images.idOf(container.image()));
     }
 
     @Override
     public void awaitHome(Owner user) throws LaunchException, InterruptedException {
-        boxes.awaitHome(user);
+        host.awaitHome(user);
     }
 
     @Override
-    public void prepare(App app, Fetched told) throws LaunchException, InterruptedException {
-        images.prepare(app.launching().container().orElseThrow(), told);
+    public void prepare(App app, ProgressListener progress) throws LaunchException, InterruptedException {
+        images.prepare(app.launching().container().orElseThrow(), progress);
     }
 
     @Override
@@ -132,23 +132,25 @@ public final class DockerLauncher implements Launcher {
         Container container = spec.container()
                 .orElseThrow(() -> new LaunchException("the app's settings do not specify a container image"));
         if (!(spec.endpoint() instanceof Endpoint.Unix(var socket))
-                || !boxes.sockets(spec.id()).equals(Path.of(socket).getParent()))
-            throw new LaunchException("a container must listen on a socket in " + boxes.sockets(spec.id()) + ", not on "
+                || !host.sockets(spec.id()).equals(Path.of(socket).getParent()))
+            throw new LaunchException("a container must listen on a socket in " + host.sockets(spec.id()) + ", not on "
                     + spec.endpoint());
-        long began = System.nanoTime();
-        JsonNode image = images.present(container);
-        Map<String, String> named = users.of(image.path("Id").asText(), mark());
-        Map<String, String> files = new HashMap<>(named);
+        long startNanos = System.nanoTime();
+        JsonNode image = images.inspect(container);
+        Map<String, String> etcFiles = users.of(image.path("Id").asText(), instanceDirectory());
+        Map<String, String> files = new HashMap<>(etcFiles);
         files.putAll(spec.files());
-        Boxes.Box box = boxes.make(spec.id(), spec.user(), spec.keepsFiles(), files);
+        ContainerHost.RunAs runAs = host.createDirectories(spec.id(), spec.user(), spec.keepsFiles(), files);
         try {
-            Contained contained = contained(spec, container, image.path("Config"), box, socket, named.keySet());
-            String made = "/containers/create?name=" + Contained.name(spec.id());
-            engine.ask("POST", made, Optional.of(contained.json()));
-            engine.ask("POST", container(spec.id()) + "/start", Optional.empty());
-            forgetList();
+            ContainerSpec containerSpec =
+                    containerSpec(spec, container, image.path("Config"), runAs, socket, etcFiles.keySet());
+            String made = "/containers/create?name=" + ContainerSpec.name(spec.id());
+            engine.request("POST", made, Optional.of(containerSpec.json()));
+            engine.request("POST", containerPath(spec.id()) + "/start", Optional.empty());
+            invalidateList();
         } catch (IOException e) {
-            // it may run: whoever has its handle ends it as any other, or sees it answer after all
+            // If the container cannot be removed, it may be running. Return its handle, so that the caller can probe or
+            // stop it normally.
             if (!discard(spec.id())) return handle(spec.id());
             throw new LaunchException("the container engine could not start the container: " + e.getMessage(), e);
         } catch (IllegalArgumentException e) {
@@ -160,8 +162,8 @@ public final class DockerLauncher implements Launcher {
                 spec.id(),
                 spec.user(),
                 container.image(),
-                box.uid(),
-                (System.nanoTime() - began) / 1_000_000);
+                runAs.uid(),
+                (System.nanoTime() - startNanos) / 1_000_000);
         return handle(spec.id());
     }
 
@@ -169,34 +171,40 @@ public final class DockerLauncher implements Launcher {
         return new Handle(NAME, VERSION, Map.of("session", id.value()));
     }
 
-    /// @param named files of the session that stand for the image's in `/etc`
-    private Contained contained(
-            LaunchSpec spec, Container container, JsonNode image, Boxes.Box box, String socket, Set<String> named)
+    /// @param etcFiles the session's files that replace the image's files in `/etc`
+    private ContainerSpec containerSpec(
+            LaunchSpec spec,
+            Container container,
+            JsonNode image,
+            ContainerHost.RunAs runAs,
+            String socket,
+            Set<String> etcFiles)
             throws IOException {
-        Path own = boxes.directory(spec.id());
+        Path own = host.directory(spec.id());
         String temporary = own.resolve("tmp").toString();
         List<Mount> mounts = new ArrayList<>(perl().mounts());
         mounts.add(new Mount(own.toString(), own.toString(), true));
         mounts.add(new Mount(temporary, temporary, false));
         mounts.add(new Mount(
-                boxes.sockets(spec.id()).toString(), boxes.sockets(spec.id()).toString(), false));
-        for (String file : named) mounts.add(new Mount(own.resolve(file).toString(), "/etc/" + file, true));
-        // a visitor's is the same
-        if (!box.home().equals(temporary)) mounts.add(new Mount(box.home(), box.home(), false));
-        // files fetched for an app lie in its own user's home, which is there already when it runs as that
-        if (!spec.directory().isEmpty() && !Path.of(spec.directory()).startsWith(box.home()))
-            mounts.add(new Mount(real(spec.directory()), spec.directory(), true));
+                host.sockets(spec.id()).toString(), host.sockets(spec.id()).toString(), false));
+        for (String file : etcFiles) mounts.add(new Mount(own.resolve(file).toString(), "/etc/" + file, true));
+        // A visitor's home is the temporary directory, which is already mounted.
+        if (!runAs.home().equals(temporary)) mounts.add(new Mount(runAs.home(), runAs.home(), false));
+        // An app's downloaded files are in the home of the app's system user, which is already mounted if the session
+        // runs as that user.
+        if (!spec.directory().isEmpty() && !Path.of(spec.directory()).startsWith(runAs.home()))
+            mounts.add(new Mount(realPath(spec.directory()), spec.directory(), true));
         for (Volume volume : container.volumes()) {
             Volume users = volume.of(spec.user());
-            Mount mount = new Mount(real(users.source()), users.target(), users.readOnly());
-            if (mount.readOnly()) tellWhatStaysOpen(mount);
+            Mount mount = new Mount(realPath(users.source()), users.target(), users.readOnly());
+            if (mount.readOnly()) warnAboutWritableSubmounts(mount);
             mounts.add(mount);
         }
         List<String> entrypoint = new ArrayList<>(perl().command());
         if (spec.port().isPresent())
             entrypoint.addAll(PortRelay.script(socket, spec.port().getAsInt()));
-        else if (box.isPersons()) entrypoint.addAll(List.of("-e", OPENED, socket));
-        else entrypoint.addAll(List.of("-e", UMASK));
+        else if (runAs.isPersonalAccount()) entrypoint.addAll(List.of("-e", SHARE_SOCKET_SCRIPT, socket));
+        else entrypoint.addAll(List.of("-e", UMASK_SCRIPT));
         image.path("Entrypoint").forEach(word -> entrypoint.add(word.asText()));
         List<String> command = new ArrayList<>(spec.argv());
         if (command.isEmpty()) image.path("Cmd").forEach(word -> command.add(word.asText()));
@@ -204,32 +212,34 @@ public final class DockerLauncher implements Launcher {
             throw new IllegalArgumentException("the image " + container.image()
                     + " has no default command, and the app's settings do not specify a command");
         Map<String, String> labels = new HashMap<>(container.labels());
-        labels.putAll(spec.labels()); // who a session is for is not the app's to say
-        return new Contained(
+        labels.putAll(spec.labels()); // The app must not override the labels that identify the session's user.
+        return new ContainerSpec(
                 spec.id(),
-                mark(),
+                instanceDirectory(),
                 container.image(),
                 entrypoint,
                 command,
-                environment(spec, box, temporary),
-                box.uid(),
-                box.gid(),
-                box.groups(),
-                spec.argv().isEmpty() ? "" : spec.directory(), // the image's own command begins where that says
-                container.network().orElse(spec.port().isPresent() ? NO_NETWORK : USUAL_NETWORK),
+                environment(spec, runAs, temporary),
+                runAs.uid(),
+                runAs.gid(),
+                runAs.groups(),
+                // The image's default command runs in the image's working directory.
+                spec.argv().isEmpty() ? "" : spec.directory(),
+                container.network().orElse(spec.port().isPresent() ? NO_NETWORK : DEFAULT_NETWORK),
                 mounts,
                 spec.limits(),
                 labels,
                 spec.gpus());
     }
 
-    /// Within the user's own rights, as everywhere on the machine.
-    private void tellWhatStaysOpen(Mount mount) throws IOException {
+    /// Warns if file systems that are mounted inside a read-only volume stay writable. The user's normal file
+    /// permissions still apply to them.
+    private void warnAboutWritableSubmounts(Mount mount) throws IOException {
         List<String> below = MountPoints.below(mount.source());
         if (below.isEmpty()) return;
         Version version =
                 Version.parse(engine.get("/version").path("ApiVersion").asText("1"));
-        if (version.compareTo(ALL_BELOW) >= 0) return;
+        if (version.compareTo(RECURSIVE_READ_ONLY_VERSION) >= 0) return;
         log.warn(
                 "file systems mounted inside a read-only volume are still writable; Docker"
                         + " Engine 25 or later would make them read-only volume={} writable_mounts={}",
@@ -237,50 +247,51 @@ public final class DockerLauncher implements Launcher {
                 below);
     }
 
-    /// Where a link leads now, as `current` to the newest of several releases: a session keeps the one it began with.
-    private static String real(String path) {
+    /// Resolves symbolic links. A session therefore keeps its release even if a link such as `current` is changed
+    /// later.
+    private static String realPath(String path) {
         try {
             return Path.of(path).toRealPath().toString();
         } catch (IOException unknown) {
-            return path; // the engine says what is wrong with it
+            return path; // The engine will report what is wrong with the path.
         }
     }
 
-    private static Map<String, String> environment(LaunchSpec spec, Boxes.Box box, String temporary) {
+    private static Map<String, String> environment(LaunchSpec spec, ContainerHost.RunAs runAs, String temporary) {
         Map<String, String> environment = new HashMap<>(Map.of(
                 "HOME",
-                box.home(),
+                runAs.home(),
                 "USER",
-                box.name(),
+                runAs.name(),
                 "LOGNAME",
-                box.name(),
+                runAs.name(),
                 "TMPDIR",
                 temporary,
                 "PERL_BADLANG",
                 "0",
-                // a signal is for all of a session
+                // Deliver signals to all processes of the session.
                 "TINI_KILL_PROCESS_GROUP",
                 "1"));
         environment.putAll(spec.environment());
         return environment;
     }
 
-    private synchronized Perl perl() throws IOException {
-        if (perl.isEmpty()) perl = Optional.of(Perl.ofThisMachine());
+    private synchronized HostPerl perl() throws IOException {
+        if (perl.isEmpty()) perl = Optional.of(HostPerl.ofThisMachine());
         return perl.get();
     }
 
-    /// Several Carrels may share an engine.
-    private String mark() {
+    /// Returns the directory that identifies this Carrel instance, because several instances may share an engine.
+    private String instanceDirectory() {
         return String.valueOf(
-                boxes.directory(new SessionId("a".repeat(SessionId.LENGTH))).getParent());
+                host.directory(new SessionId("a".repeat(SessionId.LENGTH))).getParent());
     }
 
-    private static String container(SessionId id) {
-        return "/containers/" + Contained.name(id);
+    private static String containerPath(SessionId id) {
+        return "/containers/" + ContainerSpec.name(id);
     }
 
-    /// @return false while there may be a container
+    /// Removes a container that failed to start. Returns false if the container may still exist.
     private boolean discard(SessionId id) {
         try {
             remove(id);
@@ -289,7 +300,7 @@ public final class DockerLauncher implements Launcher {
             return false;
         }
         try {
-            boxes.forget(id);
+            host.forget(id);
         } catch (IOException e) {
             log.warn(
                     "could not remove the directories of a container that failed to start session={} cause={}",
@@ -301,30 +312,30 @@ public final class DockerLauncher implements Launcher {
 
     private void remove(SessionId id) throws IOException {
         try {
-            engine.ask("DELETE", container(id) + "?force=1&v=1", Optional.empty());
+            engine.request("DELETE", containerPath(id) + "?force=1&v=1", Optional.empty());
         } catch (DockerApi.Refused refused) {
             if (refused.status != 404) throw refused;
         } finally {
-            forgetList();
+            invalidateList();
         }
     }
 
-    /// In the container too: it has the directory, not the file.
+    /// The container sees the new content, because the directory is mounted and not the individual file.
     @Override
     public void replaceFile(SessionId id, String name, String text) throws IOException {
-        boxes.replaceFile(id, name, text);
+        host.replaceFile(id, name, text);
     }
 
     @Override
     public Path directory(SessionId id) {
-        return boxes.directory(id);
+        return host.directory(id);
     }
 
-    /// Brought up to date first: the engine keeps it meanwhile.
+    /// Copies new output from the engine to the log before returning its path.
     @Override
     public Path log(SessionId id) {
-        Path file = boxes.log(id);
-        logs.bringUpToDate(id, file);
+        Path file = host.log(id);
+        logs.update(id, file);
         return file;
     }
 
@@ -333,26 +344,26 @@ public final class DockerLauncher implements Launcher {
         return "each session runs in its own container, as the user who owns the session";
     }
 
-    /// While the engine is silent nothing is known to have ended, and containers may outlive it.
+    /// Reports a workload as alive while the engine is unreachable, because containers can outlive the engine.
     @Override
-    public Life look(Handle handle) {
+    public WorkloadStatus status(Handle handle) {
         SessionId id = id(handle);
         try {
-            if (isRunning(id)) return new Life.Alive();
-            Optional<JsonNode> found = engine.find(container(id) + "/json");
-            if (found.isEmpty()) return new Life.Vanished();
+            if (isRunning(id)) return new WorkloadStatus.Alive();
+            Optional<JsonNode> found = engine.find(containerPath(id) + "/json");
+            if (found.isEmpty()) return new WorkloadStatus.Vanished();
             JsonNode state = found.get().path("State");
             return state.path("Running").asBoolean()
-                    ? new Life.Alive()
-                    : new Life.Exited(state.path("ExitCode").asInt());
-        } catch (IOException silent) {
-            if (!isSilent)
+                    ? new WorkloadStatus.Alive()
+                    : new WorkloadStatus.Exited(state.path("ExitCode").asInt());
+        } catch (IOException unreachable) {
+            if (!isUnreachable)
                 log.warn(
                         "the container engine is not responding; Carrel assumes that"
                                 + " the sessions in containers are still running cause={}",
-                        silent.toString());
-            isSilent = true;
-            return new Life.Alive();
+                        unreachable.toString());
+            isUnreachable = true;
+            return new WorkloadStatus.Alive();
         }
     }
 
@@ -367,46 +378,54 @@ public final class DockerLauncher implements Launcher {
         return RUNNING.equals(states().get(id));
     }
 
-    /// In the engine's words, of all that are ours.
+    /// Returns the engine's state string for each of this instance's containers.
     private synchronized Map<SessionId, String> states() throws IOException {
-        if (System.nanoTime() - listedAt < LIST_AGE.toNanos()) return listed;
+        if (System.nanoTime() - listedAt < LIST_CACHE_TTL.toNanos()) return listed;
         long asked = System.nanoTime();
         Map<SessionId, String> now = new HashMap<>();
-        for (JsonNode one : engine.get(EngineGate.LIST))
+        for (JsonNode one : engine.get(ContainerEngineProxy.LIST_TARGET))
             if (isOurs(one)) now.put(id(one), one.path("State").asText());
         listed = now;
         listedAt = asked;
-        if (isSilent) log.info("container engine is responding again containers={}", now.size());
-        isSilent = false;
+        if (isUnreachable) log.info("container engine is responding again containers={}", now.size());
+        isUnreachable = false;
         return now;
     }
 
-    private synchronized void forgetList() {
-        listedAt = System.nanoTime() - LIST_AGE.toNanos();
+    private synchronized void invalidateList() {
+        listedAt = System.nanoTime() - LIST_CACHE_TTL.toNanos();
     }
 
     private boolean isOurs(JsonNode container) {
-        return container.path("Labels").path(Contained.BOXES).asText().equals(mark())
-                && SessionId.isWellFormed(
-                        container.path("Labels").path(Contained.SESSION).asText());
+        return container
+                        .path("Labels")
+                        .path(ContainerSpec.INSTANCE_LABEL)
+                        .asText()
+                        .equals(instanceDirectory())
+                && SessionId.isWellFormed(container
+                        .path("Labels")
+                        .path(ContainerSpec.SESSION_LABEL)
+                        .asText());
     }
 
     private static SessionId id(JsonNode container) {
-        return new SessionId(container.path("Labels").path(Contained.SESSION).asText());
+        return new SessionId(
+                container.path("Labels").path(ContainerSpec.SESSION_LABEL).asText());
     }
 
-    /// Also those whose start was broken off: they are known to have ended, and removed, once they have a handle.
+    /// The result includes containers whose start was interrupted. Once they have a handle, they are detected as
+    /// ended and removed.
     @Override
     public List<Found> scan() throws IOException {
-        forgetList();
+        invalidateList();
         try {
             Map<SessionId, String> all = states();
             return all.keySet().stream()
                     .filter(id -> Set.of(RUNNING, CREATED).contains(all.get(id)))
                     .map(id -> new Found(id, handle(id)))
                     .toList();
-        } catch (IOException without) {
-            log.info("could not list the running containers cause=\"{}\"", without.toString());
+        } catch (IOException unavailable) {
+            log.info("could not list the running containers cause=\"{}\"", unavailable.toString());
             return List.of();
         }
     }
@@ -414,18 +433,19 @@ public final class DockerLauncher implements Launcher {
     @Override
     public void signal(Handle handle, Signal signal) throws IOException {
         try {
-            engine.ask("POST", container(id(handle)) + "/kill?signal=SIG" + signal, Optional.empty());
+            engine.request("POST", containerPath(id(handle)) + "/kill?signal=SIG" + signal, Optional.empty());
         } catch (DockerApi.Refused refused) {
-            if (refused.status != 404 && refused.status != 409) throw refused; // gone already
+            // The statuses 404 and 409 mean that the container has already exited.
+            if (refused.status != 404 && refused.status != 409) throw refused;
         } finally {
-            forgetList();
+            invalidateList();
         }
     }
 
     @Override
     public OptionalLong pid(Handle handle) {
         try {
-            long pid = engine.find(container(id(handle)) + "/json")
+            long pid = engine.find(containerPath(id(handle)) + "/json")
                     .map(found -> found.path("State").path("Pid").asLong())
                     .orElse(0L);
             return pid > 0 ? OptionalLong.of(pid) : OptionalLong.empty();
@@ -434,10 +454,10 @@ public final class DockerLauncher implements Launcher {
         }
     }
 
-    /// Memory without the files it has read, which the kernel takes back when it needs to.
+    /// The memory usage excludes inactive file cache, which the kernel can reclaim.
     @Override
     public Usage usage(Handle handle) throws IOException {
-        JsonNode stats = engine.get(container(id(handle)) + "/stats?stream=false&one-shot=true");
+        JsonNode stats = engine.get(containerPath(id(handle)) + "/stats?stream=false&one-shot=true");
         JsonNode memory = stats.path("memory_stats");
         JsonNode details = memory.path("stats");
         long files = details.path("total_inactive_file")
@@ -455,15 +475,15 @@ public final class DockerLauncher implements Launcher {
                     "the stored container reference belongs to session " + id(handle) + ", not to session " + id);
         log(id);
         remove(id);
-        boxes.empty(id);
+        host.deleteAllButLog(id);
     }
 
     @Override
     public void forget(SessionId id) throws IOException {
-        forgetList();
+        invalidateList();
         if (isRunning(id)) throw new IOException("session " + id + " is still running");
         remove(id);
-        boxes.forget(id);
+        host.forget(id);
         logs.forget(id);
     }
 

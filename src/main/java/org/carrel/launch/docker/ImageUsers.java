@@ -11,22 +11,24 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
-import org.carrel.launch.Contained;
+import org.carrel.launch.ContainerSpec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What images have in `/etc/passwd` and `/etc/group`, so that a session's user can be put there beside them. The
-/// engine
-/// shows files of containers only, so one is made for each image, read, and removed without having run.
+/// Reads `/etc/passwd` and `/etc/group` from images, so that a session's user can be added to them. The engine can read
+/// files only from containers. A temporary container is therefore created for each image and is removed without being
+/// started.
 final class ImageUsers {
     private static final Logger log = LoggerFactory.getLogger(ImageUsers.class);
-    /// They are read again when there are more.
-    private static final int IMAGES_MOST = 1_000;
-    /// what a file of a session may have, with room for a line
-    private static final int BYTES_MOST = 60 << 10;
-    /// One of those that sessions run with, or the gate before the engine would refuse it.
+    /// The maximum number of cached images. The cache is cleared when it is full.
+    private static final int MAX_CACHED_IMAGES = 1_000;
+    /// The maximum file size, which leaves room for one more line within the limit for a session's startup files.
+    private static final int MAX_FILE_BYTES = 60 << 10;
+    /// The uid of the temporary container. It must be in the range for sessions, or `ContainerEngineProxy` would
+    /// reject the request.
     private static final int UID = 70_000;
-    /// Source: POSIX, pax, "ustar Interchange Format": a header of 512 bytes, with the size in octal digits at 124
+    /// A tar header has 512 bytes and contains the file size in octal at offset 124. Source: POSIX, pax, "ustar
+    /// Interchange Format".
     private static final int TAR_HEADER = 512;
 
     private static final int TAR_SIZE_AT = 124;
@@ -35,22 +37,23 @@ final class ImageUsers {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final DockerApi engine;
-    private final Map<String, Map<String, String>> known = new ConcurrentHashMap<>();
+    private final Map<String, Map<String, String>> cache = new ConcurrentHashMap<>();
 
     ImageUsers(DockerApi engine) {
         this.engine = engine;
     }
 
-    /// @param image its id
-    /// @param boxes as in `Contained`
-    /// @return by the file's name in `/etc`; empty when they can't be had, and the user has no name then
-    Map<String, String> of(String image, String boxes) {
-        Map<String, String> before = known.get(image);
+    /// @param image the image ID
+    /// @param instanceDirectory the directory that identifies this Carrel instance; see `ContainerSpec`
+    /// @return the contents by file name. The map is empty if the files cannot be read, in which case the user has
+    ///     no name in the container
+    Map<String, String> of(String image, String instanceDirectory) {
+        Map<String, String> before = cache.get(image);
         if (before != null) return before;
         try {
-            Map<String, String> files = read(image, boxes);
-            if (known.size() >= IMAGES_MOST) known.clear();
-            known.put(image, files);
+            Map<String, String> files = read(image, instanceDirectory);
+            if (cache.size() >= MAX_CACHED_IMAGES) cache.clear();
+            cache.put(image, files);
             return files;
         } catch (IOException e) {
             log.warn(
@@ -62,14 +65,14 @@ final class ImageUsers {
         }
     }
 
-    private Map<String, String> read(String image, String boxes) throws IOException {
-        // one that is left behind, because the engine fell silent, is found and removed as a start that was broken off
+    private Map<String, String> read(String image, String instanceDirectory) throws IOException {
+        // If an engine outage leaves this container behind, it is later found and removed like an interrupted start.
         byte[] random = new byte[10];
         RANDOM.nextBytes(random);
-        SessionId nobodys = SessionId.of(random);
-        Contained unused = new Contained(
-                nobodys,
-                boxes,
+        SessionId temporaryId = SessionId.of(random);
+        ContainerSpec unused = new ContainerSpec(
+                temporaryId,
+                instanceDirectory,
                 image,
                 List.of(),
                 List.of("none"),
@@ -83,34 +86,35 @@ final class ImageUsers {
                 ResourceLimits.NONE,
                 Map.of(),
                 List.of());
-        String container = "/containers/" + Contained.name(nobodys);
-        engine.ask("POST", "/containers/create?name=" + Contained.name(nobodys), Optional.of(unused.json()));
+        String container = "/containers/" + ContainerSpec.name(temporaryId);
+        engine.request(
+                "POST", "/containers/create?name=" + ContainerSpec.name(temporaryId), Optional.of(unused.json()));
         try {
             Map<String, String> files = new HashMap<>();
             for (String file : List.of("passwd", "group")) files.put(file, fileOf(container, file));
             return Map.copyOf(files);
         } finally {
-            engine.ask("DELETE", container + "?force=1&v=1", Optional.empty());
+            engine.request("DELETE", container + "?force=1&v=1", Optional.empty());
         }
     }
 
     private String fileOf(String container, String file) throws IOException {
         String[] text = {""};
         try {
-            engine.read(container + "/archive?path=/etc/" + file, tar -> text[0] = first(tar));
+            engine.read(container + "/archive?path=/etc/" + file, tar -> text[0] = readFirstEntry(tar));
         } catch (DockerApi.Refused none) {
             if (none.status != 404) throw none;
         }
         return text[0];
     }
 
-    private static String first(InputStream tar) throws IOException {
+    private static String readFirstEntry(InputStream tar) throws IOException {
         String header = new String(tar.readNBytes(TAR_HEADER), StandardCharsets.ISO_8859_1);
         if (header.length() < TAR_HEADER) throw new IOException("the container engine sent an incomplete archive");
         int size = Integer.parseInt(
                 header.substring(TAR_SIZE_AT, TAR_SIZE_AT + TAR_SIZE_DIGITS).strip(), 8);
-        if (size > BYTES_MOST)
-            throw new IOException("the image's /etc/passwd or /etc/group is larger than " + BYTES_MOST + " bytes");
+        if (size > MAX_FILE_BYTES)
+            throw new IOException("the image's /etc/passwd or /etc/group is larger than " + MAX_FILE_BYTES + " bytes");
         return new String(tar.readNBytes(size), StandardCharsets.UTF_8);
     }
 }

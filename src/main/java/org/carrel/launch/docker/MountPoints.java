@@ -9,25 +9,26 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Where this machine has file systems mounted. Source: proc(5), `/proc/self/mountinfo`
+/// Lists this machine's mount points. Source: proc(5), `/proc/self/mountinfo`.
 final class MountPoints {
     private static final Pattern OCTAL = Pattern.compile("\\\\([0-7]{3})");
 
     private MountPoints() {}
 
-    /// @param directory absolute, without links
+    /// @param directory an absolute path without symbolic links
     static List<String> below(String directory) throws IOException {
         String inner = directory.endsWith("/") ? directory : directory + "/";
         try (Stream<String> lines = Files.lines(Path.of("/proc/self/mountinfo"), StandardCharsets.ISO_8859_1)) {
-            return lines.map(line -> place(line.split(" ", 6)[4]))
-                    .filter(place -> place.startsWith(inner))
+            return lines.map(line -> decode(line.split(" ", 6)[4]))
+                    .filter(mountPoint -> mountPoint.startsWith(inner))
                     .distinct()
                     .toList();
         }
     }
 
-    /// Blanks and the like are written as `\040`, all else in the bytes of its name.
-    private static String place(String written) {
+    /// Decodes a mount point. The kernel writes spaces and similar characters as octal escapes, and all other
+    /// characters as raw bytes.
+    private static String decode(String written) {
         String bytes = OCTAL.matcher(written)
                 .replaceAll(
                         octal -> Matcher.quoteReplacement(String.valueOf((char) Integer.parseInt(octal.group(1), 8))));

@@ -20,32 +20,32 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Who is let in at registries, from a file as `docker login` writes it: name and password, a token in their stead,
-/// or the name of a program that keeps them. Sources: docker login(1), "auths", "Credential helpers"; Engine API
-/// v1.41, "Authentication".
-/// @param file     read anew each time
-/// @param programs directories where those programs are looked for, with `:` between
-record RegistryLogins(Path file, String programs) {
+/// Reads container registry credentials from a file in the format that `docker login` writes. An entry has a user name
+/// and password, a token, or the name of a credential helper. Sources: docker login(1), "auths" and "Credential
+/// helpers"; Engine API v1.41, "Authentication".
+/// @param file the credentials file, which is read on every lookup
+/// @param searchPath the colon-separated directories in which to search for credential helpers
+record RegistryLogins(Path file, String searchPath) {
     private static final String HUB = "https://index.docker.io/v1/";
     private static final Set<String> NAMES_OF_HUB = Set.of("", "docker.io", "index.docker.io");
     private static final Pattern HELPER = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,60}");
-    /// the name for which such a program gives a token and no password
+    /// The user name with which a credential helper indicates that the secret is a token and not a password.
     private static final String TOKEN = "<token>";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
-    private static final int ANSWER_MOST = 64 * 1024;
+    private static final Duration HELPER_TIMEOUT = Duration.ofSeconds(20);
+    private static final int MAX_OUTPUT_BYTES = 64 * 1024;
 
     RegistryLogins(Path file) {
         this(file, Optional.ofNullable(System.getenv("PATH")).orElse("/usr/bin:/bin"));
     }
 
-    /// @param token for the engine; empty: the registry is asked as anybody may
-    /// @param gap   why there is none although there should be
-    record Login(Optional<String> token, Optional<String> gap) {
+    /// @param token the encoded credentials for the engine, or empty for anonymous access
+    /// @param problem the reason why configured credentials could not be obtained
+    record Login(Optional<String> token, Optional<String> problem) {
         static final Login NONE = new Login(Optional.empty(), Optional.empty());
     }
 
-    /// @throws IOException when the file can't be read
+    /// @throws IOException if the file cannot be read
     Login of(String image) throws IOException {
         String registry = registry(image);
         JsonNode all = DockerApi.JSON.readTree(read());
@@ -53,9 +53,11 @@ record RegistryLogins(Path file, String programs) {
                 .path(registry)
                 .asText(all.path("credsStore").asText());
         try {
-            JsonNode kept = kept(all.path("auths"), registry);
-            if (!helper.isEmpty() && !isLogin(kept)) kept = ask(helper, registry);
-            return isLogin(kept) ? new Login(Optional.of(token(kept, registry)), Optional.empty()) : Login.NONE;
+            JsonNode credentials = findEntry(all.path("auths"), registry);
+            if (!helper.isEmpty() && !hasCredentials(credentials)) credentials = runHelper(helper, registry);
+            return hasCredentials(credentials)
+                    ? new Login(Optional.of(token(credentials, registry)), Optional.empty())
+                    : Login.NONE;
         } catch (IOException | IllegalArgumentException none) {
             return new Login(
                     Optional.empty(),
@@ -82,8 +84,8 @@ record RegistryLogins(Path file, String programs) {
         }
     }
 
-    /// Older files have a registry's whole address for its name.
-    private static JsonNode kept(JsonNode auths, String registry) {
+    /// Finds the stored entry for a registry. Older files use the registry's full URL as the key.
+    private static JsonNode findEntry(JsonNode auths, String registry) {
         if (auths.has(registry)) return auths.path(registry);
         return auths.properties().stream()
                 .filter(entry -> entry.getKey()
@@ -95,15 +97,15 @@ record RegistryLogins(Path file, String programs) {
                 .orElse(MissingNode.getInstance());
     }
 
-    private static boolean isLogin(JsonNode kept) {
+    private static boolean hasCredentials(JsonNode credentials) {
         return Stream.of("auth", "identitytoken", "password")
-                .anyMatch(name -> !kept.path(name).asText().isEmpty());
+                .anyMatch(name -> !credentials.path(name).asText().isEmpty());
     }
 
-    private static String token(JsonNode kept, String registry) throws IOException {
-        String name = kept.path("username").asText();
-        String password = kept.path("password").asText();
-        String auth = kept.path("auth").asText();
+    private static String token(JsonNode credentials, String registry) throws IOException {
+        String name = credentials.path("username").asText();
+        String password = credentials.path("password").asText();
+        String auth = credentials.path("auth").asText();
         if (!auth.isEmpty()) {
             String[] pair = new String(Base64.getDecoder().decode(auth), StandardCharsets.UTF_8).split(":", 2);
             if (pair.length < 2)
@@ -113,52 +115,53 @@ record RegistryLogins(Path file, String programs) {
         }
         ObjectNode token =
                 DockerApi.JSON.createObjectNode().put("username", name).put("serveraddress", registry);
-        String instead = kept.path("identitytoken").asText();
-        if (instead.isEmpty()) token.put("password", password);
-        else token.put("identitytoken", instead);
+        String identityToken = credentials.path("identitytoken").asText();
+        if (identityToken.isEmpty()) token.put("password", password);
+        else token.put("identitytoken", identityToken);
         return Base64.getUrlEncoder().encodeToString(DockerApi.JSON.writeValueAsBytes(token));
     }
 
-    private static void tell(Process process, String registry) {
-        try (OutputStream question = process.getOutputStream()) {
-            question.write(registry.getBytes(StandardCharsets.UTF_8));
-        } catch (IOException deaf) {
-            // it has ended already, and its answer says why
+    private static void sendRegistry(Process process, String registry) {
+        try (OutputStream stdin = process.getOutputStream()) {
+            stdin.write(registry.getBytes(StandardCharsets.UTF_8));
+        } catch (IOException exited) {
+            // The helper has already exited, and its output gives the reason.
         }
     }
 
-    /// `docker-credential-NAME get`, with the registry on its standard input.
-    private JsonNode ask(String helper, String registry) throws IOException {
+    /// Runs `docker-credential-NAME get` with the registry on its standard input.
+    private JsonNode runHelper(String helper, String registry) throws IOException {
         if (!HELPER.matcher(helper).matches()) throw new IOException("the name of the credential helper is invalid");
         String name = "docker-credential-" + helper;
-        Path program = Stream.of(programs.split(File.pathSeparator))
+        Path program = Stream.of(searchPath.split(File.pathSeparator))
                 .map(directory -> Path.of(directory, name))
                 .filter(Files::isExecutable)
                 .findFirst()
                 .orElseThrow(() ->
                         new IOException(name + " (the registry credential helper) is not installed on this node"));
         Process process = new ProcessBuilder(program.toString(), "get")
-                .redirectError(ProcessBuilder.Redirect.DISCARD) // what went wrong is said where the answer would be
+                .redirectError(ProcessBuilder.Redirect.DISCARD) // Helpers report errors on standard output.
                 .start();
-        try (InputStream answer = process.getInputStream()) {
+        try (InputStream stdout = process.getInputStream()) {
             process.onExit()
-                    .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                    .orTimeout(HELPER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .exceptionally(late -> {
-                        process.destroyForcibly(); // which ends the reading too
+                        process.destroyForcibly(); // Killing the process also unblocks the read.
                         return process;
                     });
-            tell(process, registry);
-            String said = new String(answer.readNBytes(ANSWER_MOST), StandardCharsets.UTF_8).strip();
-            if (!process.waitFor(PATIENCE)) throw new IOException(name + " timed out");
-            if (process.exitValue() != 0) throw new IOException(name + " failed: " + said);
-            JsonNode told = DockerApi.JSON.readTree(said);
-            String secret = told.path("Secret").asText();
-            boolean isToken = told.path("Username").asText().equals(TOKEN);
+            sendRegistry(process, registry);
+            String output = new String(stdout.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8).strip();
+            if (!process.waitFor(HELPER_TIMEOUT)) throw new IOException(name + " timed out");
+            if (process.exitValue() != 0) throw new IOException(name + " failed: " + output);
+            JsonNode response = DockerApi.JSON.readTree(output);
+            String secret = response.path("Secret").asText();
+            boolean isToken = response.path("Username").asText().equals(TOKEN);
             return DockerApi.JSON
                     .createObjectNode()
-                    .put("username", told.path("Username").asText())
+                    .put("username", response.path("Username").asText())
                     .put(isToken ? "identitytoken" : "password", secret);
-        } catch (JsonProcessingException odd) { // whose message may hold the secret
+        } catch (JsonProcessingException invalid) {
+            // The cause is dropped, because its message may contain the secret.
             throw new IOException(name + " returned no valid credentials");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -10,23 +10,24 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.util.Arrays;
 import java.util.List;
-import org.carrel.launch.Contained;
+import org.carrel.launch.ContainerSpec;
 import org.carrel.launch.process.SystemAccounts.Account;
 
-/// Groups that an account of the machine belongs to beside its first. Source: getgrouplist(3).
+/// Looks up the supplementary groups of a system account. Source: getgrouplist(3).
 final class AccountGroups {
-    private static final MethodHandle LIST = list();
+    private static final MethodHandle GETGROUPLIST = list();
 
     private AccountGroups() {}
 
-    /// @return at most `Contained.GROUPS_MOST`, never root's
+    /// Returns at most `ContainerSpec.MAX_GROUPS` group IDs, excluding the root group.
     @SuppressWarnings("restricted")
     static List<Integer> of(Account account) {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment groups = arena.allocate(JAVA_INT, Contained.GROUPS_MOST);
-            MemorySegment count = arena.allocateFrom(JAVA_INT, Contained.GROUPS_MOST);
-            int found = (int) LIST.invokeExact(arena.allocateFrom(account.name()), account.gid(), groups, count);
-            // who is in more than that has the first ones
+            MemorySegment groups = arena.allocate(JAVA_INT, ContainerSpec.MAX_GROUPS);
+            MemorySegment count = arena.allocateFrom(JAVA_INT, ContainerSpec.MAX_GROUPS);
+            int found =
+                    (int) GETGROUPLIST.invokeExact(arena.allocateFrom(account.name()), account.gid(), groups, count);
+            // If the account has more groups than the limit, only the first groups are used.
             int[] all = groups.toArray(JAVA_INT);
             return Arrays.stream(all, 0, found < 0 ? all.length : found)
                     .filter(group -> group > 0 && group != account.gid())

@@ -14,27 +14,27 @@ import org.carrel.domain.session.SessionId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Control groups, where there are any; never required. In version 1 they lie *below* the group this program is in,
-/// so that a limit on Carrel as a whole (a container's) holds for its sessions too. In version 2 a group with
-/// processes has no limited groups below it. There systemd makes them (`SystemdScopes`); where it doesn't run the
-/// machine they lie *beside* this program's. Sources: cgroups(7), kernel documentation "cgroup-v1/memory",
-/// "cgroup-v2".
+/// Limits sessions with control groups, if the machine provides them. With cgroup v1, the sessions' groups are children
+/// of Carrel's group, so that a limit on Carrel as a whole, such as a container's, also covers the sessions. With
+/// cgroup v2, a group that contains processes cannot have limited children. The groups are then created by systemd
+/// (`SystemdScopes`) or, without systemd, next to Carrel's group. Sources: cgroups(7); kernel documentation,
+/// "cgroup-v1/memory" and "cgroup-v2".
 final class Cgroups {
-    /// more processes than any sane session has, fewer than a fork bomb needs
+    /// The process limit per session, which is high enough for normal use and low enough to stop a fork bomb.
     static final int MAX_PROCESSES = 2048;
 
-    /// for how long a group is asked to go that still has a dying process in it
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    /// How long to retry the removal of a group that still contains an exiting process.
+    private static final Duration REMOVE_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final Duration BETWEEN_TRIES = Duration.ofMillis(5);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(5);
     private static final List<String> CONTROLLERS = List.of("memory", "pids", "cpu");
-    private static final int MOST_MOVED = 10_000;
-    /// microseconds, as the kernel counts by itself
+    private static final int MAX_MOVED_PROCESSES = 10_000;
+    /// The period of the CPU quota in microseconds, which is the kernel's default.
     private static final int QUOTA_PERIOD = 100_000;
-    /// of a thousandth of a core in that time
+    /// The quota per period for one thousandth of a core.
     private static final long QUOTA_OF_ONE_MILLI = QUOTA_PERIOD / 1000;
 
-    private static final String OUT_OF_REACH = "Carrel has no permission to write to control groups (cgroups); start"
+    private static final String NO_PERMISSION = "Carrel has no permission to write to control groups (cgroups); start"
             + " Carrel as root, or set limits on the container that Carrel runs in";
 
     private static final Logger log = LoggerFactory.getLogger(Cgroups.class);
@@ -51,20 +51,20 @@ final class Cgroups {
         this.hierarchies = List.copyOf(hierarchies);
     }
 
-    /// How a session's first process gets to where its limits hold.
-    /// @param through  words before its command: a program that goes there and becomes the command
-    /// @param patience for how long that program is waited for
-    /// @param joins    files it writes its pid into
-    record Way(List<String> through, Duration patience, List<Path> joins) {
-        static final Way NONE = joining(List.of());
+    /// Describes how a session's first process enters its control groups.
+    /// @param commandPrefix a command prefix that enters the group and then executes the command
+    /// @param timeout how long to wait for that wrapper
+    /// @param procsFiles the files to which the process writes its pid
+    record Enrollment(List<String> commandPrefix, Duration timeout, List<Path> procsFiles) {
+        static final Enrollment NONE = joining(List.of());
 
-        Way {
-            through = List.copyOf(through);
-            joins = List.copyOf(joins);
+        Enrollment {
+            commandPrefix = List.copyOf(commandPrefix);
+            procsFiles = List.copyOf(procsFiles);
         }
 
-        static Way joining(List<Path> joins) {
-            return new Way(List.of(), Duration.ZERO, joins);
+        static Enrollment joining(List<Path> procsFiles) {
+            return new Enrollment(List.of(), Duration.ZERO, procsFiles);
         }
     }
 
@@ -72,41 +72,41 @@ final class Cgroups {
         return find(
                 Path.of("/sys/fs/cgroup"),
                 Files.readAllLines(Path.of("/proc/self/cgroup")),
-                SystemdScopes.Machine.here());
+                SystemdScopes.Machine.current());
     }
 
-    /// Looks only, and makes nothing.
-    static Optional<String> obstacleOnThisMachine() throws IOException {
-        return obstacle(
+    /// Checks whether memory limits can be enforced on this machine, without creating any group.
+    static Optional<String> problemOnThisMachine() throws IOException {
+        return problem(
                 Path.of("/sys/fs/cgroup"),
                 Files.readAllLines(Path.of("/proc/self/cgroup")),
-                SystemdScopes.Machine.here());
+                SystemdScopes.Machine.current());
     }
 
-    /// @param root normally `/sys/fs/cgroup`
-    /// @param own  lines of `/proc/self/cgroup`
+    /// @param root the cgroup mount point, normally `/sys/fs/cgroup`
+    /// @param own the lines of `/proc/self/cgroup`
     static Cgroups find(Path root, List<String> own, SystemdScopes.Machine machine) {
-        obstacle(root, own, machine).ifPresent(Cgroups::unlimited);
-        if (!isUnified(root)) return new Cgroups(root, false, Optional.empty(), first(root, own));
-        Path base = below(root, own, "");
-        if (SystemdScopes.runsMachine(machine.run()))
+        problem(root, own, machine).ifPresent(Cgroups::warnUnlimited);
+        if (!isUnified(root)) return new Cgroups(root, false, Optional.empty(), createV1Hierarchies(root, own));
+        Path base = currentGroup(root, own, "");
+        if (SystemdScopes.isBootedWithSystemd(machine.run()))
             return new Cgroups(root, true, SystemdScopes.find(root, base, machine), List.of());
-        return new Cgroups(root, true, Optional.empty(), beside(root, base));
+        return new Cgroups(root, true, Optional.empty(), createV2Hierarchy(root, base));
     }
 
-    /// Why the memory of sessions has no limit, with the next step.
-    static Optional<String> obstacle(Path root, List<String> own, SystemdScopes.Machine machine) {
+    /// Returns the reason why memory limits cannot be enforced and what to do, or empty if they can be.
+    static Optional<String> problem(Path root, List<String> own, SystemdScopes.Machine machine) {
         if (!isUnified(root))
-            return Files.isWritable(below(root.resolve("memory"), own, "memory"))
+            return Files.isWritable(currentGroup(root.resolve("memory"), own, "memory"))
                     ? Optional.empty()
-                    : Optional.of(OUT_OF_REACH);
-        Path base = below(root, own, "");
-        if (!SystemdScopes.runsMachine(machine.run()))
-            return upwards(root, base).stream().anyMatch(Files::isWritable)
-                    ? withoutMemory(root)
-                    : Optional.of(OUT_OF_REACH);
+                    : Optional.of(NO_PERMISSION);
+        Path base = currentGroup(root, own, "");
+        if (!SystemdScopes.isBootedWithSystemd(machine.run()))
+            return selfAndAncestors(root, base).stream().anyMatch(Files::isWritable)
+                    ? memoryControllerProblem(root)
+                    : Optional.of(NO_PERMISSION);
         Optional<SystemdScopes> scopes = SystemdScopes.find(root, base, machine);
-        if (scopes.isPresent()) return withoutMemory(scopes.get().group());
+        if (scopes.isPresent()) return memoryControllerProblem(scopes.get().group());
         return Optional.of("systemd enforces resource limits only for root and for users"
                 + " who have lingering enabled; run `loginctl enable-linger "
                 + machine.lingering().getFileName() + "` as root, then restart Carrel");
@@ -116,21 +116,21 @@ final class Cgroups {
         return Files.exists(root.resolve("cgroup.controllers"));
     }
 
-    private static Optional<String> withoutMemory(Path group) {
+    private static Optional<String> memoryControllerProblem(Path group) {
         try {
             return controllers(group).contains("memory")
                     ? Optional.empty()
                     : Optional.of("the kernel's memory controller is disabled; add"
                             + " `cgroup_enable=memory` to the kernel command line and reboot");
         } catch (IOException unknown) {
-            return Optional.empty(); // of a user's systemd that has yet to begin
+            return Optional.empty(); // The user's systemd instance has not started yet.
         }
     }
 
-    private static List<Hierarchy> first(Path root, List<String> own) {
+    private static List<Hierarchy> createV1Hierarchies(Path root, List<String> own) {
         List<Hierarchy> found = new ArrayList<>();
         for (String controller : CONTROLLERS) {
-            Path base = below(root.resolve(controller), own, controller).resolve("carrel");
+            Path base = currentGroup(root.resolve(controller), own, controller).resolve("carrel");
             try {
                 if (!Files.isDirectory(root.resolve(controller))) continue;
                 Files.createDirectories(base);
@@ -142,32 +142,33 @@ final class Cgroups {
         return found;
     }
 
-    private static List<Hierarchy> beside(Path mount, Path own) {
-        if (upwards(mount, own).stream().noneMatch(Files::isWritable)) return List.of();
+    private static List<Hierarchy> createV2Hierarchy(Path mount, Path own) {
+        if (selfAndAncestors(mount, own).stream().noneMatch(Files::isWritable)) return List.of();
         try {
-            Path ground = ground(mount, own);
-            Path carrel = ground.resolve("carrel");
-            List<String> controllers = controllers(ground);
+            Path parentGroup = findParentGroup(mount, own);
+            Path carrel = parentGroup.resolve("carrel");
+            List<String> controllers = controllers(parentGroup);
             String all = controllers.stream().map(name -> "+" + name).collect(Collectors.joining(" "));
             Files.createDirectories(carrel);
-            for (Path parent : List.of(ground, carrel))
+            for (Path parent : List.of(parentGroup, carrel))
                 Files.writeString(parent.resolve("cgroup.subtree_control"), all);
             return List.of(new Hierarchy("", carrel));
         } catch (IOException | UnsupportedOperationException e) {
-            unlimited("could not create control groups (" + e
+            warnUnlimited("could not create control groups (" + e
                     + "); if Carrel runs in a container, set limits on that container");
             return List.of();
         }
     }
 
-    /// @return the nearest group from this program's upwards that may have limited groups: it has no processes of its
-    ///     own, or is the machine's root. A container has neither: there all that runs moves one group down.
-    private static Path ground(Path mount, Path own) throws IOException {
-        for (Path group : upwards(mount, own))
+    /// Returns the nearest group, starting at Carrel's own and going up, that can have limited children. Such a
+    /// group has no processes or is the machine's root group. A container has no such group, so all of its
+    /// processes are first moved into a child group.
+    private static Path findParentGroup(Path mount, Path own) throws IOException {
+        for (Path group : selfAndAncestors(mount, own))
             if (Files.notExists(group.resolve("cgroup.type"))
                     || processes(group).isEmpty()) return group;
         Path rest = Files.createDirectories(mount.resolve("carrel-rest")).resolve("cgroup.procs");
-        for (int moved = 0; moved < MOST_MOVED; moved++) {
+        for (int moved = 0; moved < MAX_MOVED_PROCESSES; moved++) {
             List<String> left = processes(mount);
             if (left.isEmpty()) return mount;
             Files.writeString(rest, left.getFirst());
@@ -175,8 +176,8 @@ final class Cgroups {
         throw new IOException("could not move some of the processes out of the cgroup " + mount);
     }
 
-    /// This group and all above it, the nearest first.
-    private static List<Path> upwards(Path mount, Path own) {
+    /// Returns the group and its ancestors, nearest first.
+    private static List<Path> selfAndAncestors(Path mount, Path own) {
         List<Path> groups = new ArrayList<>();
         for (int names = own.getNameCount(); names >= mount.getNameCount(); names--)
             groups.add(own.getRoot().resolve(own.subpath(0, names)));
@@ -187,23 +188,25 @@ final class Cgroups {
         return Files.readAllLines(group.resolve("cgroup.procs"));
     }
 
-    /// @return those of ours that it has
+    /// Returns those of `CONTROLLERS` that are available in the group.
     private static List<String> controllers(Path group) throws IOException {
         List<String> here = List.of(
                 Files.readString(group.resolve("cgroup.controllers")).strip().split(" "));
         return CONTROLLERS.stream().filter(here::contains).toList();
     }
 
-    /// @param why with the next step
-    private static void unlimited(String why) {
-        log.warn("session limits are not enforced, so a single session can use all of this machine's memory: {}", why);
+    /// @param reason the reason, including what to do
+    private static void warnUnlimited(String reason) {
+        log.warn(
+                "session limits are not enforced, so a single session can use all of this machine's memory: {}",
+                reason);
     }
 
     static Cgroups none() {
         return new Cgroups(Path.of("/"), false, Optional.empty(), List.of());
     }
 
-    private static Path below(Path mount, List<String> own, String controller) {
+    private static Path currentGroup(Path mount, List<String> own, String controller) {
         for (String line : own) {
             String[] parts = line.split(":", 3);
             if (parts.length == 3 && List.of(parts[1].split(",")).contains(controller)) {
@@ -214,19 +217,19 @@ final class Cgroups {
         return mount;
     }
 
-    Way make(SessionId id, ResourceLimits limits) {
+    Enrollment create(SessionId id, ResourceLimits limits) {
         if (scopes.isPresent())
-            return new Way(
-                    scopes.get().words(id, limits),
-                    SystemdScopes.PATIENCE,
+            return new Enrollment(
+                    scopes.get().commandPrefix(id, limits),
+                    SystemdScopes.TIMEOUT,
                     List.of(scopes.get().group(id).resolve("cgroup.procs")));
-        List<Path> joins = new ArrayList<>();
+        List<Path> procsFiles = new ArrayList<>();
         for (Hierarchy hierarchy : hierarchies) {
             Path group = hierarchy.base().resolve(id.value());
             try {
                 Files.createDirectories(group);
                 limit(hierarchy.controller(), group, limits);
-                joins.add(group.resolve("cgroup.procs"));
+                procsFiles.add(group.resolve("cgroup.procs"));
             } catch (IOException e) {
                 log.warn(
                         "could not create the session's cgroup session={} group={} because={}",
@@ -235,7 +238,7 @@ final class Cgroups {
                         e.toString());
             }
         }
-        return Way.joining(joins);
+        return Enrollment.joining(procsFiles);
     }
 
     private void limit(String controller, Path group, ResourceLimits limits) throws IOException {
@@ -269,24 +272,25 @@ final class Cgroups {
         }
     }
 
-    /// Where the kernel has that controller; one without swap has no limit of it.
+    /// Writes a value if the kernel provides the file. For example, a kernel without swap support has no swap
+    /// limit.
     private static void set(Path group, String file, Object value) throws IOException {
         if (Files.exists(group.resolve(file))) Files.writeString(group.resolve(file), value.toString());
     }
 
-    /// In version 2: how much of the cores it gets when others want them too.
+    /// Returns the cgroup v2 CPU weight, which determines the session's share under contention.
     static long weight(ResourceLimits limits) {
         return share(limits, 100, 1, 10_000);
     }
 
-    private static long share(ResourceLimits limits, long ofOneCore, long least, long most) {
-        return Math.clamp(limits.cpuShare() * ofOneCore / 1000, least, most);
+    private static long share(ResourceLimits limits, long ofOneCore, long min, long max) {
+        return Math.clamp(limits.cpuShare() * ofOneCore / 1000, min, max);
     }
 
-    /// Puts a running process into its session's groups, where there are any.
-    void take(Identity leader, long pid) {
+    /// Moves a running process into its session's groups, if they exist.
+    void addProcess(SessionLeader leader, long pid) {
         List<Path> groups = unified
-                ? own(leader.id()).stream().toList()
+                ? unifiedGroup(leader.id()).stream().toList()
                 : hierarchies.stream()
                         .map(hierarchy -> hierarchy.base().resolve(leader.id().value()))
                         .toList();
@@ -302,9 +306,11 @@ final class Cgroups {
             }
     }
 
-    /// Kills all of a session at once, however quickly it forks; nothing where it has no group that can do it.
+    /// Kills all processes of a session at once, even if they are forking. Does nothing if the session has no group
+    /// with `cgroup.kill`.
     void kill(SessionId id) {
-        Optional<Path> kill = own(id).map(group -> group.resolve("cgroup.kill")).filter(Files::exists);
+        Optional<Path> kill =
+                unifiedGroup(id).map(group -> group.resolve("cgroup.kill")).filter(Files::exists);
         try {
             if (kill.isPresent()) Files.writeString(kill.get(), "1");
         } catch (IOException e) {
@@ -312,8 +318,8 @@ final class Cgroups {
         }
     }
 
-    /// Its group of version 2.
-    private Optional<Path> own(SessionId id) {
+    /// Returns the session's cgroup v2 group.
+    private Optional<Path> unifiedGroup(SessionId id) {
         if (!unified) return Optional.empty();
         return scopes.map(systemd -> systemd.group(id))
                 .or(() -> hierarchies.stream()
@@ -321,7 +327,8 @@ final class Cgroups {
                         .map(hierarchy -> hierarchy.base().resolve(id.value())));
     }
 
-    /// Nothing happens to a group that is not there; one that stays is logged, and may be asked to go again.
+    /// Removes the session's groups and ignores missing groups. A failure is logged, and the removal may be
+    /// retried.
     void remove(SessionId id) {
         for (Hierarchy hierarchy : hierarchies)
             try {
@@ -335,17 +342,17 @@ final class Cgroups {
             }
     }
 
-    /// That a process has ended is seen by others before it is out of its group: Linux 6.18 takes it out after its
-    /// last turn on a core. Until then the group is busy.
+    /// Removes a group, retrying while it is busy. A process can appear to have exited before it leaves its group,
+    /// because Linux 6.18 removes it only after it has last been scheduled.
     private static void removeOnceEmpty(Path group) throws IOException, InterruptedException {
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         while (true)
             try {
                 Files.deleteIfExists(group);
                 return;
             } catch (FileSystemException e) {
-                if (System.nanoTime() - began > PATIENCE.toNanos()) throw e;
-                Thread.sleep(BETWEEN_TRIES);
+                if (System.nanoTime() - startNanos > REMOVE_TIMEOUT.toNanos()) throw e;
+                Thread.sleep(RETRY_INTERVAL);
             }
     }
 

@@ -7,25 +7,25 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 
-/// Bytes whose length nobody knows beforehand, between lines of `StarterWire`: frames of a length in four bytes and so
-/// many bytes, at most `MOST`; a frame of length 0 ends them. They end early, with the connection, when the sender
-/// breaks off.
+/// Transfers a byte stream of unknown length between the lines of `StarterWire`. Each frame has a 4-byte length and at
+/// most `MAX_FRAME_BYTES` bytes of data. An empty frame ends the stream. If the sender aborts, the connection closes
+/// without an empty frame.
 final class ChunkedBytes {
-    static final int MOST = 256 << 10;
+    static final int MAX_FRAME_BYTES = 256 << 10;
 
     private ChunkedBytes() {}
 
-    /// @throws SourceFailed when reading does
-    static void write(SocketChannel channel, Patience patience, InputStream from) throws IOException {
-        byte[] bytes = new byte[MOST];
-        for (int read = source(from, bytes); read >= 0; read = source(from, bytes)) {
-            frame(channel, bytes, 0, read);
-            patience.heard();
+    /// @throws SourceFailed if reading from the source fails
+    static void write(SocketChannel channel, InactivityWatchdog watchdog, InputStream from) throws IOException {
+        byte[] bytes = new byte[MAX_FRAME_BYTES];
+        for (int read = readSource(from, bytes); read >= 0; read = readSource(from, bytes)) {
+            writeFrame(channel, bytes, 0, read);
+            watchdog.recordActivity();
         }
         end(channel);
     }
 
-    private static int source(InputStream from, byte[] bytes) throws SourceFailed {
+    private static int readSource(InputStream from, byte[] bytes) throws SourceFailed {
         try {
             return from.read(bytes);
         } catch (IOException failed) {
@@ -33,18 +33,18 @@ final class ChunkedBytes {
         }
     }
 
-    /// It was not the connection that broke.
+    /// Indicates that the source stream failed, as opposed to the connection.
     static final class SourceFailed extends IOException {
-        final IOException why;
+        final IOException failure;
 
-        SourceFailed(IOException why) {
-            super(why);
-            this.why = why;
+        SourceFailed(IOException failure) {
+            super(failure);
+            this.failure = failure;
         }
     }
 
-    /// What is written there goes out at once; to be ended by `end`.
-    static OutputStream output(SocketChannel channel, Patience patience) {
+    /// Returns an unbuffered stream that writes frames. The caller must finish the stream with `end`.
+    static OutputStream output(SocketChannel channel, InactivityWatchdog watchdog) {
         return new OutputStream() {
             @Override
             public void write(int one) throws IOException {
@@ -53,28 +53,28 @@ final class ChunkedBytes {
 
             @Override
             public void write(byte[] bytes, int offset, int length) throws IOException {
-                for (int done = 0; done < length; done += MOST)
-                    frame(channel, bytes, offset + done, Math.min(MOST, length - done));
-                patience.heard();
+                for (int done = 0; done < length; done += MAX_FRAME_BYTES)
+                    writeFrame(channel, bytes, offset + done, Math.min(MAX_FRAME_BYTES, length - done));
+                watchdog.recordActivity();
             }
         };
     }
 
     static void end(SocketChannel channel) throws IOException {
-        all(channel, ByteBuffer.allocate(4));
+        writeFully(channel, ByteBuffer.allocate(4));
     }
 
-    static void read(SocketChannel channel, Patience patience, OutputStream to) throws IOException {
-        try (InputStream from = input(channel, patience)) {
+    static void read(SocketChannel channel, InactivityWatchdog watchdog, OutputStream to) throws IOException {
+        try (InputStream from = input(channel, watchdog)) {
             from.transferTo(to);
         }
     }
 
-    /// Ends where the frames do.
-    static InputStream input(SocketChannel channel, Patience patience) {
+    /// Returns a stream that reads frames up to the terminating empty frame.
+    static InputStream input(SocketChannel channel, InactivityWatchdog watchdog) {
         return new InputStream() {
             private ByteBuffer frame = ByteBuffer.allocate(0);
-            private boolean over;
+            private boolean finished;
 
             @Override
             public int read() throws IOException {
@@ -85,34 +85,34 @@ final class ChunkedBytes {
             @Override
             public int read(byte[] into, int offset, int length) throws IOException {
                 if (length == 0) return 0;
-                if (!frame.hasRemaining() && !over) next();
-                if (over) return -1;
+                if (!frame.hasRemaining() && !finished) next();
+                if (finished) return -1;
                 int now = Math.min(length, frame.remaining());
                 frame.get(into, offset, now);
                 return now;
             }
 
             private void next() throws IOException {
-                int length = exactly(channel, 4).getInt();
-                if (length < 0 || length > MOST) throw new IOException("invalid frame length: " + length);
-                over = length == 0;
-                frame = exactly(channel, length);
-                patience.heard();
+                int length = readFully(channel, 4).getInt();
+                if (length < 0 || length > MAX_FRAME_BYTES) throw new IOException("invalid frame length: " + length);
+                finished = length == 0;
+                frame = readFully(channel, length);
+                watchdog.recordActivity();
             }
         };
     }
 
-    private static void frame(SocketChannel channel, byte[] bytes, int offset, int length) throws IOException {
+    private static void writeFrame(SocketChannel channel, byte[] bytes, int offset, int length) throws IOException {
         if (length == 0) return;
-        all(channel, ByteBuffer.allocate(4).putInt(length).flip());
-        all(channel, ByteBuffer.wrap(bytes, offset, length));
+        writeFully(channel, ByteBuffer.allocate(4).putInt(length).flip());
+        writeFully(channel, ByteBuffer.wrap(bytes, offset, length));
     }
 
-    private static void all(SocketChannel channel, ByteBuffer bytes) throws IOException {
+    private static void writeFully(SocketChannel channel, ByteBuffer bytes) throws IOException {
         while (bytes.hasRemaining()) channel.write(bytes);
     }
 
-    private static ByteBuffer exactly(SocketChannel channel, int length) throws IOException {
+    private static ByteBuffer readFully(SocketChannel channel, int length) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(length);
         while (bytes.hasRemaining())
             if (channel.read(bytes) < 0) throw new EOFException("the data stream ended unexpectedly");

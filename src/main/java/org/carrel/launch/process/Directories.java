@@ -8,77 +8,79 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.session.SessionId;
-import org.carrel.domain.user.AccountRule;
+import org.carrel.domain.user.SystemAccountMapping;
 
-/// Where sessions have their things. All three directories belong to whoever starts processes; as root nobody else may
-/// write in them or in anything above them, else a link put there would be followed with root's rights.
-/// @param boxes `<id>/{log,exit,tmp/,files}`
-/// @param homes `<user>/`, for users without a home of the machine's own
-/// @param run   `<id>/s`, sockets; at most 75 bytes, because the kernel's limit for a socket's path is 107
-/// @param engine the socket of the container engine, where there is one
-/// @param accounts with which accounts of the machine users' sessions run, as root alone can start them. Their own
-/// homes
-///                 count where they lie below `homes`
-/// @param pamService by which those sessions are opened for PAM too, a file in `/etc/pam.d`; empty: they aren't
-/// @param rservers sockets of RStudio Servers that run already, which only root may open; at most `RSERVERS_MOST`
+/// The directories and host settings for sessions. The three directories belong to the user that starts processes. If
+/// that user is root, no other user may write to them or to their ancestors, because a planted symbolic link would be
+/// followed with root privileges.
+/// @param sessions the parent of the session directories, `<id>/{log,exit,tmp/,files}`
+/// @param homes the parent of the homes, `<user>/`, for users without a system home directory
+/// @param run the parent of the sockets, `<id>/s`. The path has at most 75 bytes, because the kernel limits socket
+///     paths to 107
+/// @param engine the socket of the container engine, if one is installed
+/// @param accounts maps users to the system accounts that run their sessions, which requires root. An account's own
+///     home is used if it is below `homes`
+/// @param pamService the PAM service in `/etc/pam.d` that is opened for the sessions of system accounts, or empty to
+///     skip PAM
+/// @param rservers the root-only sockets of already running RStudio Servers, at most `MAX_RSERVERS`
 public record Directories(
-        Path boxes,
+        Path sessions,
         Path homes,
         Path run,
         Path engine,
-        AccountRule accounts,
+        SystemAccountMapping accounts,
         Optional<String> pamService,
         List<String> rservers) {
-    static final int RSERVERS_MOST = 64;
-    private static final Path USUAL_ENGINE = Path.of("/var/run/docker.sock");
+    static final int MAX_RSERVERS = 64;
+    private static final Path DEFAULT_ENGINE_SOCKET = Path.of("/var/run/docker.sock");
 
     public Directories {
         require(
-                boxes.isAbsolute() && homes.isAbsolute() && run.isAbsolute(),
+                sessions.isAbsolute() && homes.isAbsolute() && run.isAbsolute(),
                 "the directories for sessions, homes and sockets must be absolute paths");
         rservers = List.copyOf(rservers);
         require(
-                rservers.size() <= RSERVERS_MOST,
-                "the apps' `rserver` settings can name at most " + RSERVERS_MOST + " different servers in total");
+                rservers.size() <= MAX_RSERVERS,
+                "the apps' `rserver` settings can name at most " + MAX_RSERVERS + " different servers in total");
         require(
                 run.toString().length() <= 75,
                 "the directory path is too long for Unix sockets (at most 75 characters): " + run);
     }
 
-    public Directories(Path boxes, Path homes, Path run) {
-        this(boxes, homes, run, USUAL_ENGINE, AccountRule.NONE, Optional.empty(), List.of());
+    public Directories(Path sessions, Path homes, Path run) {
+        this(sessions, homes, run, DEFAULT_ENGINE_SOCKET, SystemAccountMapping.NONE, Optional.empty(), List.of());
     }
 
     public static Directories below(Path state, Path run) {
         return new Directories(state.resolve("boxes"), state.resolve("homes"), run);
     }
 
-    /// The same, with homes that lie elsewhere.
     public Directories withHomes(Path others) {
-        return new Directories(boxes, others, run, engine, accounts, pamService, rservers);
+        return new Directories(sessions, others, run, engine, accounts, pamService, rservers);
     }
 
     public Directories withEngine(Path other) {
-        return new Directories(boxes, homes, run, other, accounts, pamService, rservers);
+        return new Directories(sessions, homes, run, other, accounts, pamService, rservers);
     }
 
     public Directories withRservers(List<String> sockets) {
-        return new Directories(boxes, homes, run, engine, accounts, pamService, sockets);
+        return new Directories(sessions, homes, run, engine, accounts, pamService, sockets);
     }
 
-    public Directories withAccounts(AccountRule others) {
-        return new Directories(boxes, homes, run, engine, others, pamService, rservers);
+    public Directories withAccounts(SystemAccountMapping others) {
+        return new Directories(sessions, homes, run, engine, others, pamService, rservers);
     }
 
     public Directories withPamService(Optional<String> other) {
-        return new Directories(boxes, homes, run, engine, accounts, other, rservers);
+        return new Directories(sessions, homes, run, engine, accounts, other, rservers);
     }
 
-    /// One in which sessions have theirs.
-    /// @param apart every user has a uid of their own, and must get through
-    static void make(Path directory, boolean apart) throws IOException {
+    /// Creates a parent directory for the directories of sessions or users.
+    /// @param separateUids whether each user has a separate uid and therefore needs permission to traverse the
+    ///     directory
+    static void create(Path directory, boolean separateUids) throws IOException {
         Files.createDirectories(directory);
-        SessionDirectory.mode(directory, apart ? 0711 : 0700);
+        SessionDirectory.chmod(directory, separateUids ? 0711 : 0700);
     }
 
     Path socketDirectory(SessionId id) {

@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
+import org.carrel.base.file.AtomicFile;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.user.Owner;
-import org.carrel.base.file.AtomicFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 /// leave a label without a directory, but never a directory that the wrong account could claim.
 final class HomeLabels {
     private static final Logger log = LoggerFactory.getLogger(HomeLabels.class);
-    /// A file lock belongs to the whole process, so its threads need a lock of their own. One for each user.
+    /// One in-process lock per user. A file lock belongs to the whole process, so it does not exclude other
+    /// threads.
     private static final Map<Path, ReentrantLock> THREAD_LOCKS = new ConcurrentHashMap<>();
 
     private final Path labels;
@@ -53,7 +54,7 @@ final class HomeLabels {
         }
     }
 
-    /// @param name of the labeled directory
+    /// @param name the name of the labeled directory
     HomeLabel read(String name) throws IOException {
         try {
             return HomeLabel.parse(new String(Files.readAllBytes(labels.resolve(name)), StandardCharsets.UTF_8));
@@ -77,7 +78,7 @@ final class HomeLabels {
     List<String> names() throws IOException {
         try (Stream<Path> all = Files.list(labels)) {
             return all.map(file -> file.getFileName().toString())
-                    .filter(name -> !name.startsWith(".") || !name.endsWith(AtomicFile.UNFINISHED))
+                    .filter(name -> !name.startsWith(".") || !name.endsWith(AtomicFile.TEMP_SUFFIX))
                     .toList();
         } catch (NoSuchFileException none) {
             return List.of();
@@ -85,7 +86,7 @@ final class HomeLabels {
     }
 
     private Path directory() throws IOException {
-        if (!Files.isDirectory(labels)) Directories.make(labels, false);
+        if (!Files.isDirectory(labels)) Directories.create(labels, false);
         return labels;
     }
 }

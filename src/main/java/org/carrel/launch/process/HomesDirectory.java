@@ -23,13 +23,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.carrel.base.file.FileTimeouts;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.home.StoredCopy.Content;
 import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
-import org.carrel.base.file.FileTimeouts;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.launch.storage.StoredCopies;
 
@@ -53,27 +53,27 @@ final class HomesDirectory implements StoredCopies {
     private static final Duration LISTING_TIMEOUT = Duration.ofSeconds(2);
 
     private final Path homes;
-    private final boolean apart;
+    private final boolean separateUids;
     private final FileOwner self;
     private final LocalHomeFiles.Owners owners;
-    private final LocalHomeFiles.Places places;
+    private final LocalHomeFiles.HomePaths homePaths;
     private final FileTimeouts timeouts;
     private final HomeLabels labels;
 
-    /// @param apart every user has a separate uid
-    /// @param self  the uid of this process
+    /// @param separateUids whether each user has a separate uid
+    /// @param self the uid and gid of this process
     HomesDirectory(
             Path homes,
-            boolean apart,
+            boolean separateUids,
             FileOwner self,
             LocalHomeFiles.Owners owners,
-            LocalHomeFiles.Places places,
+            LocalHomeFiles.HomePaths homePaths,
             FileTimeouts timeouts) {
         this.homes = homes;
-        this.apart = apart;
+        this.separateUids = separateUids;
         this.self = self;
         this.owners = owners;
-        this.places = places;
+        this.homePaths = homePaths;
         this.timeouts = timeouts;
         this.labels = new HomeLabels(homes);
     }
@@ -91,7 +91,7 @@ final class HomesDirectory implements StoredCopies {
     }
 
     ReplicaDirectory replica(Owner user) {
-        return new ReplicaDirectory(homes.resolve(replicaName(user)), user, apart, owners);
+        return new ReplicaDirectory(homes.resolve(replicaName(user)), user, separateUids, owners);
     }
 
     // ---- listing
@@ -117,7 +117,8 @@ final class HomesDirectory implements StoredCopies {
         return all;
     }
 
-    /// A home may be a mount of its own. If it hangs or fails, it counts as present, and the others are still listed.
+    /// Determines the content of a home, which may be a separate mount. A home that hangs or fails counts as
+    /// present, so that the other homes can still be listed.
     private Content contentOfHome(String name) throws InterruptedIOException {
         Path home = homes.resolve(name);
         try {
@@ -135,7 +136,7 @@ final class HomesDirectory implements StoredCopies {
         return read(new StoredCopy(user, kind, Content.MISSING, HomeLabel.NONE));
     }
 
-    /// @return empty for other names, such as those of an administrator's directories
+    /// Parses a directory name. Returns empty for unrelated names, such as those of an administrator's directories.
     private static Optional<StoredCopy> parse(String name) {
         Kind kind = name.startsWith(ASIDE) ? Kind.HELD : name.startsWith(REPLICA) ? Kind.REPLICA : Kind.HOME;
         int lastDot = name.lastIndexOf('.');
@@ -203,15 +204,18 @@ final class HomesDirectory implements StoredCopies {
             moveAside(copy.user(), files, content(files) == Content.FILES ? label : HomeLabel.NONE);
             boolean keepsSnapshots = copy.kind() == Kind.REPLICA && !isAccountGone;
             if (!keepsSnapshots) moveAside(copy.user(), homes.resolve(name(copy)), HomeLabel.NONE);
-            // The label of the remaining snapshots still says whose they are.
+            // Keep the account in the label, because it identifies the owner of the remaining snapshots.
             labels.write(name(copy), keepsSnapshots ? label.accountOnly() : HomeLabel.NONE);
             return true;
         });
     }
 
-    /// Such files are also used outside Carrel, and `sessions.accounts` decides who works with them.
+    /// Returns whether a system account owns the files. Such files are also used outside Carrel, and
+    /// `sessions.accounts` determines who may use them.
     boolean isOfSystemAccount(Path files) throws IOException {
-        return apart && Files.exists(files) && !Uids.isOurs((int) Files.getAttribute(files, "unix:uid"));
+        return separateUids
+                && Files.exists(files)
+                && !Uids.isInCarrelRange((int) Files.getAttribute(files, "unix:uid"));
     }
 
     /// Makes a finished transfer the replica.
@@ -226,7 +230,7 @@ final class HomesDirectory implements StoredCopies {
                     "the replica of the home directory of " + previous.user() + " was set aside during the transfer");
     }
 
-    /// Sets the home aside for good.
+    /// Sets the home aside permanently.
     void setAside(Owner user) throws IOException {
         labels.locked(user, () -> {
             moveAside(user, homes.resolve(user.value()), HomeLabel.NONE);
@@ -255,11 +259,12 @@ final class HomesDirectory implements StoredCopies {
         seal(homes.resolve(name));
     }
 
-    /// The next user with this name gets the same uid, so the directory must not belong to that uid any more.
+    /// Makes a directory accessible only to this process. The next user with the same name gets the same uid, so
+    /// that uid must no longer own the directory.
     private void seal(Path directory) throws IOException {
-        if (!apart || !Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) return;
-        self.take(directory);
-        SessionDirectory.mode(directory, SessionDirectory.MODE_SESSION_ONLY);
+        if (!separateUids || !Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) return;
+        self.chown(directory);
+        SessionDirectory.chmod(directory, SessionDirectory.MODE_SESSION_ONLY);
     }
 
     /// Seals the directories that an earlier version set aside, or that were open when Carrel was killed.
@@ -286,8 +291,8 @@ final class HomesDirectory implements StoredCopies {
                     directory + " cannot be moved back into a home directory, because its status has changed");
         FileOwner before = owners.of(held.user());
         FileOwner after = owners.of(user);
-        if (!before.equals(after)) HomeHandover.changeOwner(directory, before, after);
-        after.take(directory);
+        if (!before.equals(after)) HomeOwnershipTransfer.changeOwner(directory, before, after);
+        after.chown(directory);
         return new Unsealed() {
             @Override
             public Path directory() {
@@ -302,16 +307,16 @@ final class HomesDirectory implements StoredCopies {
     }
 
     @Override
-    public Optional<String> bringBack(StoredCopy held, Owner user, AccountId account, String folder)
+    public Optional<String> returnToUser(StoredCopy held, Owner user, AccountId account, String folder)
             throws IOException, InterruptedException {
-        Path place = checkedPlace(user);
+        Path homePath = checkedHomePath(user);
         try (Unsealed unsealed = unseal(held, user)) {
             Optional<String> result = labels.locked(user, () -> {
                 StoredCopy home = find(user, Kind.HOME);
                 if (home.label().isOfOtherAccountThan(Optional.of(account)))
                     throw new IOException("the home directory of " + user + " belongs to another account");
-                if (content(place) != Content.MISSING)
-                    return Optional.of(moveInto(place, unsealed.directory(), folder));
+                if (content(homePath) != Content.MISSING)
+                    return Optional.of(moveInto(homePath, unsealed.directory(), folder));
                 install(user, unsealed.directory(), held.label().with(account));
                 return Optional.empty();
             });
@@ -320,18 +325,19 @@ final class HomesDirectory implements StoredCopies {
         }
     }
 
-    /// The user's home may have the name of a system account, and the directory with the user's name may then be
-    /// somebody else's home.
-    private Path checkedPlace(Owner user) throws IOException {
-        Path place = places.of(user);
-        if (content(place) == Content.MISSING) {
-            if (place.equals(homes.resolve(user.value()))) return place;
-            throw new IOException(place + ", the home directory of " + user + ", does not exist");
+    /// Returns the path of the user's home after checking its owner. A home may be named after a system account, so
+    /// the directory with the user's name can be another user's home.
+    private Path checkedHomePath(Owner user) throws IOException {
+        Path homePath = homePaths.of(user);
+        if (content(homePath) == Content.MISSING) {
+            if (homePath.equals(homes.resolve(user.value()))) return homePath;
+            throw new IOException(homePath + ", the home directory of " + user + ", does not exist");
         }
-        if (apart
-                && (int) Files.getAttribute(place, "unix:uid")
-                        != owners.of(user).uid()) throw new IOException(place + " is not owned by the uid of " + user);
-        return place;
+        if (separateUids
+                && (int) Files.getAttribute(homePath, "unix:uid")
+                        != owners.of(user).uid())
+            throw new IOException(homePath + " is not owned by the uid of " + user);
+        return homePath;
     }
 
     /// Moves `files` into a home as a new folder. A number is added to the name if the name is taken.

@@ -50,7 +50,7 @@ final class LabelHeader {
         }
     }
 
-    /// A record starts with its own length, including the digits of the length.
+    /// Encodes a pax record. A record starts with its own length, including the digits of the length.
     private static byte[] paxRecord(String value) {
         String rest = KEY + value + "\n";
         int length = rest.length();

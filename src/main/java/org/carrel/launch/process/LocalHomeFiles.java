@@ -32,66 +32,73 @@ import org.slf4j.LoggerFactory;
 /// prepare files that would harm root. `HomesDirectory` describes the layout.
 final class LocalHomeFiles implements HomeFiles {
     private static final Logger log = LoggerFactory.getLogger(LocalHomeFiles.class);
-    /// GNU tar's manual, "Status codes": some files changed while they were read
+    /// The exit status with which GNU tar reports that files changed while they were read. Source: GNU tar manual,
+    /// "Status codes".
     private static final int FILES_CHANGED = 1;
 
     private final Path homes;
     private final HomesDirectory directory;
     private final Owners owners;
-    private final Places places;
-    private final boolean apart;
-    private final UserRemoval removal;
+    private final HomePaths homePaths;
+    private final boolean separateUids;
+    private final UserFileDeleter removal;
 
     interface Owners {
         FileOwner of(Owner user) throws IOException;
     }
 
-    interface Places {
+    interface HomePaths {
         Path of(Owner user) throws IOException;
     }
 
-    /// @param apart every user has a uid of their own
+    /// @param separateUids whether each user has a separate uid
     LocalHomeFiles(
-            Path homes, HomesDirectory directory, boolean apart, Owners owners, Places places, UserRemoval removal) {
+            Path homes,
+            HomesDirectory directory,
+            boolean separateUids,
+            Owners owners,
+            HomePaths homePaths,
+            UserFileDeleter removal) {
         this.homes = homes;
         this.directory = directory;
-        this.apart = apart;
+        this.separateUids = separateUids;
         this.owners = owners;
-        this.places = places;
+        this.homePaths = homePaths;
         this.removal = removal;
     }
 
-    /// where it is, or would be
-    Path at(Owner user) throws IOException {
-        return places.of(user);
+    /// Returns the path of the user's home, which may not exist yet.
+    Path pathOf(Owner user) throws IOException {
+        return homePaths.of(user);
     }
 
     /// The home for a new session. It is created and labeled if necessary.
     /// @throws IOException if this node still has files of another account under the user's name
     Path home(HomeRequest request) throws IOException {
         Owner user = request.user();
-        Path home = at(user);
+        Path home = pathOf(user);
         FileOwner owner = owners.of(user);
-        if (!isThere(home, owner)) return directory.labels().locked(user, () -> create(request, home, owner));
+        if (!exists(home, owner)) return directory.labels().locked(user, () -> create(request, home, owner));
         HomeLabel label = checkedLabel(request);
-        if (apart) requireTheirs(home, user, owner);
+        if (separateUids) requireOwnedBy(home, user, owner);
         HomeLabel wanted = completed(label, request);
         if (wanted.equals(label)) return home;
         try {
             directory.relabel(new StoredCopy(user, Kind.HOME, Content.FILES, label), wanted);
         } catch (IOException diskFull) {
-            // The user needs a session to free some space.
+            // Start the session anyway, because the user needs a session to free disk space.
             log.warn("could not label a home directory user={} cause={}", user, diskFull.toString());
         }
         return home;
     }
 
-    /// The session would run with the same uid as the other account's sessions, and could read its replica too.
+    /// Returns the home's label after checking that neither the home nor the replica belongs to another account.
+    /// The session would have that account's uid and could read both.
     private HomeLabel checkedLabel(HomeRequest request) throws IOException {
         HomeLabel home = directory.labels().read(request.user().value());
         HomeLabel replica = directory.labels().read(HomesDirectory.replicaName(request.user()));
         boolean isOthersHome =
-                home.isOfOtherAccountThan(request.account()) && !directory.isOfSystemAccount(at(request.user()));
+                home.isOfOtherAccountThan(request.account()) && !directory.isOfSystemAccount(pathOf(request.user()));
         if (isOthersHome || replica.isOfOtherAccountThan(request.account()))
             throw new IOException("this node still has the files of another account that was also named "
                     + request.user() + ". Carrel must move them away first; try again in a minute");
@@ -106,13 +113,13 @@ final class LocalHomeFiles implements HomeFiles {
 
     private Path create(HomeRequest request, Path home, FileOwner owner) throws IOException {
         checkedLabel(request);
-        // Another session of the user may have been first.
-        if (isThere(home, owner)) return home;
+        // Another session of the user may have created the home in the meantime.
+        if (exists(home, owner)) return home;
         // A label that is left from a lost directory must not make the new directory look like the old home.
         directory.labels().write(request.user().value(), completed(HomeLabel.NONE, request));
         Path fresh = Files.createTempDirectory(home.resolveSibling(""), ".fresh.");
-        owner.take(fresh);
-        SessionDirectory.mode(fresh, SessionDirectory.MODE_SESSION_ONLY);
+        owner.chown(fresh);
+        SessionDirectory.chmod(fresh, SessionDirectory.MODE_SESSION_ONLY);
         try {
             Files.move(fresh, home, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException present) {
@@ -123,39 +130,43 @@ final class LocalHomeFiles implements HomeFiles {
         return home;
     }
 
-    /// The home of a person's account may be a link: nobody but root could put it there.
-    private static boolean isThere(Path home, FileOwner owner) {
-        return Uids.isOurs(owner.uid()) ? Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS) : Files.isDirectory(home);
+    /// Returns whether the home exists. The home of a personal system account may be a symbolic link, because only
+    /// root could have created the link.
+    private static boolean exists(Path home, FileOwner owner) {
+        return Uids.isInCarrelRange(owner.uid())
+                ? Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS)
+                : Files.isDirectory(home);
     }
 
-    /// Where `sessions.accounts` has changed, the files may still be those of whom the user was before.
-    private static void requireTheirs(Path home, Owner user, FileOwner owner) throws IOException {
+    /// Checks the owner of the home. After a change to `sessions.accounts`, the files may still belong to the
+    /// user's previous uid.
+    private static void requireOwnedBy(Path home, Owner user, FileOwner owner) throws IOException {
         int present = (int) Files.getAttribute(home, "unix:uid");
         if (present == owner.uid()) return;
-        if (Uids.isOurs(present) && !Uids.isOurs(owner.uid()))
+        if (Uids.isInCarrelRange(present) && !Uids.isInCarrelRange(owner.uid()))
             throw new IOException(home + " is owned by uid " + present + ", which Carrel assigned to " + user
                     + " earlier. The user now has a system account. To transfer the"
                     + " files to the system account, run: carrel accounts --adopt");
-        if (Uids.isOurs(owner.uid())
-                && SystemAccounts.of(present).filter(Account::isPersons).isPresent())
+        if (Uids.isInCarrelRange(owner.uid())
+                && SystemAccounts.of(present).filter(Account::isPersonal).isPresent())
             throw new IOException(home + " is owned by a system account (uid " + present
                     + "); in sessions.accounts, assign that account to the user " + user);
     }
 
     @Override
     public void pack(Owner user, OutputStream to) throws IOException, InterruptedException {
-        Path home = at(user);
+        Path home = pathOf(user);
         if (!Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS)) return;
         LabelHeader.write(directory.labels().read(user.value()), to);
         try (UserProgram tar = tar(user, List.of("--create", "--sparse", "--file=-", "--directory=" + home, "."))) {
             tar.output().transferTo(to);
-            tar.end("could not read all files of the user " + user);
+            tar.awaitSuccess("could not read all files of the user " + user);
         }
     }
 
     @Override
     public List<String> packInUse(Owner user, OutputStream to) throws IOException, InterruptedException {
-        Path home = at(user);
+        Path home = pathOf(user);
         if (Files.isSymbolicLink(home)) throw new IOException(home + " is a symbolic link, which is not followed");
         if (!Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS)) {
             if (directory.labels().read(user.value()).lineage().isEmpty()) return List.of();
@@ -167,11 +178,13 @@ final class LocalHomeFiles implements HomeFiles {
                 List.of("--create", "--sparse", "--ignore-failed-read", "--file=-", "--directory=" + home, ".");
         try (UserProgram tar = tar(user, arguments, unreadable)) {
             tar.output().transferTo(to);
-            String otherwise = "could not read the files of the user " + user;
-            int status = tar.status(otherwise);
-            if (status > FILES_CHANGED) throw tar.failure(otherwise, status);
+            String errorMessage = "could not read the files of the user " + user;
+            int status = tar.awaitExit(errorMessage);
+            if (status > FILES_CHANGED) throw tar.failure(errorMessage, status);
             if (status != 0)
-                log.info("some of a user's files changed while tar was reading them tar_output=\"{}\"", tar.said());
+                log.info(
+                        "some of a user's files changed while tar was reading them tar_output=\"{}\"",
+                        tar.errorOutput());
             tar.awaitErrorLines();
         }
         return unreadable.messages();
@@ -190,7 +203,8 @@ final class LocalHomeFiles implements HomeFiles {
         return present;
     }
 
-    /// What an administrator put there is nobody's home.
+    /// Returns empty for a name that is not a valid owner, such as that of a directory that an administrator
+    /// created.
     private static Optional<Owner> ownerOf(String name) {
         try {
             return Optional.of(Owner.parse(name));
@@ -205,13 +219,13 @@ final class LocalHomeFiles implements HomeFiles {
         Path arriving = homes.resolve(".arriving." + user);
         discard(arriving, owner);
         Files.createDirectory(arriving);
-        owner.take(arriving);
-        SessionDirectory.mode(arriving, SessionDirectory.MODE_SESSION_ONLY);
+        owner.chown(arriving);
+        SessionDirectory.chmod(arriving, SessionDirectory.MODE_SESSION_ONLY);
         try {
             PushbackInputStream from = new PushbackInputStream(archive, LabelHeader.BLOCK);
             HomeLabel label = LabelHeader.read(from);
             byte[] first = from.readNBytes(1);
-            // nothing at all: there was no home to be packed
+            // An empty archive means that the user had no home.
             if (first.length > 0)
                 try (UserProgram tar = tar(
                         user, List.of("--extract", "--preserve-permissions", "--file=-", "--directory=" + arriving))) {
@@ -220,9 +234,9 @@ final class LocalHomeFiles implements HomeFiles {
                         from.transferTo(into);
                     } catch (IOException broken) {
                         tar.kill();
-                        throw tar.said().isEmpty() ? broken : new IOException(tar.said(), broken);
+                        throw tar.errorOutput().isEmpty() ? broken : new IOException(tar.errorOutput(), broken);
                     }
-                    tar.end("could not write all files of the user " + user);
+                    tar.awaitSuccess("could not write all files of the user " + user);
                 }
             directory.install(user, arriving, label);
         } catch (IOException | InterruptedException failed) {
@@ -238,7 +252,7 @@ final class LocalHomeFiles implements HomeFiles {
 
     private void discard(Path arriving, FileOwner owner) throws IOException {
         if (!Files.isDirectory(arriving, LinkOption.NOFOLLOW_LINKS)) return;
-        removal.empty(arriving, owner.uid());
+        removal.deleteContents(arriving, owner.uid());
         Files.delete(arriving);
     }
 
@@ -250,6 +264,9 @@ final class LocalHomeFiles implements HomeFiles {
         List<String> command = new ArrayList<>(List.of("/bin/tar"));
         command.addAll(arguments);
         return UserProgram.start(
-                apart ? OptionalInt.of(owners.of(user).uid()) : OptionalInt.empty(), command, Map.of(), errorLines);
+                separateUids ? OptionalInt.of(owners.of(user).uid()) : OptionalInt.empty(),
+                command,
+                Map.of(),
+                errorLines);
     }
 }

@@ -13,39 +13,39 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Visitor;
-import org.carrel.launch.Boxes;
-import org.carrel.launch.Contained;
-import org.carrel.launch.EngineGate;
-import org.carrel.launch.Forks;
+import org.carrel.launch.ContainerEngineProxy;
+import org.carrel.launch.ContainerHost;
+import org.carrel.launch.ContainerSpec;
+import org.carrel.launch.ForkingServers;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.Launcher.Usage;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.launch.process.SystemAccounts.Account;
 
-/// Hands in this very program. As an ordinary user every session has this program's uid; as root every user's sessions
-/// have a uid of their own. Methods may be called from any thread and block for as long as a process takes to start or
-/// end, with deadlines.
+/// Controls session processes directly from this JVM. If the JVM runs as an ordinary user, all sessions have its uid.
+/// If it runs as root, each user's sessions have a separate uid. The methods are thread-safe, and block with a timeout
+/// while a process starts or exits.
 final class LocalProcessControl implements ProcessControl {
-    private static final int MOST_FOUND = 10_000;
+    private static final int MAX_SCAN_RESULTS = 10_000;
     private static final Path ETC = Path.of("/etc");
 
     private final Directories directories;
     private final boolean apart;
-    /// who connects to sockets and reads logs
+    /// The system user that connects to the sessions' sockets and reads their logs.
     private final FileOwner gateway;
     private final FileOwner self;
     private final Cgroups cgroups;
     private final String boot;
-    private final SessionNames names;
-    private final UserRemoval removal;
+    private final PasswdOverlay names;
+    private final UserFileDeleter removal;
     private final LocalUserFiles userFiles;
     private final SessionSignals signals;
     private final SessionUsage usage;
     private final RSessions rsessions;
-    private final Children children;
-    /// a scan sees no start half done
-    private final ReadWriteLock starting = new ReentrantReadWriteLock();
+    private final ConnectionProcesses children;
+    /// Prevents a scan from seeing a partially completed start.
+    private final ReadWriteLock startLock = new ReentrantReadWriteLock();
 
     private LocalProcessControl(
             Directories directories,
@@ -53,7 +53,7 @@ final class LocalProcessControl implements ProcessControl {
             FileOwner gateway,
             FileOwner self,
             Cgroups cgroups,
-            SessionNames names)
+            PasswdOverlay names)
             throws IOException {
         this.directories = directories;
         this.apart = uids.isPresent();
@@ -62,38 +62,38 @@ final class LocalProcessControl implements ProcessControl {
         this.cgroups = cgroups;
         this.boot = Proc.bootId();
         this.names = names;
-        this.removal = new UserRemoval(apart);
+        this.removal = new UserFileDeleter(apart);
         this.signals = new SessionSignals(boot, cgroups);
         this.usage = new SessionUsage(boot);
         this.rsessions = new RSessions(apart, self.uid(), boot);
-        this.children = new Children(directories, boot);
-        Directories.make(directories.boxes(), apart);
-        Directories.make(directories.run(), apart);
+        this.children = new ConnectionProcesses(directories, boot);
+        Directories.create(directories.sessions(), apart);
+        Directories.create(directories.run(), apart);
         this.userFiles = new LocalUserFiles(directories, uids, self, removal);
-        userFiles.openIfThere();
+        userFiles.openIfAvailable();
     }
 
-    /// With this program's own uid for everything.
+    /// Creates an instance that runs all sessions with this process's uid.
     static LocalProcessControl ofOneUid(Directories directories, Cgroups cgroups) throws IOException {
         FileOwner self = FileOwner.self();
-        return new LocalProcessControl(directories, Optional.empty(), self, self, cgroups, new SessionNames(ETC));
+        return new LocalProcessControl(directories, Optional.empty(), self, self, cgroups, new PasswdOverlay(ETC));
     }
 
-    /// As root.
-    /// @param gateway uid and gid of the unprivileged part of Carrel, which connects to sockets and reads logs
+    /// Creates an instance for a process that runs as root.
+    /// @param gateway the uid and gid of the unprivileged part of Carrel, which connects to sockets and reads logs
     static LocalProcessControl ofRoot(Directories directories, FileOwner gateway, Uids uids, Cgroups cgroups)
             throws IOException {
-        return ofRoot(directories, gateway, uids, cgroups, new SessionNames(ETC));
+        return ofRoot(directories, gateway, uids, cgroups, new PasswdOverlay(ETC));
     }
 
     static LocalProcessControl ofRoot(
-            Directories directories, FileOwner gateway, Uids uids, Cgroups cgroups, SessionNames names)
+            Directories directories, FileOwner gateway, Uids uids, Cgroups cgroups, PasswdOverlay names)
             throws IOException {
         return new LocalProcessControl(directories, Optional.of(uids), gateway, FileOwner.self(), cgroups, names);
     }
 
     @Override
-    public boolean apart() {
+    public boolean hasSeparateUids() {
         return apart;
     }
 
@@ -103,27 +103,29 @@ final class LocalProcessControl implements ProcessControl {
     }
 
     @Override
-    public Identity start(Job job) throws LaunchException, InterruptedException {
+    public SessionLeader start(ProcessSpec job) throws LaunchException, InterruptedException {
         return start(job, userFiles.home(job));
     }
 
-    /// @param home as `LocalUserFiles.home` gave it, before any lock was taken
-    Identity start(Job job, Path home) throws LaunchException, InterruptedException {
+    /// @param home the result of `LocalUserFiles.home`, which must be called before any lock is taken
+    SessionLeader start(ProcessSpec job, Path home) throws LaunchException, InterruptedException {
         SessionDirectory sessionDirectory = SessionDirectory.of(directories, job.id());
-        starting.readLock().lock();
+        startLock.readLock().lock();
         try {
             Account account = userFiles.account(job.user());
             FileOwner owner = account.owner();
-            sessionDirectory.make(owner, gateway, apart, job.files());
-            Cgroups.Way way = cgroups.make(job.id(), job.limits());
+            sessionDirectory.initialize(owner, gateway, apart, job.files());
+            Cgroups.Enrollment enrollment = cgroups.create(job.id(), job.limits());
             try {
-                List<String> named =
-                        apart && !isNamed(account, home) ? names.before(sessionDirectory, account.at(home)) : List.of();
-                Optional<PamSession> pam = pamSession(account.at(home));
-                return new Spawn(job, sessionDirectory, account.at(home), apart, named, pam, way).run(boot);
+                List<String> named = apart && !hasSystemEntry(account, home)
+                        ? names.prepare(sessionDirectory, account.withHome(home))
+                        : List.of();
+                Optional<PamSession> pam = pamSession(account.withHome(home));
+                return new Spawn(job, sessionDirectory, account.withHome(home), apart, named, pam, enrollment)
+                        .run(boot);
             } catch (LaunchException | IOException | InterruptedException e) {
                 cgroups.remove(job.id());
-                sessionDirectory.empty(owner.uid(), removal);
+                sessionDirectory.deleteAllButLog(owner.uid(), removal);
                 sessionDirectory.delete();
                 throw e;
             }
@@ -133,26 +135,28 @@ final class LocalProcessControl implements ProcessControl {
         } catch (IOException e) {
             throw new LaunchException("could not start the session's process: " + e.getMessage(), e);
         } finally {
-            starting.readLock().unlock();
+            startLock.readLock().unlock();
         }
     }
 
     private Optional<PamSession> pamSession(Account account) throws LaunchException {
-        if (!apart || Uids.isOurs(account.uid()) || directories.pamService().isEmpty()) return Optional.empty();
+        if (!apart
+                || Uids.isInCarrelRange(account.uid())
+                || directories.pamService().isEmpty()) return Optional.empty();
         String service = directories.pamService().get();
-        Optional<String> obstacle = PamSession.obstacle(service);
-        if (obstacle.isPresent()) throw new LaunchException(obstacle.get());
+        Optional<String> problem = PamSession.problem(service);
+        if (problem.isPresent()) throw new LaunchException(problem.get());
         return Optional.of(new PamSession(service, account));
     }
 
-    /// The machine itself says so.
-    private static boolean isNamed(Account account, Path home) {
-        return !Uids.isOurs(account.uid()) && account.home().equals(home);
+    /// Returns whether the machine's user database already has this account with this home.
+    private static boolean hasSystemEntry(Account account, Path home) {
+        return !Uids.isInCarrelRange(account.uid()) && account.home().equals(home);
     }
 
-    /// After the machine's files of users have been replaced.
-    void renewNames() throws IOException, InterruptedException {
-        for (Identity leader : scan()) names.renew(leader.pid(), SessionDirectory.of(directories, leader.id()));
+    /// Updates the passwd and group files of all sessions after the machine's files have been replaced.
+    void refreshPasswdFiles() throws IOException, InterruptedException {
+        for (SessionLeader leader : scan()) names.remount(leader.pid(), SessionDirectory.of(directories, leader.id()));
     }
 
     Path etc() {
@@ -160,19 +164,20 @@ final class LocalProcessControl implements ProcessControl {
     }
 
     @Override
-    public Boxes.Box furnish(SessionId id, HomeRequest request, Map<String, String> files)
+    public ContainerHost.RunAs createDirectories(SessionId id, HomeRequest request, Map<String, String> files)
             throws LaunchException, InterruptedException {
         SessionDirectory sessionDirectory = SessionDirectory.of(directories, id);
         try {
             Account account = userFiles.account(request.user());
             Path home = userFiles.home(request, sessionDirectory);
-            sessionDirectory.make(account.owner(), gateway, apart, NameFiles.among(files, account.at(home)));
-            boolean persons = apart && !Uids.isOurs(account.uid());
-            return new Boxes.Box(
+            sessionDirectory.initialize(
+                    account.owner(), gateway, apart, PasswdFiles.withUserEntries(files, account.withHome(home)));
+            boolean isPersonalAccount = apart && !Uids.isInCarrelRange(account.uid());
+            return new ContainerHost.RunAs(
                     account.uid(),
                     account.gid(),
-                    persons ? AccountGroups.of(account) : List.of(),
-                    persons,
+                    isPersonalAccount ? AccountGroups.of(account) : List.of(),
+                    isPersonalAccount,
                     account.name(),
                     home.toString());
         } catch (FileAlreadyExistsException e) {
@@ -184,29 +189,29 @@ final class LocalProcessControl implements ProcessControl {
 
     @Override
     public void replaceFile(SessionId id, String name, String text) throws IOException {
-        Job.checked(Map.of(name, text));
+        ProcessSpec.validateFiles(Map.of(name, text));
         SessionDirectory.of(directories, id).replace(name, text);
     }
 
     @Override
-    public void empty(SessionId id) throws IOException {
+    public void deleteAllButLog(SessionId id) throws IOException {
         SessionDirectory sessionDirectory = SessionDirectory.of(directories, id);
-        sessionDirectory.empty(sessionDirectory.uid().orElse(self.uid()), removal);
+        sessionDirectory.deleteAllButLog(sessionDirectory.uid().orElse(self.uid()), removal);
     }
 
     @Override
     public SocketChannel engine() throws IOException {
-        return EngineGate.open(directories.engine());
+        return ContainerEngineProxy.open(directories.engine());
     }
 
-    /// A container's user is the account that its session was furnished for, with no group but its own.
-    boolean isPersons(Contained contained) {
-        if (!SystemAccounts.mayBePersons(contained.uid())
-                || !SessionDirectory.of(directories, contained.id()).uid().equals(OptionalInt.of(contained.uid())))
-            return false;
-        return SystemAccounts.of(contained.uid())
-                .filter(account -> account.gid() == contained.gid()
-                        && AccountGroups.of(account).containsAll(contained.groups()))
+    /// Returns whether the container runs as the personal account that owns its session directory, and only with
+    /// that account's groups.
+    boolean runsAsPersonalAccount(ContainerSpec spec) {
+        if (!SystemAccounts.isInPersonalRange(spec.uid())
+                || !SessionDirectory.of(directories, spec.id()).uid().equals(OptionalInt.of(spec.uid()))) return false;
+        return SystemAccounts.of(spec.uid())
+                .filter(account ->
+                        account.gid() == spec.gid() && AccountGroups.of(account).containsAll(spec.groups()))
                 .isPresent();
     }
 
@@ -215,8 +220,8 @@ final class LocalProcessControl implements ProcessControl {
     }
 
     @Override
-    public void signal(Identity identity, Signal signal) throws IOException {
-        require(identity);
+    public void signal(SessionLeader identity, Signal signal) throws IOException {
+        requireSessionProcess(identity);
         signals.send(identity, signal);
     }
 
@@ -226,8 +231,8 @@ final class LocalProcessControl implements ProcessControl {
     }
 
     @Override
-    public List<RSession.At> whereabouts() throws IOException {
-        return rsessions.whereabouts();
+    public List<RSession.Location> rsessionLocations() throws IOException {
+        return rsessions.locations();
     }
 
     @Override
@@ -241,65 +246,68 @@ final class LocalProcessControl implements ProcessControl {
     }
 
     @Override
-    public List<Forks.Child> children(Identity identity) throws IOException {
-        require(identity);
+    public List<ForkingServers.Child> children(SessionLeader identity) throws IOException {
+        requireSessionProcess(identity);
         return children.all(identity);
     }
 
     @Override
-    public void end(Identity identity, long connection) throws IOException {
-        require(identity);
+    public void end(SessionLeader identity, long connection) throws IOException {
+        requireSessionProcess(identity);
         children.end(identity, connection);
     }
 
     @Override
-    public void sweep(Identity identity, String left) throws IOException {
-        require(identity);
+    public void sweep(SessionLeader identity, String pathPrefix) throws IOException {
+        requireSessionProcess(identity);
         SessionDirectory sessionDirectory = SessionDirectory.of(directories, identity.id());
-        // none of a session whose directory another user has got meanwhile
+        // Skip the cleanup if the session's directory now belongs to another user.
         if (sessionDirectory.uid().equals(OptionalInt.of(identity.uid())))
-            Leftovers.remove(sessionDirectory.tmp(), left, apart ? Spawn.dropTo(identity.uid()) : List.of());
+            StaleDirectoryCleaner.remove(
+                    sessionDirectory.tmp(), pathPrefix, apart ? Spawn.dropTo(identity.uid()) : List.of());
     }
 
     @Override
-    public void settle(Identity identity) throws IOException {
-        require(identity);
-        // what was forked from another session's process has begun in that one's group
+    public void onReady(SessionLeader identity) throws IOException {
+        requireSessionProcess(identity);
+        // A process that was forked from another session starts in that session's cgroup and must be moved.
         for (ProcStat member : SessionProcesses.of(identity, boot))
-            if (!SessionProcesses.follows(member, identity, true)) cgroups.take(identity, member.pid());
+            if (!SessionProcesses.isInLeaderGroup(member, identity, true)) cgroups.addProcess(identity, member.pid());
         if (apart && identity.isAlive(boot)) NativeCalls.renice(identity.pid(), ownNice());
     }
 
-    /// An administrator may have given Carrel, and so all that it starts, another priority than usual.
+    /// Returns Carrel's own nice value, which sessions inherit. An administrator may have changed it from the
+    /// default.
     private static int ownNice() {
         return Proc.stat(ProcessHandle.current().pid()).map(ProcStat::nice).orElse(0);
     }
 
     @Override
-    public Usage usage(Identity identity) throws IOException {
-        require(identity);
+    public Usage usage(SessionLeader identity) throws IOException {
+        requireSessionProcess(identity);
         return usage.of(identity);
     }
 
     @Override
-    public List<Identity> scan() throws IOException {
-        starting.writeLock().lock();
+    public List<SessionLeader> scan() throws IOException {
+        startLock.writeLock().lock();
         try {
-            Map<SessionId, Identity> found = new ConcurrentHashMap<>();
+            Map<SessionId, SessionLeader> found = new ConcurrentHashMap<>();
             for (long pid : Proc.pids()) {
-                if (found.size() >= MOST_FOUND) break;
+                if (found.size() >= MAX_SCAN_RESULTS) break;
                 leader(pid)
                         .ifPresent(leader -> found.merge(
                                 leader.id(), leader, (one, other) -> one.start() <= other.start() ? one : other));
             }
             return List.copyOf(found.values());
         } finally {
-            starting.writeLock().unlock();
+            startLock.writeLock().unlock();
         }
     }
 
-    /// A live leader of a session whose box is here and belongs to the same uid; the marker alone proves nothing.
-    private Optional<Identity> leader(long pid) {
+    /// Identifies a live session leader. The marker variable alone is not trusted, so the session's directory must
+    /// exist and belong to the same uid.
+    private Optional<SessionLeader> leader(long pid) {
         if (pid <= 1) return Optional.empty();
         var stat = Proc.stat(pid);
         if (stat.isEmpty() || stat.get().session() != pid || stat.get().isDead()) return Optional.empty();
@@ -307,12 +315,12 @@ final class LocalProcessControl implements ProcessControl {
         if (uid.isEmpty() || !mayBeOfSession(uid.getAsInt())) return Optional.empty();
         return SessionProcesses.marker(pid)
                 .filter(id -> SessionDirectory.of(directories, id).uid().equals(uid))
-                .map(id -> new Identity(id, pid, stat.get().start(), boot, uid.getAsInt()));
+                .map(id -> new SessionLeader(id, pid, stat.get().start(), boot, uid.getAsInt()));
     }
 
     @Override
-    public void clean(Identity identity) throws IOException {
-        require(identity);
+    public void clean(SessionLeader identity) throws IOException {
+        requireSessionProcess(identity);
         signals.kill(identity);
         cgroups.remove(identity.id());
         usage.forget(identity.id());
@@ -324,27 +332,29 @@ final class LocalProcessControl implements ProcessControl {
     public void forget(SessionId id) throws IOException {
         SessionDirectory sessionDirectory = SessionDirectory.of(directories, id);
         if (!sessionDirectory.exists()) return;
-        for (Identity running : scan())
+        for (SessionLeader running : scan())
             if (running.id().equals(id)) throw new IOException("session " + id + " is still running");
         cgroups.remove(id);
-        sessionDirectory.empty(sessionDirectory.uid().orElse(self.uid()), removal);
-        // while anything is left of it, its uid is nobody else's
+        sessionDirectory.deleteAllButLog(sessionDirectory.uid().orElse(self.uid()), removal);
+        // A visitor's uid must not be reused while anything of the session remains.
         userFiles.release(new Visitor(id.value()));
         sessionDirectory.delete();
     }
 
-    /// As a person sessions run whose rule in the settings may be gone by now.
+    /// Returns whether a session could have this uid. Any personal account qualifies, because its rule may have
+    /// been removed from the settings since the session started.
     private boolean mayBeOfSession(int uid) {
-        return apart ? Uids.isOurs(uid) || SystemAccounts.mayBePersons(uid) : uid == self.uid();
+        return apart ? Uids.isInCarrelRange(uid) || SystemAccounts.isInPersonalRange(uid) : uid == self.uid();
     }
 
-    /// Nobody makes these hands touch a process that can't be a session's. Persons have others beside.
-    private void require(Identity identity) throws IOException {
-        if (!mayBeOfSession(identity.uid()) || apart && !Uids.isOurs(identity.uid()) && !isOfSession(identity))
+    /// Ensures that callers can act only on session processes. Personal accounts need an extra check, because they
+    /// also run other processes.
+    private void requireSessionProcess(SessionLeader identity) throws IOException {
+        if (!mayBeOfSession(identity.uid()) || apart && !Uids.isInCarrelRange(identity.uid()) && !isOfSession(identity))
             throw new IOException("uid " + identity.uid() + " does not belong to this session");
     }
 
-    private boolean isOfSession(Identity identity) {
+    private boolean isOfSession(SessionLeader identity) {
         return SessionDirectory.of(directories, identity.id()).uid().equals(OptionalInt.of(identity.uid()))
                 && (!identity.isAlive(boot)
                         || SessionProcesses.marker(identity.pid())

@@ -10,29 +10,29 @@ import java.util.List;
 import java.util.Set;
 import org.carrel.launch.Launcher.Listener;
 
-/// Whose a listening port of loopback is. Source: proc(5), "/proc/net/tcp": address and port in hexadecimal, state `0A`
-/// listens, then the uid and the inode of the socket.
+/// Determines who is listening on a loopback port. According to proc(5), each line of `/proc/net/tcp` contains the
+/// address and port in hexadecimal, the state (`0A` means listening), the uid and the socket's inode.
 final class LoopbackPorts {
-    private static final String LISTENS = "0A";
+    private static final String LISTEN_STATE = "0A";
 
     private LoopbackPorts() {}
 
-    /// @return the workload when everybody who listens there is of this session
-    static Listener listener(Identity leader, String boot, int port) throws IOException {
+    /// Returns `WORKLOAD` only if every listener on the port belongs to this session.
+    static Listener listener(SessionLeader leader, String boot, int port) throws IOException {
         List<Entry> entries = listening(port);
         if (entries.isEmpty()) return Listener.NOBODY;
-        return areOf(leader, boot, entries) ? Listener.WORKLOAD : Listener.STRANGER;
+        return belongToSession(leader, boot, entries) ? Listener.WORKLOAD : Listener.STRANGER;
     }
 
-    /// @param self a uid that may listen there, too
-    /// @return the workload when everybody who listens there is of the system, or that one
+    /// @param self an additional uid that is allowed to listen
+    /// @return `WORKLOAD` only if every listener has a reserved system uid or the allowed uid
     static Listener ofSystem(int self, int port) throws IOException {
         List<Entry> entries = listening(port);
         if (entries.isEmpty()) return Listener.NOBODY;
         boolean system = entries.stream()
                 .allMatch(entry -> entry.uid() == self
                         || SystemAccounts.of(entry.uid())
-                                .filter(account -> account.uid() < SystemAccounts.LEAST_UID)
+                                .filter(account -> account.uid() < SystemAccounts.MIN_UID)
                                 .isPresent());
         return system ? Listener.WORKLOAD : Listener.STRANGER;
     }
@@ -44,13 +44,14 @@ final class LoopbackPorts {
         return entries;
     }
 
-    private static boolean areOf(Identity leader, String boot, List<Entry> entries) throws IOException {
+    private static boolean belongToSession(SessionLeader leader, String boot, List<Entry> entries) throws IOException {
         if (!leader.isAlive(boot)) return false;
         if (entries.stream().anyMatch(entry -> entry.uid() != leader.uid())) return false;
         Set<String> own = new HashSet<>();
         boolean readable = true;
         for (ProcStat member : SessionProcesses.of(leader, boot)) readable &= sockets(member.pid(), own);
-        // another uid's descriptors can't be read; that every uid is one user's own is then the proof
+        // The file descriptors of another uid are not readable. A matching uid is then sufficient, because each uid
+        // belongs to one user.
         if (own.isEmpty() && !readable)
             return leader.uid() != SessionDirectory.FileOwner.self().uid();
         return entries.stream().allMatch(entry -> own.contains("socket:[" + entry.inode() + "]"));
@@ -61,21 +62,21 @@ final class LoopbackPorts {
         List<Entry> entries = new ArrayList<>();
         for (String line : table) {
             String[] fields = line.strip().split("\\s+");
-            if (fields.length < 10 || !fields[3].equals(LISTENS)) continue;
+            if (fields.length < 10 || !fields[3].equals(LISTEN_STATE)) continue;
             if (!fields[1].endsWith(":" + wanted)) continue;
             entries.add(new Entry(Integer.parseInt(fields[7]), fields[9]));
         }
         return entries;
     }
 
-    /// @return false when they can't be read
+    /// Collects the targets of the process's file descriptors. Returns false if they cannot be read.
     private static boolean sockets(long pid, Set<String> into) {
         try (DirectoryStream<Path> open = Files.newDirectoryStream(Path.of("/proc/" + pid + "/fd"))) {
             for (Path descriptor : open)
                 try {
                     into.add(Files.readSymbolicLink(descriptor).toString());
                 } catch (IOException e) {
-                    // closed meanwhile
+                    // The descriptor was closed in the meantime.
                 }
             return true;
         } catch (IOException e) {

@@ -15,11 +15,12 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 import java.nio.file.NoSuchFileException;
 
-/// The few system calls Java has no words for. Sources: pidfd_open(2), pidfd_send_signal(2), setpriority(2),
+/// The system calls for which Java has no API. Sources: pidfd_open(2), pidfd_send_signal(2), setpriority(2),
 /// getpagesize(2), open(2).
 @SuppressWarnings("restricted")
 final class NativeCalls {
-    /// the same on every architecture: these calls are younger than the unified table
+    /// The pidfd calls have the same numbers on every architecture, because they were added after system call
+    /// numbering was unified.
     private static final long PIDFD_SEND_SIGNAL = 424;
 
     private static final long PIDFD_OPEN = 434;
@@ -31,7 +32,7 @@ final class NativeCalls {
 
     private static final int O_PATH = 0x200000;
     private static final int O_CLOEXEC = 0x80000;
-    /// the one number of these that differs between machines
+    /// This is the only one of these constants that depends on the architecture.
     private static final int O_NOFOLLOW = System.getProperty("os.arch").equals("aarch64") ? 0x8000 : 0x20000;
 
     private static final Linker LINKER = Linker.nativeLinker();
@@ -57,7 +58,7 @@ final class NativeCalls {
 
     private NativeCalls() {}
 
-    /// of the memory the kernel counts in: 4096, but 16384 on some boards
+    /// Returns the kernel's page size, which is usually 4096 but 16384 on some boards.
     static int pageBytes() {
         try {
             return (int) GETPAGESIZE.invokeExact();
@@ -68,10 +69,11 @@ final class NativeCalls {
         }
     }
 
-    /// Signals exactly the process that `isIt` recognises: it is asked after the process has been pinned by a file
-    /// descriptor, so that its pid can't come to mean another in between.
-    /// @return false when it is gone, or is another one
-    static boolean signal(long pid, int signal, java.util.function.BooleanSupplier isIt) throws IOException {
+    /// Sends a signal to a process if `isExpectedProcess` confirms its identity. The check runs after a pidfd has
+    /// been opened, so a reused pid cannot receive the signal.
+    /// @return false if the process has exited or is not the expected process
+    static boolean signal(long pid, int signal, java.util.function.BooleanSupplier isExpectedProcess)
+            throws IOException {
         if (pid <= 1) throw new IllegalArgumentException("refusing to send a signal to process " + pid);
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(CALL_STATE);
@@ -80,11 +82,12 @@ final class NativeCalls {
                 int errno = (int) ERRNO.get(state, 0L);
                 if (errno == ESRCH) return false;
                 if (errno == ENOSYS)
-                    return isIt.getAsBoolean() && sent((int) KILL.invokeExact(state, (int) pid, signal), state, pid);
+                    return isExpectedProcess.getAsBoolean()
+                            && sent((int) KILL.invokeExact(state, (int) pid, signal), state, pid);
                 throw new IOException("could not open a pidfd for process " + pid + ": errno " + errno);
             }
             try {
-                if (!isIt.getAsBoolean()) return false;
+                if (!isExpectedProcess.getAsBoolean()) return false;
                 return sent(
                         (long) SYSCALL.invokeExact(state, PIDFD_SEND_SIGNAL, fd, (long) signal, 0L, 0L), state, pid);
             } finally {
@@ -104,7 +107,7 @@ final class NativeCalls {
         throw new IOException("could not send a signal to process " + pid + ": errno " + errno);
     }
 
-    /// @param nice -20 to 19, for every process of the group
+    /// @param nice the new nice value for every process in the group, -20 to 19
     static void renice(long group, int nice) throws IOException {
         if (group <= 1) throw new IllegalArgumentException("refusing to change the priority of process group " + group);
         try (Arena arena = Arena.ofConfined()) {
@@ -122,8 +125,9 @@ final class NativeCalls {
         }
     }
 
-    /// @return a descriptor that stands for the very file at this path, and opens nothing; `unpin` gives it back
-    /// @throws IOException when there is none; a link is one, and can't be connected to
+    /// Returns an `O_PATH` descriptor that keeps referring to the file currently at this path. Release the
+    /// descriptor with `unpin`. A symbolic link is not followed, so connecting to its descriptor fails.
+    /// @throws IOException if the file does not exist
     static int pin(String path) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(CALL_STATE);

@@ -15,27 +15,29 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.carrel.launch.process.SystemAccounts.Account;
 
-/// A session of PAM around the session of somebody who works with an account of the machine, as a login has one.
-/// `pam/session.py` opens it, becomes the command with the same pid, and leaves a process that closes it at the end.
+/// Wraps the session of a system account in a PAM session, as a login does. `pam/session.py` opens the PAM session,
+/// executes the command with the same pid, and leaves a process behind that closes the PAM session at the end.
 ///
-/// In Python: it is there on machines with such accounts, and can call libpam. Java can't do it, since modules change
-/// the process and the very thread that calls them. See docs/adr/0048.
-/// @param service the file in `/etc/pam.d`
-/// @param account with the session's home
+/// The wrapper uses Python, which is available on such machines and can call libpam. The JVM cannot make the calls,
+/// because PAM modules modify the calling process and thread. See docs/adr/0048.
+/// @param service the name of the file in `/etc/pam.d`
+/// @param account the account, with its home set to the session's home
 record PamSession(String service, Account account) {
-    /// Stands in the command for what modules set in the environment. That isn't to be trusted: some let users say it.
-    static final String VARIABLES = "PAM";
+    /// The placeholder in a command for the environment variables that PAM modules set. The variables are
+    /// untrusted, because some modules let users define them.
+    static final String VARIABLES_PLACEHOLDER = "PAM";
 
     private static final Path SERVICES = Path.of("/etc/pam.d");
     private static final Path PYTHON = Path.of("/usr/bin/python3");
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /// To be put before a command that is given by `input`, while it is root and leads its process group.
-    /// @param groups by which it is where its limits hold
-    List<String> words(List<Path> groups) {
+    /// Returns the wrapper's command, which must run as root and as the leader of its process group. The wrapped
+    /// command is passed with `input`.
+    /// @param groups the cgroup files through which the process joins its control groups
+    List<String> command(List<Path> groups) {
         return List.of(
                 PYTHON.toString(),
-                "-I", // nothing of the environment or of users
+                "-I", // Isolated mode ignores environment variables and user packages.
                 "-S",
                 "-c",
                 program(),
@@ -46,15 +48,15 @@ record PamSession(String service, Account account) {
                 groups.stream().map(Path::toString).collect(Collectors.joining(":")));
     }
 
-    /// For the standard input, and not among the words: those of the process that waits can be read by everybody for as
-    /// long as the session lasts.
+    /// Encodes a command for the wrapper's standard input. Arguments are not used, because anyone could read them
+    /// from the waiting process for the whole session.
     static String input(List<String> command) {
-        return command.stream().map(word -> word + "\0").collect(Collectors.joining());
+        return command.stream().map(argument -> argument + "\0").collect(Collectors.joining());
     }
 
-    /// Why no session can be opened on this machine, with the next step.
-    static Optional<String> obstacle(String service) {
-        // without the file PAM would ask the service `other`
+    /// Returns the reason why no PAM session can be opened on this machine and what to do, if there is a problem.
+    static Optional<String> problem(String service) {
+        // Without the file, PAM would fall back to the service `other`.
         if (Files.notExists(SERVICES.resolve(service)))
             return Optional.of("sessions.pam-service refers to " + SERVICES.resolve(service)
                     + ", which does not exist; create the file as described in docs/guide/security.md");
@@ -63,14 +65,14 @@ record PamSession(String service, Account account) {
         return Optional.empty();
     }
 
-    /// Opens one and closes it at once, as root.
-    /// @return why it can't be opened
-    Optional<String> refusal() throws IOException, InterruptedException {
-        Optional<String> obstacle = obstacle(service);
-        if (obstacle.isPresent()) return obstacle;
-        List<String> nothing = new ArrayList<>(Spawn.dropTo(account.uid(), account.gid(), "--keep-groups"));
-        nothing.addAll(List.of("/usr/bin/env", "-i", VARIABLES, "/bin/true"));
-        ProcessBuilder builder = new ProcessBuilder(words(List.of()))
+    /// Opens a PAM session and closes it immediately. This requires root.
+    /// @return the error, or empty if the session could be opened
+    Optional<String> tryOpen() throws IOException, InterruptedException {
+        Optional<String> problem = problem(service);
+        if (problem.isPresent()) return problem;
+        List<String> noOpCommand = new ArrayList<>(Spawn.dropTo(account.uid(), account.gid(), "--keep-groups"));
+        noOpCommand.addAll(List.of("/usr/bin/env", "-i", VARIABLES_PLACEHOLDER, "/bin/true"));
+        ProcessBuilder builder = new ProcessBuilder(command(List.of()))
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .directory(new File("/"));
         builder.environment().clear();
@@ -78,12 +80,13 @@ record PamSession(String service, Account account) {
         Process trial = builder.start();
         try {
             try (Writer input = trial.outputWriter(StandardCharsets.UTF_8)) {
-                input.write(input(nothing));
+                input.write(input(noOpCommand));
             }
-            String said = StartErrors.of(trial.getErrorStream()).all(PATIENCE);
+            String errorOutput = StartErrors.of(trial.getErrorStream()).awaitOutput(TIMEOUT);
             return trial.waitFor() == 0
                     ? Optional.empty()
-                    : said.lines()
+                    : errorOutput
+                            .lines()
                             .reduce((first, second) -> second)
                             .or(() -> Optional.of("the PAM session check failed without an error message"));
         } finally {

@@ -20,23 +20,24 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// Reads `/proc`. Processes come and go while one reads, so everything that can't be read is empty, never an error.
+/// Reads process information from `/proc`. A process can exit at any time, so unreadable data yields an empty result
+/// instead of an error.
 final class Proc {
-    /// what `sysconf(_SC_CLK_TCK)` gives on every Linux
+    /// The length of a clock tick, which `sysconf(_SC_CLK_TCK)` reports identically on every Linux system.
     static final long NANOS_PER_TICK = 10_000_000;
 
     private static final Path ROOT = Path.of("/proc");
-    private static final int USUAL_BYTES = 2048;
+    private static final int INITIAL_BUFFER_BYTES = 2048;
     private static final String SOCKET = "socket:[";
 
     private Proc() {}
 
-    /// Changes with every start of the machine.
+    /// Returns the boot ID, which changes each time the machine boots.
     static String bootId() throws IOException {
         return Files.readString(ROOT.resolve("sys/kernel/random/boot_id")).strip();
     }
 
-    /// Since the machine's start, asleep or awake: what start times of processes are counted from.
+    /// Returns the time since boot, including time spent suspended. Process start times use the same clock.
     static Optional<Duration> uptime() {
         try {
             String seconds = Files.readString(ROOT.resolve("uptime")).split(" ", 2)[0];
@@ -46,8 +47,8 @@ final class Proc {
         }
     }
 
-    /// To about a second.
-    /// @param ticks since the machine's start
+    /// Converts a process start time to an instant, accurate to about a second.
+    /// @param ticks the clock ticks since boot
     static Instant startedAt(long ticks) throws IOException {
         Duration up = uptime().orElseThrow(() -> new IOException("could not read /proc/uptime"));
         return Instant.now().minus(up.minusNanos(ticks * NANOS_PER_TICK)).truncatedTo(ChronoUnit.SECONDS);
@@ -66,13 +67,14 @@ final class Proc {
         return read(pid, "stat").flatMap(line -> ProcStat.parse(pid, line));
     }
 
-    /// The real uid. (The owner of `/proc/<pid>` says root for programs that can't be dumped.)
+    /// Returns the real uid of a process. The owner of `/proc/<pid>` is not used, because it is root for
+    /// non-dumpable processes.
     static OptionalInt uid(long pid) {
         OptionalLong uid = number(pid, "status", "Uid:");
         return uid.isPresent() ? OptionalInt.of((int) uid.getAsLong()) : OptionalInt.empty();
     }
 
-    /// A variable of the environment the process was started with.
+    /// Returns a variable from the environment with which the process was started.
     static Optional<String> variable(long pid, String name) {
         String wanted = name + "=";
         return read(pid, "environ").flatMap(all -> {
@@ -82,23 +84,24 @@ final class Proc {
         });
     }
 
-    /// Proportional set size; where that may not be read, resident size.
+    /// Returns the proportional set size, or the resident set size if the former is not readable.
     static long memoryBytes(long pid) {
         long kilobytes = number(pid, "smaps_rollup", "Pss:")
                 .orElseGet(() -> number(pid, "status", "VmRSS:").orElse(0));
         return kilobytes * 1024;
     }
 
-    /// Its command line, cut at `most` bytes; empty for what has none.
-    static List<String> words(long pid, int most) {
-        Optional<byte[]> all = bytes(pid, "cmdline", most);
+    /// Returns the command line, truncated to `maxBytes` bytes. The list is empty if the process has no command
+    /// line.
+    static List<String> commandLine(long pid, int maxBytes) {
+        Optional<byte[]> all = bytes(pid, "cmdline", maxBytes);
         if (all.isEmpty()) return List.of();
         return Arrays.stream(new String(all.get(), StandardCharsets.UTF_8).split("\0"))
-                .filter(word -> !word.isEmpty())
+                .filter(argument -> !argument.isEmpty())
                 .toList();
     }
 
-    /// What the link `cwd`, `exe` or `ns/mnt` leads to; empty where it may not be read.
+    /// Returns the target of a link such as `cwd`, `exe` or `ns/mnt`, or empty if the link is not readable.
     static Optional<String> link(long pid, String name) {
         try {
             String target = Files.readSymbolicLink(
@@ -111,19 +114,19 @@ final class Proc {
         }
     }
 
-    /// What is mounted where it looks, as in proc_pid_mountinfo(5).
+    /// Returns the mounts in the process's mount namespace, in the format of proc_pid_mountinfo(5).
     static Optional<String> mounts(long pid) {
         return read(pid, "mountinfo");
     }
 
-    /// The inodes of the sockets it holds; none where its descriptors may not be seen.
+    /// Returns the inodes of the process's open sockets, or an empty set if its descriptors are not readable.
     static Set<Long> sockets(long pid) {
         Set<Long> inodes = new HashSet<>();
         try (DirectoryStream<Path> descriptors =
                 Files.newDirectoryStream(ROOT.resolve(Long.toString(pid)).resolve("fd"))) {
             for (Path descriptor : descriptors) socket(descriptor).ifPresent(inodes::add);
         } catch (IOException | DirectoryIteratorException gone) {
-            // with what was seen before
+            // Return the inodes that were found before the error.
         }
         return inodes;
     }
@@ -139,7 +142,7 @@ final class Proc {
         }
     }
 
-    /// Pages of `/proc/<pid>/statm`: size, resident, shared, text, lib, data, dirty.
+    /// Returns the page counts from `/proc/<pid>/statm`: size, resident, shared, text, lib, data and dirty.
     static Optional<long[]> pages(long pid) {
         return read(pid, "statm").flatMap(line -> {
             String[] fields = line.strip().split(" ");
@@ -148,17 +151,17 @@ final class Proc {
         });
     }
 
-    private static Optional<byte[]> bytes(long pid, String file, int most) {
+    private static Optional<byte[]> bytes(long pid, String file, int maxBytes) {
         try (InputStream in =
                 Files.newInputStream(ROOT.resolve(Long.toString(pid)).resolve(file))) {
-            return Optional.of(in.readNBytes(most));
+            return Optional.of(in.readNBytes(maxBytes));
         } catch (IOException e) {
             return Optional.empty();
         }
     }
 
-    /// The first number of the line that begins so. Never the first line: that of `status` is the name that a process
-    /// gives itself, with its line feeds escaped.
+    /// Returns the first number on the line that starts with the key. The first line is never matched, because in
+    /// `status` it contains the name that the process chose. Line feeds in that name are escaped.
     private static OptionalLong number(long pid, String file, String key) {
         String text = read(pid, file).orElse("");
         int line = text.indexOf("\n" + key);
@@ -171,10 +174,10 @@ final class Proc {
     }
 
     private static Optional<String> read(long pid, String file) {
-        // each session's are read every second: `Files.readAllBytes` asks for a size that they don't have, and then
-        // begins with a single byte
+        // These files are read every second for each session. `Files.readAllBytes` is slow here, because the files
+        // report no size and it then starts with a single byte.
         try (InputStream in = new FileInputStream(ROOT + "/" + pid + "/" + file)) {
-            byte[] bytes = new byte[USUAL_BYTES];
+            byte[] bytes = new byte[INITIAL_BUFFER_BYTES];
             int length = in.readNBytes(bytes, 0, bytes.length);
             String text = new String(bytes, 0, length, StandardCharsets.ISO_8859_1);
             return Optional.of(

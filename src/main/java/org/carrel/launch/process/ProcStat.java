@@ -2,13 +2,13 @@ package org.carrel.launch.process;
 
 import java.util.Optional;
 
-/// One line of `/proc/<pid>/stat`, as far as it is needed here. Source: proc(5), "/proc/pid/stat".
-/// @param state    one letter; `Z` and `X` are dead
-/// @param cpuTicks user and system time of itself and of the children it has reaped, in ticks of 10 ms
-/// @param nice     -20 to 19
-/// @param start    ticks since the machine's start
-/// @param name     of the program, cut by the kernel at 15 bytes
-/// @param ownTicks user and system time of itself alone
+/// The fields of `/proc/<pid>/stat` that Carrel uses. Source: proc(5), "/proc/pid/stat".
+/// @param state the state letter, where `Z` and `X` mean that the process is dead
+/// @param cpuTicks the user and system time of the process and its reaped children, in ticks of 10 ms
+/// @param nice the nice value, -20 to 19
+/// @param start the start time in ticks since boot
+/// @param name the program's name, which the kernel truncates to 15 bytes
+/// @param ownTicks the user and system time of the process without its children
 record ProcStat(
         long pid,
         char state,
@@ -26,8 +26,9 @@ record ProcStat(
         return state == 'Z' || state == 'X' || state == 'x';
     }
 
-    /// The name of a program may hold blanks and parentheses, so the fields are counted after the *last* `)`.
-    /// @return empty when the line is torn or strange
+    /// Parses a line. A program's name can contain spaces and parentheses, so the fields are counted from the last
+    /// `)`.
+    /// @return the fields, or empty if the line is incomplete or malformed
     static Optional<ProcStat> parse(long pid, String line) {
         int open = line.indexOf('(');
         int close = line.lastIndexOf(')');

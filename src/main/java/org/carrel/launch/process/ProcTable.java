@@ -9,40 +9,40 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.session.SessionId;
 
-/// All processes at one moment, by uid. One walk through `/proc` serves the samples of all sessions: a walk for
-/// each took time that grew with the square of their number. For counting only: whoever is going to signal a
-/// process asks `SessionProcesses`, which looks anew. Any thread.
+/// A cached snapshot of all processes, grouped by uid. All sessions share one scan of `/proc`, because a scan per
+/// session would take quadratic time. Use the snapshot only for measurements. To signal a process, use
+/// `SessionProcesses`, which reads current data. This class is thread-safe.
 final class ProcTable {
     private final Duration validity;
     private Map<Integer, List<Row>> rows = Map.of();
     private long takenAt;
 
-    /// @param validity how long after a walk its answers are used
+    /// @param validity how long the result of a scan is reused
     ProcTable(Duration validity) {
         this.validity = validity;
         this.takenAt = System.nanoTime() - validity.toNanos() - 1;
     }
 
-    /// The processes of one session, as `SessionProcesses.of` has them; never from before its leader began or
-    /// ended.
-    synchronized List<ProcStat> members(Identity leader, String bootNow) throws IOException {
+    /// Returns a session's processes, by the same rules as `SessionProcesses.of`. The snapshot is refreshed if the
+    /// leader has started or exited since the last scan.
+    synchronized List<ProcStat> members(SessionLeader leader, String bootNow) throws IOException {
         if (!leader.boot().equals(bootNow)) return List.of();
-        boolean led = leader.isAlive(bootNow);
-        boolean outdated = led != hasLiving(leader);
-        if (outdated || System.nanoTime() - takenAt > validity.toNanos()) take();
+        boolean isLeaderAlive = leader.isAlive(bootNow);
+        boolean outdated = isLeaderAlive != hasLiving(leader);
+        if (outdated || System.nanoTime() - takenAt > validity.toNanos()) refresh();
         List<ProcStat> members = new ArrayList<>();
         for (Row row : rows.getOrDefault(leader.uid(), List.of()))
-            if (row.belongsTo(leader, led)) members.add(row.stat);
+            if (row.belongsTo(leader, isLeaderAlive)) members.add(row.stat);
         return members;
     }
 
-    private boolean hasLiving(Identity leader) {
+    private boolean hasLiving(SessionLeader leader) {
         return rows.getOrDefault(leader.uid(), List.of()).stream()
                 .anyMatch(row ->
                         row.stat.pid() == leader.pid() && row.stat.start() == leader.start() && !row.stat.isDead());
     }
 
-    private void take() throws IOException {
+    private void refresh() throws IOException {
         Map<Integer, List<Row>> taken = new HashMap<>();
         for (long pid : Proc.pids()) {
             var uid = Proc.uid(pid);
@@ -51,25 +51,26 @@ final class ProcTable {
                 taken.computeIfAbsent(uid.getAsInt(), any -> new ArrayList<>()).add(new Row(stat.get()));
         }
         rows = taken;
-        // from its end: else, once a walk outlasts the validity, each who waited for it would walk again
+        // Measure from the end of the scan. Otherwise, after a scan that outlasts the validity period, every waiting
+        // caller would scan again.
         takenAt = System.nanoTime();
     }
 
     private static final class Row {
         private final ProcStat stat;
-        /// of what was not asked yet nothing is here
+        /// The process's session marker, which is read lazily. The outer optional is empty until then.
         private Optional<Optional<SessionId>> marker = Optional.empty();
 
         Row(ProcStat stat) {
             this.stat = stat;
         }
 
-        boolean belongsTo(Identity leader, boolean led) {
+        boolean belongsTo(SessionLeader leader, boolean isLeaderAlive) {
             return SessionProcesses.mayBelong(stat, leader)
-                    && (SessionProcesses.follows(stat, leader, led) || carries(leader.id()));
+                    && (SessionProcesses.isInLeaderGroup(stat, leader, isLeaderAlive) || hasMarker(leader.id()));
         }
 
-        private boolean carries(SessionId id) {
+        private boolean hasMarker(SessionId id) {
             if (marker.isEmpty()) marker = Optional.of(SessionProcesses.marker(stat.pid()));
             return marker.get().filter(id::equals).isPresent();
         }

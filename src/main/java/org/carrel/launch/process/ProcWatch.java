@@ -13,36 +13,37 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.carrel.launch.OsHost;
+import org.carrel.launch.OsMonitor;
 import org.carrel.launch.OsProcess;
-import org.carrel.launch.OsWatch;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads `/proc` for processes of any user. Not for several threads at once.
+/// Reads information about any user's processes from `/proc`. This class is not thread-safe.
 ///
-/// A process is created at "now less the uptime plus its start": the boot time in `/proc/stat` is cut to whole
-/// seconds, which would make a process look up to a second older than it is. What was said of a process once stays,
-/// so that a clock that is set doesn't move it. Sources: proc(5), "/proc/uptime", "/proc/pid/stat",
+/// A process's creation time is computed as the current time minus the uptime plus its start time. The boot time in
+/// `/proc/stat` is truncated to seconds and would make a process appear up to a second older. The creation time is
+/// cached, so clock adjustments do not change it. Sources: proc(5), "/proc/uptime", "/proc/pid/stat" and
 /// "/proc/meminfo".
 ///
-/// Where another user's process works only root may see: of genuine `rsession`s the starter says it.
-final class ProcWatch implements OsWatch {
-    private static final int NAME_CUT = 15;
-    private static final int WORDS_BYTES = 4 << 10;
+/// Only root can see the working directory of another user's process. The starter provides it for verified `rsession`
+/// processes.
+final class ProcWatch implements OsMonitor {
+    private static final int MAX_KERNEL_NAME_LENGTH = 15;
+    private static final int MAX_COMMAND_LINE_BYTES = 4 << 10;
     private static final double TICKS_PER_SECOND = 1e9 / Proc.NANOS_PER_TICK;
 
-    /// what the look before saw of a process
-    private record Seen(long start, Instant created, long ticks, long nanos) {}
+    /// The previous sample of a process.
+    private record Sample(long start, Instant created, long ticks, long nanos) {}
 
     private static final Logger log = LoggerFactory.getLogger(ProcWatch.class);
 
     private final InstantSource time;
     private final ProcessControl processControl;
     private final UserNames users = new UserNames();
-    private final CpuShare cpu = new CpuShare();
+    private final HostCpuSampler cpu = new HostCpuSampler();
     private final long page = NativeCalls.pageBytes();
-    private Map<Long, Seen> before = new HashMap<>();
+    private Map<Long, Sample> previousSamples = new HashMap<>();
 
     ProcWatch(InstantSource time, ProcessControl processControl) {
         this.time = time;
@@ -53,55 +54,59 @@ final class ProcWatch implements OsWatch {
     public List<OsProcess> named(String name) throws IOException {
         Instant boot = boot();
         List<OsProcess> found = new ArrayList<>();
-        Map<Long, Seen> now = new HashMap<>();
+        Map<Long, Sample> now = new HashMap<>();
         List<Long> pids = Proc.pids();
         pids.sort(null);
         for (long pid : pids) {
-            if (found.size() == MOST) break;
+            if (found.size() == MAX_PROCESSES) break;
             Optional<ProcStat> stat = Proc.stat(pid);
-            if (stat.isEmpty() || stat.get().isDead() || !mayBe(name, stat.get().name())) continue;
+            if (stat.isEmpty()
+                    || stat.get().isDead()
+                    || !mayMatch(name, stat.get().name())) continue;
             process(stat.get(), name, boot, now).ifPresent(found::add);
         }
-        before = now;
-        return found.stream().allMatch(it -> it.cwd().isPresent()) ? found : located(found);
+        previousSamples = now;
+        return found.stream().allMatch(it -> it.cwd().isPresent()) ? found : withWorkingDirectory(found);
     }
 
-    private List<OsProcess> located(List<OsProcess> found) {
-        Map<Long, RSession.At> places = new HashMap<>();
+    private List<OsProcess> withWorkingDirectory(List<OsProcess> found) {
+        Map<Long, RSession.Location> places = new HashMap<>();
         try {
-            for (RSession.At at : processControl.whereabouts())
+            for (RSession.Location at : processControl.rsessionLocations())
                 places.put(at.session().pid(), at);
-        } catch (IOException silent) {
-            log.warn("could not read the working directories of rsession processes cause={}", silent.toString());
+        } catch (IOException failure) {
+            log.warn("could not read the working directories of rsession processes cause={}", failure.toString());
             return found;
         }
-        return found.stream().map(it -> located(it, places.get(it.pid()))).toList();
+        return found.stream()
+                .map(it -> withWorkingDirectory(it, places.get(it.pid())))
+                .toList();
     }
 
-    private OsProcess located(OsProcess process, RSession.@Nullable At at) {
-        Seen seen = before.get(process.pid());
+    private OsProcess withWorkingDirectory(OsProcess process, RSession.@Nullable Location at) {
+        Sample seen = previousSamples.get(process.pid());
         return at == null || seen == null || seen.start() != at.session().start()
                 ? process
-                : process.at(at.directory(), at.program());
+                : process.withPaths(at.directory(), at.program());
     }
 
-    private static boolean mayBe(String wanted, String name) {
-        return name.equals(wanted) || name.length() == NAME_CUT && wanted.startsWith(name);
+    private static boolean mayMatch(String wanted, String name) {
+        return name.equals(wanted) || name.length() == MAX_KERNEL_NAME_LENGTH && wanted.startsWith(name);
     }
 
-    private Optional<OsProcess> process(ProcStat stat, String wanted, Instant boot, Map<Long, Seen> now) {
+    private Optional<OsProcess> process(ProcStat stat, String wanted, Instant boot, Map<Long, Sample> now) {
         long pid = stat.pid();
-        List<String> words = Proc.words(pid, WORDS_BYTES);
-        String name = fullName(stat.name(), words);
+        List<String> arguments = Proc.commandLine(pid, MAX_COMMAND_LINE_BYTES);
+        String name = fullName(stat.name(), arguments);
         OptionalInt uid = Proc.uid(pid);
         Optional<long[]> pages = Proc.pages(pid);
-        // it ended while it was looked at
+        // The process exited while it was being read.
         if (!name.equals(wanted) || uid.isEmpty() || pages.isEmpty()) return Optional.empty();
         long nanos = System.nanoTime();
-        Seen known = before.get(pid);
-        Seen last = known != null && known.start() == stat.start()
+        Sample known = previousSamples.get(pid);
+        Sample last = known != null && known.start() == stat.start()
                 ? known
-                : new Seen(
+                : new Sample(
                         stat.start(),
                         boot.plusNanos(Math.multiplyExact(stat.start(), Proc.NANOS_PER_TICK)),
                         stat.ownTicks(),
@@ -109,7 +114,7 @@ final class ProcWatch implements OsWatch {
         double seconds = (nanos - last.nanos()) / 1e9;
         double percent =
                 seconds <= 0 ? 0 : 100.0 * Math.max(0, stat.ownTicks() - last.ticks()) / TICKS_PER_SECOND / seconds;
-        now.put(pid, new Seen(stat.start(), last.created(), stat.ownTicks(), nanos));
+        now.put(pid, new Sample(stat.start(), last.created(), stat.ownTicks(), nanos));
         long[] counted = pages.get();
         return Optional.of(new OsProcess(
                 pid,
@@ -121,30 +126,30 @@ final class ProcWatch implements OsWatch {
                 new OsProcess.Memory(
                         counted[1] * page, counted[0] * page, counted[2] * page, counted[3] * page, counted[5] * page),
                 stat.threads(),
-                words,
+                arguments,
                 Proc.link(pid, "cwd"),
                 Proc.link(pid, "exe")));
     }
 
-    /// The kernel cuts names; the rest is taken from the first word of the command line, where it goes on there.
-    private static String fullName(String cut, List<String> words) {
-        if (cut.length() < NAME_CUT || words.isEmpty()) return cut;
-        String first = words.getFirst();
+    /// Restores a name that the kernel truncated, if the first command-line argument starts with that name.
+    private static String fullName(String truncated, List<String> arguments) {
+        if (truncated.length() < MAX_KERNEL_NAME_LENGTH || arguments.isEmpty()) return truncated;
+        String first = arguments.getFirst();
         String whole = first.substring(first.lastIndexOf('/') + 1);
-        return whole.startsWith(cut) ? whole : cut;
+        return whole.startsWith(truncated) ? whole : truncated;
     }
 
     private Instant boot() throws IOException {
-        String[] words = text("uptime").split(" ");
-        return time.instant().minusNanos(Math.round(Double.parseDouble(words[0]) * 1e9));
+        String[] fields = text("uptime").split(" ");
+        return time.instant().minusNanos(Math.round(Double.parseDouble(fields[0]) * 1e9));
     }
 
     @Override
     public OsHost host() throws IOException {
         Map<String, Long> bytes = new HashMap<>();
         for (String line : text("meminfo").split("\n")) {
-            String[] words = line.split("[:\\s]+");
-            if (words.length >= 2) bytes.put(words[0], Long.parseLong(words[1]) << 10);
+            String[] fields = line.split("[:\\s]+");
+            if (fields.length >= 2) bytes.put(fields[0], Long.parseLong(fields[1]) << 10);
         }
         long total = bytes.getOrDefault("MemTotal", 0L);
         long free = bytes.getOrDefault("MemFree", 0L);

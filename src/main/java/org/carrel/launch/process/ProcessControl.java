@@ -5,69 +5,74 @@ import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.Map;
 import org.carrel.domain.session.SessionId;
-import org.carrel.launch.Boxes;
-import org.carrel.launch.Forks;
+import org.carrel.launch.ContainerHost;
+import org.carrel.launch.ForkingServers;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.Launcher.Usage;
 
-/// What touches processes and the files of sessions: at once in this program (`LocalProcessControl`), or through
-/// the privileged starter (`StarterClient`). Contract test: `HandsContract`.
+/// The operations on sessions' processes and files. They run either directly in this JVM (`LocalProcessControl`) or
+/// through the privileged starter (`StarterClient`). The contract test is `HandsContract`.
 interface ProcessControl extends AutoCloseable {
-    Identity start(Job job) throws LaunchException, InterruptedException;
+    SessionLeader start(ProcessSpec job) throws LaunchException, InterruptedException;
 
-    /// As `Boxes.make`.
-    Boxes.Box furnish(SessionId id, HomeRequest home, Map<String, String> files)
+    /// Creates the directories for a container session; see `ContainerHost.createDirectories`.
+    ContainerHost.RunAs createDirectories(SessionId id, HomeRequest home, Map<String, String> files)
             throws LaunchException, InterruptedException;
 
-    /// As `Boxes.replaceFile`.
+    /// Atomically replaces one of the session's startup files.
     void replaceFile(SessionId id, String name, String text) throws IOException;
 
-    /// As `Boxes.empty`.
-    void empty(SessionId id) throws IOException;
+    /// Deletes all of the session's files except its log; see `ContainerHost.deleteAllButLog`.
+    void deleteAllButLog(SessionId id) throws IOException;
 
-    /// As `Boxes.engine`.
+    /// Opens a connection to the container engine; see `ContainerHost.engine`.
     SocketChannel engine() throws IOException;
 
-    void signal(Identity identity, Signal signal) throws IOException;
+    void signal(SessionLeader identity, Signal signal) throws IOException;
 
-    void settle(Identity identity) throws IOException;
+    void onReady(SessionLeader identity) throws IOException;
 
-    /// At most half a second old.
-    Usage usage(Identity identity) throws IOException;
+    /// Returns the session's resource usage, which is at most half a second old.
+    Usage usage(SessionLeader identity) throws IOException;
 
-    /// At most 10,000, leaders only.
-    List<Identity> scan() throws IOException;
+    /// Returns the leaders of all running sessions, up to 10,000.
+    List<SessionLeader> scan() throws IOException;
 
-    void clean(Identity identity) throws IOException;
+    void clean(SessionLeader identity) throws IOException;
 
     void forget(SessionId id) throws IOException;
 
-    /// Those of the machine's RStudio Server, whoever began them; at most `RSessions.MOST`.
+    /// Returns the `rsession` processes of the machine's RStudio Server, regardless of who started them, up to
+    /// `RSessions.MAX_PROCESSES`.
     List<RSession> rsessions() throws IOException;
 
-    /// The same ones, but for those whose directory has a name of more than `RSessions.PATH_BYTES_MOST`.
-    List<RSession.At> whereabouts() throws IOException;
+    /// Returns the working directories of the `rsession` processes. Paths that are longer than
+    /// `RSessions.MAX_PATH_BYTES` are omitted.
+    List<RSession.Location> rsessionLocations() throws IOException;
 
-    /// @throws IOException when it is gone
+    /// @throws IOException if the process has exited
     RSession.Use use(RSession session) throws IOException;
 
-    /// After checking at the last moment that it is that very one. Gone already: no error.
+    /// Sends a signal to an `rsession`, immediately after verifying its identity. Does nothing if the process has
+    /// exited.
     void signal(RSession session, Signal signal) throws IOException;
 
-    /// The processes of a session that serve one connection each.
-    List<Forks.Child> children(Identity identity) throws IOException;
+    /// Returns the processes of a session that each serve one connection.
+    List<ForkingServers.Child> children(SessionLeader identity) throws IOException;
 
-    /// Those that serve this connection, with all they have begun; returns when they are gone, or after some seconds.
-    void end(Identity identity, long connection) throws IOException;
+    /// Stops the processes that serve the connection, including their descendants. Returns when they have exited,
+    /// or after a few seconds.
+    void end(SessionLeader identity, long connection) throws IOException;
 
-    /// @param directories as in `Forks`
-    void sweep(Identity identity, String directories) throws IOException;
+    /// Deletes the working directories that exited processes have left behind.
+    /// @param directories the path prefix of the directories; see `ForkingServers.sweep`
+    void sweep(SessionLeader identity, String directories) throws IOException;
 
     UserFiles userFiles();
 
-    /// Every user's processes have a uid of their own.
-    boolean apart();
+    /// Returns whether each user's processes have a separate uid.
+    boolean hasSeparateUids();
 
     @Override
     void close();

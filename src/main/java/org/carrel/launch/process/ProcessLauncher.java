@@ -10,34 +10,35 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.carrel.auth.identity.Accounts;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.AccountId;
-import org.carrel.domain.user.AccountRule;
 import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
-import org.carrel.launch.Boxes;
-import org.carrel.launch.Forks;
+import org.carrel.launch.ContainerHost;
+import org.carrel.launch.ForkingServers;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
+import org.carrel.launch.OsMonitor;
 import org.carrel.launch.PortRelay;
-import org.carrel.auth.identity.Accounts;
 import org.carrel.launch.storage.HomeFiles;
-import org.carrel.launch.OsWatch;
 import org.carrel.launch.storage.ReplicaFiles;
 import org.carrel.launch.storage.StoredCopies;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sessions as processes of this machine: detached, led by a shim that records their end, found again by their
-/// identity. They outlive this program, whatever ends it, and never hear the Ctrl-C of its terminal.
-public final class ProcessLauncher implements Launcher, Forks, Boxes {
+/// Runs sessions as detached local processes. Each session is led by a shim that records its exit status, and is found
+/// again through its `SessionLeader`. Sessions outlive Carrel however it exits, and do not receive Ctrl-C from Carrel's
+/// terminal.
+public final class ProcessLauncher implements Launcher, ForkingServers, ContainerHost {
     private static final Logger log = LoggerFactory.getLogger(ProcessLauncher.class);
 
-    /// a shell's status of who ended by a signal is this and its number
-    private static final int BY_SIGNAL = 128;
+    /// A shell reports death by a signal as this value plus the signal number.
+    private static final int SIGNAL_EXIT_BASE = 128;
 
     private final Directories directories;
     private final ProcessControl processControl;
@@ -50,53 +51,55 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
         this.boot = Proc.bootId();
     }
 
-    /// Sessions with this program's own uid.
+    /// Creates a launcher that runs all sessions with this process's uid.
     public static ProcessLauncher ofOneUid(Directories directories) throws IOException {
         return new ProcessLauncher(directories, LocalProcessControl.ofOneUid(directories, Cgroups.ofThisMachine()));
     }
 
-    /// Why sessions that whoever asks begins here could take all of this machine's memory, with the next step.
-    public static Optional<String> unlimited() throws IOException {
-        return Cgroups.obstacleOnThisMachine();
+    /// Returns the reason why the current system user cannot limit sessions' memory and what to do, if there is a
+    /// problem.
+    public static Optional<String> memoryLimitProblem() throws IOException {
+        return Cgroups.problemOnThisMachine();
     }
 
-    /// Why replicas of homes can't be made on this machine, with the next step.
-    public static Optional<String> noReplicas() {
-        return RsyncReplicas.missing();
+    /// Returns the reason why homes cannot be replicated on this machine and what to do, if there is a problem.
+    public static Optional<String> replicationProblem() {
+        return RsyncReplicas.installationProblem();
     }
 
-    /// Why users that this rule names can't work with their accounts here, with the next step; at most 10.
-    public static List<String> withoutAccounts(AccountRule accounts) {
-        return SessionAccounts.obstacles(accounts);
+    /// Returns up to 10 reasons why users in the rule cannot use their system accounts on this machine, each with
+    /// advice.
+    public static List<String> accountProblems(SystemAccountMapping accounts) {
+        return SessionAccounts.problems(accounts);
     }
 
-    /// Why nobody who works with an account can begin a session here by this service of PAM, with the next step.
-    public static Optional<String> withoutPam(String service) {
-        return PamSession.obstacle(service);
+    /// Returns the reason why the PAM service cannot be used on this machine and what to do, if there is a problem.
+    public static Optional<String> pamProblem(String service) {
+        return PamSession.problem(service);
     }
 
-    /// The account of this machine with which a new user would work, for people. As root it tries whether PAM opens a
+    /// Describes the system account that a new user would get. When run as root, also tests whether PAM opens a
     /// session.
-    public static String account(Directories directories, UserId user) throws InterruptedException {
-        return SessionAccounts.told(directories, user);
+    public static String describeAccount(Directories directories, UserId user) throws InterruptedException {
+        return SessionAccounts.describe(directories, user);
     }
 
     static ProcessLauncher of(Directories directories, ProcessControl processControl) throws IOException {
         return new ProcessLauncher(directories, processControl);
     }
 
-    /// Beside it, with the same hands: sessions in the machine's RStudio Server. Ends with this one.
-    public RSessionLauncher attaching() {
+    /// Returns a launcher for sessions in the machine's RStudio Server. It shares this launcher's `ProcessControl`
+    /// and is usable until this launcher is closed.
+    public RSessionLauncher rsessionLauncher() {
         return new RSessionLauncher(directories, processControl);
     }
 
-    /// For all who look at the machine's processes, with the same hands, which see more than this program. Ends with
-    /// this one.
-    public OsWatch watch(InstantSource time) {
+    /// Returns a monitor for the machine's processes. It shares this launcher's `ProcessControl`, which may be
+    /// privileged, and is usable until this launcher is closed.
+    public OsMonitor watch(InstantSource time) {
         return new ProcWatch(time, processControl);
     }
 
-    /// The homes of its sessions' users.
     @Override
     public Optional<HomeFiles> homes() {
         return Optional.of(processControl.userFiles());
@@ -141,15 +144,15 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
     }
 
     @Override
-    public Optional<Forks> forks() {
+    public Optional<ForkingServers> forks() {
         return Optional.of(this);
     }
 
-    /// Asked for here, not by the starter: it needs no rights.
+    /// Listing connections needs no privileges, so this method does not use the starter.
     @Override
     public List<Connection> connections() throws IOException {
         List<Connection> connections = new ArrayList<>();
-        for (UnixSockets.Named socket : UnixSockets.all()) {
+        for (UnixSockets.NamedSocket socket : UnixSockets.all()) {
             Path directory = Path.of(socket.path()).getParent();
             if (socket.listens() || directory == null || !directories.run().equals(directory.getParent())) continue;
             String id = directory.getFileName().toString();
@@ -161,22 +164,22 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
 
     @Override
     public List<Child> children(Handle handle) throws IOException {
-        return processControl.children(Identity.of(handle));
+        return processControl.children(SessionLeader.of(handle));
     }
 
     @Override
     public void end(Handle handle, long connection) throws IOException {
-        processControl.end(Identity.of(handle), connection);
+        processControl.end(SessionLeader.of(handle), connection);
     }
 
     @Override
-    public void sweep(Handle handle, String left) throws IOException {
-        processControl.sweep(Identity.of(handle), left);
+    public void sweep(Handle handle, String pathPrefix) throws IOException {
+        processControl.sweep(SessionLeader.of(handle), pathPrefix);
     }
 
     @Override
     public String name() {
-        return Identity.LAUNCHER;
+        return SessionLeader.LAUNCHER;
     }
 
     @Override
@@ -194,10 +197,10 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
             argv.addAll(PortRelay.script(socket, spec.port().getAsInt()));
         }
         argv.addAll(spec.argv());
-        long began = System.nanoTime();
-        Identity identity;
+        long startNanos = System.nanoTime();
+        SessionLeader identity;
         try {
-            identity = processControl.start(new Job(
+            identity = processControl.start(new ProcessSpec(
                     spec.id(),
                     spec.user(),
                     argv,
@@ -217,7 +220,7 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
                 spec.user(),
                 identity.pid(),
                 identity.uid(),
-                (System.nanoTime() - began) / 1_000_000);
+                (System.nanoTime() - startNanos) / 1_000_000);
         return identity.handle();
     }
 
@@ -247,14 +250,14 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
     }
 
     @Override
-    public Box make(SessionId id, Owner user, boolean keepsFiles, Map<String, String> files)
+    public RunAs createDirectories(SessionId id, Owner user, boolean keepsFiles, Map<String, String> files)
             throws LaunchException, InterruptedException {
-        return processControl.furnish(id, homeOf(user, keepsFiles), files);
+        return processControl.createDirectories(id, homeOf(user, keepsFiles), files);
     }
 
     @Override
-    public void empty(SessionId id) throws IOException {
-        processControl.empty(id);
+    public void deleteAllButLog(SessionId id) throws IOException {
+        processControl.deleteAllButLog(id);
     }
 
     @Override
@@ -263,22 +266,23 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
     }
 
     @Override
-    public Life look(Handle handle) {
-        Identity identity = Identity.of(handle);
-        if (identity.isAlive(boot)) return new Life.Alive();
+    public WorkloadStatus status(Handle handle) {
+        SessionLeader identity = SessionLeader.of(handle);
+        if (identity.isAlive(boot)) return new WorkloadStatus.Alive();
         var status = SessionDirectory.of(directories, identity.id()).exitStatus();
-        if (status.isEmpty() || wentWithTheMachine(identity, status.getAsInt())) return new Life.Vanished();
-        return new Life.Exited(status.getAsInt());
+        if (status.isEmpty() || wasKilledByShutdown(identity, status.getAsInt())) return new WorkloadStatus.Vanished();
+        return new WorkloadStatus.Exited(status.getAsInt());
     }
 
-    /// A machine that is shut down ends Carrel first, and then sends signals to what runs.
-    private boolean wentWithTheMachine(Identity identity, int status) {
-        return !identity.boot().equals(boot) && status > BY_SIGNAL;
+    /// Returns whether a machine shutdown ended the session. A shutdown stops Carrel first and then signals the
+    /// remaining processes.
+    private boolean wasKilledByShutdown(SessionLeader identity, int status) {
+        return !identity.boot().equals(boot) && status > SIGNAL_EXIT_BASE;
     }
 
     @Override
-    public void settled(Handle handle) throws IOException {
-        processControl.settle(Identity.of(handle));
+    public void onReady(Handle handle) throws IOException {
+        processControl.onReady(SessionLeader.of(handle));
     }
 
     @Override
@@ -290,27 +294,27 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
 
     @Override
     public void signal(Handle handle, Signal signal) throws IOException {
-        processControl.signal(Identity.of(handle), signal);
+        processControl.signal(SessionLeader.of(handle), signal);
     }
 
     @Override
     public OptionalLong pid(Handle handle) {
-        return OptionalLong.of(Identity.of(handle).pid());
+        return OptionalLong.of(SessionLeader.of(handle).pid());
     }
 
     @Override
     public Usage usage(Handle handle) throws IOException {
-        return processControl.usage(Identity.of(handle));
+        return processControl.usage(SessionLeader.of(handle));
     }
 
     @Override
     public Listener listener(Handle handle, Endpoint.Tcp endpoint) throws IOException {
-        return LoopbackPorts.listener(Identity.of(handle), boot, endpoint.port());
+        return LoopbackPorts.listener(SessionLeader.of(handle), boot, endpoint.port());
     }
 
     @Override
     public void clean(SessionId id, Handle handle) throws IOException {
-        Identity identity = Identity.of(handle);
+        SessionLeader identity = SessionLeader.of(handle);
         if (!identity.id().equals(id))
             throw new IOException(
                     "the stored process reference belongs to session " + identity.id() + ", not to session " + id);
@@ -324,7 +328,7 @@ public final class ProcessLauncher implements Launcher, Forks, Boxes {
 
     @Override
     public String isolation() {
-        return processControl.apart()
+        return processControl.hasSeparateUids()
                 ? "each user's sessions run under a separate system user ID"
                 : "all sessions run as the same system user, so users who start apps on"
                         + " this node must trust each other. Also, if an app listens on a TCP port"

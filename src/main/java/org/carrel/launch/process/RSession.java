@@ -6,11 +6,11 @@ import java.util.Optional;
 import org.carrel.launch.Launcher.Activity;
 import org.carrel.launch.Launcher.Usage;
 
-/// One `rsession`: the R of an account in the machine's RStudio Server, whoever began it. All of it must agree before
-/// anything is done to it; a pid or a name alone says nothing.
-/// @param start ticks since the machine's start
-/// @param boot  the machine's boot id
-/// @param uid   whose it is
+/// Identifies an `rsession` process, which runs R for one account in the machine's RStudio Server. All fields must
+/// match before Carrel acts on the process, because a pid or a name alone is not unique.
+/// @param start the start time in clock ticks since boot
+/// @param boot the machine's boot ID
+/// @param uid the owner of the process
 record RSession(long pid, long start, String boot, int uid) {
     RSession {
         require(pid > 1, "invalid process ID for an rsession: " + pid);
@@ -18,10 +18,10 @@ record RSession(long pid, long start, String boot, int uid) {
         require(boot.length() <= 64, "the boot ID is longer than 64 characters");
     }
 
-    /// What it uses, with all it has begun, and what its files say.
+    /// The resource usage of an `rsession` and its descendants, and the activity that its status files report.
     record Use(Usage usage, Optional<Activity> activity) {}
 
-    /// @param directory in which it works now: that of its project, or where its user went
-    /// @param program   its file
-    record At(RSession session, String directory, String program) {}
+    /// @param directory the current working directory, which is the project's directory unless the user changed it
+    /// @param program the path of the executable
+    record Location(RSession session, String directory, String program) {}
 }

@@ -25,23 +25,24 @@ import org.carrel.launch.process.SystemAccounts.Account;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sessions in a server that runs already, the machine's own `rserver`: an account has one there, and it is that
-/// account's `rsession`, which the server begins at the first request and again after it has suspended itself. Nothing
-/// is started here, so nothing has to be found again but the account; while no R runs, such a session *rests*.
+/// Attaches sessions to the machine's already running `rserver`. Each account has one session, which is its `rsession`
+/// process. The server starts that process on the first request and again after it has suspended itself. This launcher
+/// starts nothing, so a handle only needs to identify the account. While no R process runs, the session counts as
+/// suspended.
 public final class RSessionLauncher implements Launcher {
     private static final Logger log = LoggerFactory.getLogger(RSessionLauncher.class);
 
     public static final String NAME = "rsession";
     private static final int VERSION = 1;
-    /// of what is told about which R run
-    private static final Duration AGE = Duration.ofMillis(500);
+    /// How long information about `rsession` processes is cached.
+    private static final Duration CACHE_TTL = Duration.ofMillis(500);
 
     private final Directories directories;
     private final ProcessControl processControl;
-    private final Map<Integer, SessionId> holders = new ConcurrentHashMap<>();
-    private final Map<SessionId, Clock> clocks = new ConcurrentHashMap<>();
-    private List<RSession> seen = List.of();
-    private long seenAt = System.nanoTime() - AGE.toNanos() - 1;
+    private final Map<Integer, SessionId> sessionsByUid = new ConcurrentHashMap<>();
+    private final Map<SessionId, UsageTracker> trackers = new ConcurrentHashMap<>();
+    private List<RSession> cached = List.of();
+    private long cachedAt = System.nanoTime() - CACHE_TTL.toNanos() - 1;
 
     RSessionLauncher(Directories directories, ProcessControl processControl) {
         this.directories = directories;
@@ -66,10 +67,10 @@ public final class RSessionLauncher implements Launcher {
         Account account = SystemAccounts.named(name)
                 .orElseThrow(() -> new LaunchException("the system account " + name
                         + " does not exist on this node; create the account, or correct the app's `accounts` setting"));
-        if (!account.isPersons())
+        if (!account.isPersonal())
             throw new LaunchException("the account " + name + " (uid " + account.uid()
                     + ") is reserved for the operating system and cannot be used for sessions");
-        SessionId holder = holders.putIfAbsent(account.uid(), spec.id());
+        SessionId holder = sessionsByUid.putIfAbsent(account.uid(), spec.id());
         if (holder != null && !holder.equals(spec.id()))
             throw new LaunchException("the account " + name + " already has a session on this node");
         log.info("session attached to RStudio Server session={} user={} account={}", spec.id(), spec.user(), name);
@@ -79,51 +80,55 @@ public final class RSessionLauncher implements Launcher {
                 Map.of("session", spec.id().value(), "account", name, "uid", Integer.toString(account.uid())));
     }
 
-    private record Of(SessionId id, int uid) {
-        static Of handle(Handle handle) {
+    private record ParsedHandle(SessionId id, int uid) {
+        static ParsedHandle from(Handle handle) {
             String id = handle.fields().get("session");
             String uid = handle.fields().get("uid");
             if (!handle.launcher().equals(NAME) || handle.version() != VERSION || id == null || uid == null)
                 throw new IllegalArgumentException("this session belongs to the wrong launcher: expected " + NAME
                         + ", but got " + handle.launcher());
-            return new Of(new SessionId(id), Integer.parseInt(uid));
+            return new ParsedHandle(new SessionId(id), Integer.parseInt(uid));
         }
     }
 
     @Override
-    public Life look(Handle handle) {
-        Of of = Of.handle(handle);
-        holders.putIfAbsent(of.uid(), of.id());
+    public WorkloadStatus status(Handle handle) {
+        ParsedHandle parsed = ParsedHandle.from(handle);
+        sessionsByUid.putIfAbsent(parsed.uid(), parsed.id());
         try {
-            return rsessions(of.uid()).isEmpty() ? new Life.Resting() : new Life.Alive();
+            return rsessions(parsed.uid()).isEmpty() ? new WorkloadStatus.Suspended() : new WorkloadStatus.Alive();
         } catch (IOException e) {
-            // nobody knows; it is not taken for an end
-            log.warn("could not list rsession processes session={} cause={}", of.id(), e.toString());
-            return new Life.Alive();
+            // The status is unknown, so assume that the session is still running.
+            log.warn("could not list rsession processes session={} cause={}", parsed.id(), e.toString());
+            return new WorkloadStatus.Alive();
         }
     }
 
     private List<RSession> rsessions(int uid) throws IOException {
-        return now().stream().filter(session -> session.uid() == uid).toList();
+        return cachedProcesses().stream()
+                .filter(session -> session.uid() == uid)
+                .toList();
     }
 
-    /// One look serves all sessions, also those that had to wait for it.
-    private List<RSession> now() throws IOException {
+    /// Returns the cached list of processes. All sessions share one scan, including callers that had to wait for
+    /// it.
+    private List<RSession> cachedProcesses() throws IOException {
         long asked = System.nanoTime();
         synchronized (this) {
-            return asked - seenAt > AGE.toNanos() ? fresh() : seen;
+            return asked - cachedAt > CACHE_TTL.toNanos() ? rescan() : cached;
         }
     }
 
-    private synchronized List<RSession> fresh() throws IOException {
-        // on a busy machine a look takes seconds, and misses what began meanwhile
-        long began = System.nanoTime();
-        seen = processControl.rsessions();
-        seenAt = began;
-        return seen;
+    private synchronized List<RSession> rescan() throws IOException {
+        // Use the scan's start time, because a scan can take seconds on a busy machine and miss processes that start
+        // meanwhile.
+        long startNanos = System.nanoTime();
+        cached = processControl.rsessions();
+        cachedAt = startNanos;
+        return cached;
     }
 
-    /// Nothing carries our mark: what is known of them stands in the journal.
+    /// Returns an empty list. These processes have no Carrel marker, so only the journal records their sessions.
     @Override
     public List<Found> scan() {
         return List.of();
@@ -131,13 +136,13 @@ public final class RSessionLauncher implements Launcher {
 
     @Override
     public void signal(Handle handle, Signal signal) throws IOException {
-        int uid = Of.handle(handle).uid();
-        // one that has just begun must not be overlooked: nobody would look for it again
-        for (RSession session : fresh()) {
+        int uid = ParsedHandle.from(handle).uid();
+        // Bypass the cache, because a newly started process that is missed here would never be signaled.
+        for (RSession session : rescan()) {
             if (session.uid() != uid) continue;
             log.info(
                     "signal sent to rsession session={} pid={} signal={}",
-                    Of.handle(handle).id(),
+                    ParsedHandle.from(handle).id(),
                     session.pid(),
                     signal);
             processControl.signal(session, signal);
@@ -147,7 +152,7 @@ public final class RSessionLauncher implements Launcher {
     @Override
     public OptionalLong pid(Handle handle) {
         try {
-            return rsessions(Of.handle(handle).uid()).stream()
+            return rsessions(ParsedHandle.from(handle).uid()).stream()
                     .mapToLong(RSession::pid)
                     .findFirst();
         } catch (IOException e) {
@@ -157,25 +162,25 @@ public final class RSessionLauncher implements Launcher {
 
     @Override
     public Usage usage(Handle handle) throws IOException {
-        return seen(handle).usage();
+        return measure(handle).usage();
     }
 
     @Override
     public Optional<Activity> activity(Handle handle) throws IOException {
-        return seen(handle).activity();
+        return measure(handle).activity();
     }
 
     @Override
     public List<Guest> guests() throws IOException {
         List<Guest> guests = new ArrayList<>();
-        for (RSession session : now()) {
-            if (guests.size() == GUESTS_MOST) break;
-            if (!holders.containsKey(session.uid())) guest(session).ifPresent(guests::add);
+        for (RSession session : cachedProcesses()) {
+            if (guests.size() == MAX_GUESTS) break;
+            if (!sessionsByUid.containsKey(session.uid())) guest(session).ifPresent(guests::add);
         }
         return guests;
     }
 
-    /// @return empty when it is gone meanwhile
+    /// Returns empty if the process has exited in the meantime.
     private Optional<Guest> guest(RSession session) {
         try {
             RSession.Use use = processControl.use(session);
@@ -188,22 +193,23 @@ public final class RSessionLauncher implements Launcher {
         }
     }
 
-    private RSession.Use seen(Handle handle) throws IOException {
-        Of of = Of.handle(handle);
-        Clock clock = clocks.computeIfAbsent(of.id(), id -> new Clock());
-        return clock.use(rsessions(of.uid()), processControl);
+    private RSession.Use measure(Handle handle) throws IOException {
+        ParsedHandle parsed = ParsedHandle.from(handle);
+        UsageTracker tracker = trackers.computeIfAbsent(parsed.id(), id -> new UsageTracker());
+        return tracker.use(rsessions(parsed.uid()), processControl);
     }
 
-    /// CPU time that never falls, over one R after the other and over several, which an account has while one of an
-    /// earlier server lives on; and one question for all that ask at once.
-    private static final class Clock {
+    /// Accumulates a session's CPU time across its R processes, so that the total never decreases. An account can
+    /// have several processes while one from an earlier server is still running. Concurrent callers share one
+    /// measurement.
+    private static final class UsageTracker {
         private final Map<RSession, Long> spent = new HashMap<>();
-        private long before;
+        private long exitedCpuNanos;
         private RSession.Use known = new RSession.Use(new Usage(0, 0, 0), Optional.empty());
-        private long knownAt = System.nanoTime() - AGE.toNanos() - 1;
+        private long knownAt = System.nanoTime() - CACHE_TTL.toNanos() - 1;
 
         synchronized RSession.Use use(List<RSession> sessions, ProcessControl processControl) throws IOException {
-            if (spent.keySet().equals(Set.copyOf(sessions)) && System.nanoTime() - knownAt < AGE.toNanos())
+            if (spent.keySet().equals(Set.copyOf(sessions)) && System.nanoTime() - knownAt < CACHE_TTL.toNanos())
                 return known;
             long memory = 0;
             int processes = 0;
@@ -217,10 +223,10 @@ public final class RSessionLauncher implements Launcher {
             }
             spent.entrySet().removeIf(one -> {
                 if (sessions.contains(one.getKey())) return false;
-                before += one.getValue();
+                exitedCpuNanos += one.getValue();
                 return true;
             });
-            long cpu = before;
+            long cpu = exitedCpuNanos;
             for (long one : spent.values()) cpu += one;
             known = new RSession.Use(new Usage(cpu, memory, processes), activity);
             knownAt = System.nanoTime();
@@ -228,15 +234,17 @@ public final class RSessionLauncher implements Launcher {
         }
     }
 
-    /// A socket of root's is reached through the starter, one that its owner has opened to us as it is.
+    /// A socket that belongs to root is reached through the starter. Any other endpoint is used directly.
     @Override
-    public Endpoint reach(Endpoint server) {
-        if (!processControl.apart() || !(server instanceof Endpoint.Unix(var path)) || !isRoots(path)) return server;
-        return new Endpoint.Unix(RserverGate.at(directories.run(), path).toString());
+    public Endpoint resolveEndpoint(Endpoint server) {
+        if (!processControl.hasSeparateUids() || !(server instanceof Endpoint.Unix(var path)) || !isOwnedByRoot(path))
+            return server;
+        return new Endpoint.Unix(
+                RserverSocketRelay.socketPath(directories.run(), path).toString());
     }
 
-    /// @return true as well when it isn't there, or can't be seen
-    private static boolean isRoots(String path) {
+    /// Returns true if root owns the file, and also if the file is missing or inaccessible.
+    private static boolean isOwnedByRoot(String path) {
         try {
             return (int) Files.getAttribute(Path.of(path), "unix:uid", LinkOption.NOFOLLOW_LINKS) == 0;
         } catch (IOException unseen) {
@@ -245,11 +253,11 @@ public final class RSessionLauncher implements Launcher {
     }
 
     @Override
-    public Optional<String> obstacle(App app) {
-        boolean unknown = processControl.apart()
+    public Optional<String> problem(App app) {
+        boolean unknown = processControl.hasSeparateUids()
                 && app.attachment().isPresent()
                 && app.attachment().get().server() instanceof Endpoint.Unix(var path)
-                && isRoots(path)
+                && isOwnedByRoot(path)
                 && !directories.rservers().contains(path);
         return unknown
                 ? Optional.of("the app's `rserver` setting has changed, but Carrel can gain access to the socket"
@@ -257,11 +265,14 @@ public final class RSessionLauncher implements Launcher {
                 : Optional.empty();
     }
 
-    /// Only the system's `rserver` may listen there: what it is sent proves who the user is.
+    /// Only the system's `rserver` may listen on the port, because requests to it contain the user's credentials.
     @Override
     public Listener listener(Handle handle, Endpoint.Tcp endpoint) throws IOException {
         return LoopbackPorts.ofSystem(
-                processControl.apart() ? 0 : SessionDirectory.FileOwner.self().uid(), endpoint.port());
+                processControl.hasSeparateUids()
+                        ? 0
+                        : SessionDirectory.FileOwner.self().uid(),
+                endpoint.port());
     }
 
     @Override
@@ -269,7 +280,7 @@ public final class RSessionLauncher implements Launcher {
         return SessionDirectory.of(directories, id).directory();
     }
 
-    /// There is none: `rserver` has its own.
+    /// The returned file does not exist, because `rserver` keeps its own log.
     @Override
     public Path log(SessionId id) {
         return SessionDirectory.of(directories, id).log();
@@ -277,8 +288,8 @@ public final class RSessionLauncher implements Launcher {
 
     @Override
     public void clean(SessionId id, Handle handle) {
-        holders.remove(Of.handle(handle).uid(), id);
-        clocks.remove(id);
+        sessionsByUid.remove(ParsedHandle.from(handle).uid(), id);
+        trackers.remove(id);
     }
 
     @Override

@@ -20,32 +20,32 @@ import java.util.stream.Stream;
 import org.carrel.launch.Launcher.Activity;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.Launcher.Usage;
-import org.carrel.launch.RNotes;
+import org.carrel.launch.RSessionProperties;
 import org.carrel.launch.process.SystemAccounts.Account;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds, measures and signals the `rsession`s of this machine. Genuine is a process whose program is the `rsession`
-/// that lies beside the program of a running `rserver` of the system (or of one that ran before: it may be restarting),
-/// with the uid of a person's account: a process that only calls itself so is none. Any thread.
+/// Finds, measures and signals the `rsession` processes on this machine. A process name alone is not trusted. The
+/// process must belong to a personal account, and its executable must be in the directory of a system `rserver`. A
+/// server that was seen earlier also counts, because it may be restarting. This class is thread-safe.
 ///
-/// What R is doing stands in files of its user's home (`RNotes`). They are read by a shell with that user's rights, who
-/// can put anything there.
+/// R records its activity in files in the user's home (`RSessionProperties`). The user controls those files, so a shell
+/// with the user's privileges reads them.
 final class RSessions {
     private static final Logger log = LoggerFactory.getLogger(RSessions.class);
 
-    static final int MOST = 2_000;
-    /// so that those of all fit into one message
-    static final int PATH_BYTES_MOST = 1_500;
+    static final int MAX_PROCESSES = 2_000;
+    /// The maximum length of a reported path, which ensures that the paths of all processes fit into one message.
+    static final int MAX_PATH_BYTES = 1_500;
     private static final String SERVER = "rserver";
     private static final String SESSION = "rsession";
-    private static final Path USUAL = Path.of("/usr/lib/rstudio-server/bin");
-    private static final int INSTALLATIONS_MOST = 16;
-    private static final int FAMILY_MOST = 1_000;
-    private static final String LOOK_SECONDS = "5";
-    private static final int READ_BYTES_MOST = 64 << 10;
+    private static final Path DEFAULT_INSTALLATION = Path.of("/usr/lib/rstudio-server/bin");
+    private static final int MAX_INSTALLATIONS = 16;
+    private static final int MAX_TREE_SIZE = 1_000;
+    private static final String READ_TIMEOUT_SECONDS = "5";
+    private static final int MAX_READ_BYTES = 64 << 10;
     private static final String FILES = ".local/share/rstudio/sessions/active";
-    private static final String LOOK = """
+    private static final String READ_PROPERTIES_SCRIPT = """
             cd "$1" 2>/dev/null || exit 0
             n=0
             for d in session-*/properites; do
@@ -61,23 +61,24 @@ final class RSessions {
             done
             """;
     private static final String NO_PROJECT = "none";
-    /// of a clock, that of a file server for example
-    private static final Duration AHEAD_MOST = Duration.ofMinutes(1);
+    /// How far a timestamp may be in the future, for example because of a file server's clock.
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
 
-    private final boolean apart;
+    private final boolean separateUids;
     private final int self;
     private final String boot;
     private final Set<Path> installations = ConcurrentHashMap.newKeySet();
 
-    /// @param apart this program is root and sees every account's; else only those of its own uid
-    RSessions(boolean apart, int self, String boot) {
-        this.apart = apart;
+    /// @param separateUids true if this process is root and sees all accounts' processes, false if it sees only
+    ///     those with its own uid
+    RSessions(boolean separateUids, int self, String boot) {
+        this.separateUids = separateUids;
         this.self = self;
         this.boot = boot;
-        installations.add(USUAL);
+        installations.add(DEFAULT_INSTALLATION);
     }
 
-    /// At most `MOST`, the oldest pid first.
+    /// Returns up to `MAX_PROCESSES` verified processes, ordered by pid.
     List<RSession> all() throws IOException {
         List<Long> candidates = new ArrayList<>();
         List<Long> pids = Proc.pids();
@@ -85,42 +86,42 @@ final class RSessions {
         for (long pid : pids) {
             Optional<ProcStat> stat = Proc.stat(pid).filter(it -> !it.isDead());
             if (stat.isEmpty()) continue;
-            if (stat.get().name().equals(SERVER)) remember(pid);
-            else if (stat.get().name().equals(SESSION) && candidates.size() < MOST) candidates.add(pid);
+            if (stat.get().name().equals(SERVER)) recordInstallation(pid);
+            else if (stat.get().name().equals(SESSION) && candidates.size() < MAX_PROCESSES) candidates.add(pid);
         }
-        List<RSession> genuine = new ArrayList<>();
-        for (long pid : candidates) genuine(pid).ifPresent(genuine::add);
-        return genuine;
+        List<RSession> verified = new ArrayList<>();
+        for (long pid : candidates) verify(pid).ifPresent(verified::add);
+        return verified;
     }
 
-    List<RSession.At> whereabouts() throws IOException {
-        List<RSession.At> all = new ArrayList<>();
+    List<RSession.Location> locations() throws IOException {
+        List<RSession.Location> all = new ArrayList<>();
         for (RSession session : all()) {
             Optional<String> directory = Proc.link(session.pid(), "cwd")
-                    .filter(it -> it.getBytes(StandardCharsets.UTF_8).length <= PATH_BYTES_MOST);
+                    .filter(it -> it.getBytes(StandardCharsets.UTF_8).length <= MAX_PATH_BYTES);
             Optional<String> program = Proc.link(session.pid(), "exe");
             if (directory.isPresent() && program.isPresent())
-                all.add(new RSession.At(session, directory.get(), program.get()));
+                all.add(new RSession.Location(session, directory.get(), program.get()));
         }
         return all;
     }
 
-    /// Beside an `rserver` of the system lies the `rsession` it starts.
-    private void remember(long pid) {
+    /// Records the directory of a system `rserver`, which also contains the `rsession` executable.
+    private void recordInstallation(long pid) {
         var uid = Proc.uid(pid);
         if (uid.isEmpty()
                 || uid.getAsInt() != self
                         && SystemAccounts.of(uid.getAsInt())
-                                .filter(Account::isPersons)
+                                .filter(Account::isPersonal)
                                 .isPresent()) return;
         Proc.link(pid, "exe")
                 .map(Path::of)
-                .filter(program -> program.endsWith(SERVER) && installations.size() < INSTALLATIONS_MOST)
+                .filter(program -> program.endsWith(SERVER) && installations.size() < MAX_INSTALLATIONS)
                 .ifPresent(
                         program -> installations.add(program.resolveSibling("").normalize()));
     }
 
-    private Optional<RSession> genuine(long pid) {
+    private Optional<RSession> verify(long pid) {
         Optional<ProcStat> stat =
                 Proc.stat(pid).filter(it -> !it.isDead() && it.name().equals(SESSION));
         var uid = Proc.uid(pid);
@@ -138,20 +139,21 @@ final class RSessions {
     }
 
     private boolean isAllowed(int uid) {
-        return apart ? SystemAccounts.of(uid).filter(Account::isPersons).isPresent() : uid == self;
+        return separateUids ? SystemAccounts.of(uid).filter(Account::isPersonal).isPresent() : uid == self;
     }
 
-    boolean isStill(RSession session) {
+    boolean isStillRunning(RSession session) {
         return session.boot().equals(boot)
-                && genuine(session.pid()).filter(session::equals).isPresent();
+                && verify(session.pid()).filter(session::equals).isPresent();
     }
 
-    /// To R alone; what R has begun is R's. KILL is for its whole family. Gone already: no error.
+    /// Sends a signal to the R process only, because R manages its own children. SIGKILL is also sent to all
+    /// descendants. Does nothing if the process has exited.
     void signal(RSession session, Signal signal) throws IOException {
         if (!session.boot().equals(boot)) return;
-        List<ProcStat> family = signal == Signal.KILL ? family(session) : List.of();
-        NativeCalls.signal(session.pid(), number(signal), () -> isStill(session));
-        for (ProcStat child : family)
+        List<ProcStat> processTree = signal == Signal.KILL ? processTree(session) : List.of();
+        NativeCalls.signal(session.pid(), number(signal), () -> isStillRunning(session));
+        for (ProcStat child : processTree)
             if (child.pid() != session.pid())
                 NativeCalls.signal(child.pid(), number(signal), () -> isSame(child, session.uid()));
     }
@@ -170,57 +172,57 @@ final class RSessions {
     }
 
     RSession.Use use(RSession session) throws IOException {
-        List<ProcStat> family = family(session);
-        if (family.isEmpty()) throw new IOException("the rsession process " + session.pid() + " no longer exists");
+        List<ProcStat> processTree = processTree(session);
+        if (processTree.isEmpty()) throw new IOException("the rsession process " + session.pid() + " no longer exists");
         long cpu = 0;
         long memory = 0;
-        for (ProcStat member : family) {
+        for (ProcStat member : processTree) {
             cpu += member.cpuTicks() * Proc.NANOS_PER_TICK;
             memory += Proc.memoryBytes(member.pid());
         }
-        return new RSession.Use(new Usage(cpu, memory, family.size()), activity(session.uid()));
+        return new RSession.Use(new Usage(cpu, memory, processTree.size()), activity(session.uid()));
     }
 
-    /// It and all it has begun with its uid; empty when it is gone.
-    private List<ProcStat> family(RSession session) throws IOException {
-        if (!isStill(session)) return List.of();
+    /// Returns the process and its descendants with the same uid, or an empty list if the process has exited.
+    private List<ProcStat> processTree(RSession session) throws IOException {
+        if (!isStillRunning(session)) return List.of();
         Map<Long, List<ProcStat>> children = new HashMap<>();
-        List<ProcStat> family = new ArrayList<>();
+        List<ProcStat> processTree = new ArrayList<>();
         for (long pid : Proc.pids())
             Proc.stat(pid).filter(it -> !it.isDead()).ifPresent(stat -> {
-                if (pid == session.pid()) family.add(stat);
+                if (pid == session.pid()) processTree.add(stat);
                 children.computeIfAbsent(stat.parent(), any -> new ArrayList<>())
                         .add(stat);
             });
         Set<Long> seen = new HashSet<>(Set.of(session.pid()));
-        for (int i = 0; i < family.size() && family.size() < FAMILY_MOST; i++)
-            for (ProcStat child : children.getOrDefault(family.get(i).pid(), List.of())) {
+        for (int i = 0; i < processTree.size() && processTree.size() < MAX_TREE_SIZE; i++)
+            for (ProcStat child : children.getOrDefault(processTree.get(i).pid(), List.of())) {
                 var uid = Proc.uid(child.pid());
-                if (uid.isPresent() && uid.getAsInt() == session.uid() && seen.add(child.pid())) family.add(child);
+                if (uid.isPresent() && uid.getAsInt() == session.uid() && seen.add(child.pid())) processTree.add(child);
             }
-        return family;
+        return processTree;
     }
 
-    // ---- what it is doing
+    // ---- Activity
 
     private Optional<Activity> activity(int uid) {
         Optional<Account> account = SystemAccounts.of(uid);
         if (account.isEmpty()) return Optional.empty();
         try {
-            return newest(lines(account.get()), Instant.now());
+            return newest(readProperties(account.get()), Instant.now());
         } catch (IOException unreadable) {
             log.debug("could not read the files of an rsession process uid={} cause={}", uid, unreadable.toString());
             return Optional.empty();
         }
     }
 
-    private List<String> lines(Account account) throws IOException {
+    private List<String> readProperties(Account account) throws IOException {
         Path directory = account.home().resolve(FILES);
-        if (!apart && !Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) return List.of();
-        // a pipe that was put in place of a file makes it wait, and nobody else
-        List<String> command = new ArrayList<>(List.of("/usr/bin/timeout", "-k", "1", LOOK_SECONDS));
-        if (apart) command.addAll(Spawn.dropTo(account.uid(), account.gid()));
-        command.addAll(List.of("/bin/sh", "-c", LOOK, "carrel-look", directory.toString()));
+        if (!separateUids && !Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) return List.of();
+        // The timeout prevents a hang if the user has replaced a file with a named pipe.
+        List<String> command = new ArrayList<>(List.of("/usr/bin/timeout", "-k", "1", READ_TIMEOUT_SECONDS));
+        if (separateUids) command.addAll(Spawn.dropTo(account.uid(), account.gid()));
+        command.addAll(List.of("/bin/sh", "-c", READ_PROPERTIES_SCRIPT, "carrel-look", directory.toString()));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .redirectInput(Path.of("/dev/null").toFile())
@@ -229,7 +231,7 @@ final class RSessions {
         builder.environment().put("PATH", Spawn.PATH);
         Process process = builder.start();
         try (var output = process.getInputStream()) {
-            return new String(output.readNBytes(READ_BYTES_MOST), StandardCharsets.UTF_8)
+            return new String(output.readNBytes(MAX_READ_BYTES), StandardCharsets.UTF_8)
                     .lines()
                     .toList();
         } finally {
@@ -237,24 +239,25 @@ final class RSessions {
         }
     }
 
-    /// Of all sessions an account ever had here, the one used last that says it runs.
-    /// @param now what claims to be later is none of the time
+    /// Returns the activity of the account's most recently used session that is marked as running.
+    /// @param now the current time. Timestamps in the future are ignored
     static Optional<Activity> newest(List<String> lines, Instant now) {
         Optional<Activity> newest = Optional.empty();
         Instant last = Instant.MIN;
         for (String line : lines) {
             String[] fields = line.split("\t", -1);
             if (fields.length != 8) continue;
-            RNotes notes = new RNotes(fields[0], fields[1], fields[2], fields[3], fields[4]);
-            if (!notes.runs()) continue;
-            Optional<Instant> used = Stream.concat(notes.began().stream(), seconds(fields[5]))
-                    .filter(time -> !time.isAfter(now.plus(AHEAD_MOST)))
+            RSessionProperties properties =
+                    new RSessionProperties(fields[0], fields[1], fields[2], fields[3], fields[4]);
+            if (!properties.isRunning()) continue;
+            Optional<Instant> used = Stream.concat(properties.startedAt().stream(), seconds(fields[5]))
+                    .filter(time -> !time.isAfter(now.plus(MAX_CLOCK_SKEW)))
                     .max(Comparator.naturalOrder());
             if (used.orElse(Instant.EPOCH).isBefore(last)) continue;
             last = used.orElse(Instant.EPOCH);
             Optional<String> project = Optional.of(fields[6]).filter(it -> !it.isBlank() && !it.equals(NO_PROJECT));
-            newest =
-                    Optional.of(new Activity(notes.executes(), notes.saves(), used, project.map(RSessions::printable)));
+            newest = Optional.of(new Activity(
+                    properties.isExecuting(), properties.isSaving(), used, project.map(RSessions::printable)));
         }
         return newest;
     }

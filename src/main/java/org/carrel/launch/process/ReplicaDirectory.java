@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
+import org.carrel.base.file.AtomicFile;
 import org.carrel.domain.home.SnapshotRetention;
 import org.carrel.domain.home.StoredCopy.Content;
 import org.carrel.domain.user.Owner;
-import org.carrel.base.file.AtomicFile;
 
 /// One user's replica and its snapshots. The directory belongs to root, so that the user's programs cannot replace
 /// its entries with links. Whatever is inside the entries is touched only with the user's rights.
@@ -30,13 +30,14 @@ import org.carrel.base.file.AtomicFile;
 /// | `returned` | files that are on their way into the user's home on this node |
 /// | `older/<date>` | replaced files that an earlier version of Carrel kept |
 ///
-/// @param apart every user has a separate uid
-record ReplicaDirectory(Path root, Owner user, boolean apart, LocalHomeFiles.Owners owners) {
+/// @param separateUids every user has a separate uid
+record ReplicaDirectory(Path root, Owner user, boolean separateUids, LocalHomeFiles.Owners owners) {
     static final String INCOMING = "incoming";
     static final String RETURNED = "returned";
 
-    /// Changes the mode of directories only, because a file may be linked from other snapshots.
-    private static final String EMPTY = """
+    /// A script that empties a directory. It changes the mode of directories only, because files may be hard-linked
+    /// from other snapshots.
+    private static final String EMPTY_SCRIPT = """
             find "$1" -xdev -type d ! -perm -u+rwx -exec chmod u+rwx {} \\;
             exec find "$1" -xdev -mindepth 1 -delete
             """;
@@ -53,10 +54,10 @@ record ReplicaDirectory(Path root, Owner user, boolean apart, LocalHomeFiles.Own
     Path prepare(String name) throws IOException, InterruptedException {
         Path directory = root.resolve(name);
         delete(directory);
-        if (Files.notExists(root)) Directories.make(root, apart);
+        if (Files.notExists(root)) Directories.create(root, separateUids);
         Files.createDirectory(directory);
-        owners.of(user).take(directory);
-        SessionDirectory.mode(directory, SessionDirectory.MODE_SESSION_ONLY);
+        owners.of(user).chown(directory);
+        SessionDirectory.chmod(directory, SessionDirectory.MODE_SESSION_ONLY);
         return directory;
     }
 
@@ -78,7 +79,7 @@ record ReplicaDirectory(Path root, Owner user, boolean apart, LocalHomeFiles.Own
     void retire(Instant now) throws IOException {
         Path files = root.resolve("files");
         if (Files.notExists(files)) return;
-        Directories.make(root.resolve("snapshots"), apart);
+        Directories.create(root.resolve("snapshots"), separateUids);
         Instant time = now;
         while (Files.exists(snapshot(time))) time = time.plusMillis(1);
         Files.move(files, snapshot(time), StandardCopyOption.ATOMIC_MOVE);
@@ -95,7 +96,8 @@ record ReplicaDirectory(Path root, Owner user, boolean apart, LocalHomeFiles.Own
             if (HomesDirectory.content(directory) == Content.EMPTY) Files.delete(directory);
     }
 
-    /// An earlier version left the data of an interrupted transfer inside the replica (rsync(1), `--delay-updates`).
+    /// Deletes the data of interrupted transfers that an earlier Carrel version left inside the replica (rsync(1),
+    /// `--delay-updates`).
     void deletePartialFiles() throws IOException, InterruptedException {
         if (Files.exists(current())) run("exec find \"$1\" -type d -name .~tmp~ -prune -exec rm -rf {} +", current());
     }
@@ -121,7 +123,7 @@ record ReplicaDirectory(Path root, Owner user, boolean apart, LocalHomeFiles.Own
 
     void delete(Path directory) throws IOException, InterruptedException {
         if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) return;
-        run(EMPTY, directory);
+        run(EMPTY_SCRIPT, directory);
         Files.delete(directory);
     }
 
@@ -130,12 +132,12 @@ record ReplicaDirectory(Path root, Owner user, boolean apart, LocalHomeFiles.Own
         List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", script, "carrel-replica"));
         for (Path argument : arguments) command.add(argument.toString());
         try (UserProgram program = start(command, Map.of())) {
-            program.end("could not update the replica of the home directory of " + user);
+            program.awaitSuccess("could not update the replica of the home directory of " + user);
         }
     }
 
     UserProgram start(List<String> command, Map<String, String> environment) throws IOException {
         return UserProgram.start(
-                apart ? OptionalInt.of(owners.of(user).uid()) : OptionalInt.empty(), command, environment);
+                separateUids ? OptionalInt.of(owners.of(user).uid()) : OptionalInt.empty(), command, environment);
     }
 }

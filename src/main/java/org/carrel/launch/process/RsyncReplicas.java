@@ -14,13 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.base.file.AtomicFile;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.HomeLabel.Transfer;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.home.StoredCopy.Content;
 import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.user.Owner;
-import org.carrel.base.file.AtomicFile;
 import org.carrel.launch.storage.ReplicaFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,16 +34,17 @@ final class RsyncReplicas implements ReplicaFiles {
     /// rsync accepts at most 20 directories to compare with, and the home is one of them.
     private static final int MAX_COMPARED_FOLDERS = 19;
     /// How long rsync may keep running after the other end has closed the connection.
-    private static final Duration GOODBYE = Duration.ofSeconds(5);
+    private static final Duration EXIT_GRACE_PERIOD = Duration.ofSeconds(5);
 
-    /// Some files could not be read; the others are there. Source: rsync(1), "EXIT VALUES".
-    private static final int PARTLY = 23;
-    /// Files vanished while they were being listed, as they do in a home in use.
-    private static final int VANISHED = 24;
+    /// The exit status for a partial transfer, in which some files could not be read. Source: rsync(1), "EXIT
+    /// VALUES".
+    private static final int EXIT_PARTIAL = 23;
+    /// The exit status for files that vanished during the transfer, which is normal for a home that is in use.
+    private static final int EXIT_VANISHED = 24;
 
-    /// The daemon would become "nobody" when it is root, even where everything runs as root. Links stay as they are:
-    /// only the end that receives could be led astray by them.
-    private static final String SETTINGS = """
+    /// The daemon's configuration. The uid is explicit, because a daemon that runs as root would otherwise switch
+    /// to "nobody". Symbolic links are not munged, because they could mislead only the receiver.
+    private static final String DAEMON_CONFIG = """
             uid = %CARREL_UID%
             use chroot = no
             munge symlinks = no
@@ -56,15 +57,15 @@ final class RsyncReplicas implements ReplicaFiles {
             path = %CARREL_HOME%
             """;
 
-    /// Standard input and output are the connection; the program that rsync starts for one leads there.
-    private static final String OVER_PIPES = """
+    /// A script that runs the rsync client with its connection on standard input and output.
+    private static final String RECEIVE_SCRIPT = """
             exec 3<&0 4>&1 </dev/null >&2
             export RSYNC_CONNECT_PROG='cat <&3 4>&- & exec cat >&4 3<&-'
             exec rsync "$@" rsync://replica/home/ "$CARREL_INTO"
             """;
 
-    /// Devices, sockets and pipes are left out, and so are caches.
-    private static final List<String> ALWAYS = List.of(
+    /// The options for every transfer. Devices, sockets, pipes and caches are not copied.
+    private static final List<String> COMMON_OPTIONS = List.of(
             "--quiet",
             "--recursive",
             "--links",
@@ -75,7 +76,7 @@ final class RsyncReplicas implements ReplicaFiles {
             "--timeout=120",
             "--exclude=/.cache/");
 
-    /// Links the files of the previous replica (`$1`) that a transfer (`$2`) did not bring.
+    /// A script that hard-links the files that are missing from a transfer (`$2`) from the previous replica (`$1`).
     private static final String KEEP_UNREADABLE =
             "exec rsync --recursive --links --perms --times --ignore-existing --link-dest=\"$1\" \"$1/\" \"$2/\"";
 
@@ -95,11 +96,11 @@ final class RsyncReplicas implements ReplicaFiles {
     }
 
     @Override
-    public Optional<String> obstacle() {
-        return missing();
+    public Optional<String> transferProblem() {
+        return installationProblem();
     }
 
-    static Optional<String> missing() {
+    static Optional<String> installationProblem() {
         return Files.isExecutable(RSYNC)
                 ? Optional.empty()
                 : Optional.of("rsync is not installed; run: apt install rsync");
@@ -126,13 +127,13 @@ final class RsyncReplicas implements ReplicaFiles {
     /// The result is not checked here: the receiving end knows whether it got everything.
     private void serve(Path directory, Owner user, InputStream from, OutputStream to) throws IOException {
         Path settings = homes.resolve(".rsyncd.conf");
-        if (Files.notExists(settings) || !Files.readString(settings).equals(SETTINGS))
-            AtomicFile.replace(settings, SETTINGS.getBytes(StandardCharsets.UTF_8), "rw-r--r--");
+        if (Files.notExists(settings) || !Files.readString(settings).equals(DAEMON_CONFIG))
+            AtomicFile.replace(settings, DAEMON_CONFIG.getBytes(StandardCharsets.UTF_8), "rw-r--r--");
         List<String> command = List.of(RSYNC.toString(), "--server", "--daemon", "--config=" + settings, ".");
         Map<String, String> environment =
                 Map.of("CARREL_UID", Integer.toString(owners.of(user).uid()), "CARREL_HOME", directory.toString());
         try (UserProgram rsync = homes.replica(user).start(command, environment)) {
-            talk(rsync, from, to);
+            relay(rsync, from, to);
         }
     }
 
@@ -166,7 +167,7 @@ final class RsyncReplicas implements ReplicaFiles {
     }
 
     @Override
-    public Optional<String> receiveBeside(
+    public Optional<String> receiveIntoFolder(
             Owner user, String folder, long bytesPerSecond, InputStream from, OutputStream to)
             throws IOException, InterruptedException {
         Path home = existingHome(user);
@@ -190,7 +191,8 @@ final class RsyncReplicas implements ReplicaFiles {
         }
     }
 
-    /// A former home and its replica may both be returned. Comparing with the earlier folders avoids duplicates.
+    /// Returns the options that skip files already in the home or in previously returned folders. This avoids
+    /// duplicates if both a former home and its replica are returned.
     private static List<String> comparedWith(Path home) throws IOException {
         List<String> options = new ArrayList<>(List.of("--compare-dest=" + home));
         try (DirectoryStream<Path> folders = Files.newDirectoryStream(home, "from * ????-??-?? ??.??*")) {
@@ -220,33 +222,34 @@ final class RsyncReplicas implements ReplicaFiles {
         if (Files.notExists(directory.root())) homes.relabel(replica, HomeLabel.NONE);
     }
 
-    /// @return which files could not be read; empty if all were
+    /// Receives the files and returns a description of those that could not be read, or an empty string if there
+    /// were none.
     private String receive(
             Owner user, Path into, long bytesPerSecond, List<String> options, InputStream from, OutputStream to)
             throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", OVER_PIPES, "carrel-receive"));
-        command.addAll(ALWAYS);
+        List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", RECEIVE_SCRIPT, "carrel-receive"));
+        command.addAll(COMMON_OPTIONS);
         command.add("--bwlimit=" + Math.max(1, bytesPerSecond >> 10));
         command.addAll(options);
-        String otherwise = "could not copy the home directory of " + user;
+        String errorMessage = "could not copy the home directory of " + user;
         try (UserProgram rsync = homes.replica(user).start(command, Map.of("CARREL_INTO", into + "/"))) {
-            talk(rsync, from, to);
-            int status = rsync.status(otherwise);
+            relay(rsync, from, to);
+            int status = rsync.awaitExit(errorMessage);
             return switch (status) {
-                case 0, VANISHED -> "";
-                case PARTLY -> rsync.said().isEmpty() ? "some files" : rsync.said();
-                default -> throw rsync.failure(otherwise, status);
+                case 0, EXIT_VANISHED -> "";
+                case EXIT_PARTIAL -> rsync.errorOutput().isEmpty() ? "some files" : rsync.errorOutput();
+                default -> throw rsync.failure(errorMessage, status);
             };
         }
     }
 
     /// Relays bytes in both directions until rsync closes its output.
-    private static void talk(UserProgram rsync, InputStream from, OutputStream to) throws IOException {
+    private static void relay(UserProgram rsync, InputStream from, OutputStream to) throws IOException {
         Thread.ofPlatform().daemon().name("replica-in").start(() -> {
             feed(rsync, from);
             try {
                 // Otherwise rsync would wait for more input until its timeout.
-                rsync.endWithin(GOODBYE);
+                rsync.terminateAfter(EXIT_GRACE_PERIOD);
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
             }

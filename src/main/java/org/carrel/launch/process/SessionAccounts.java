@@ -4,109 +4,113 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.domain.user.AccountRule;
 import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.process.SystemAccounts.Account;
 
-/// As whom sessions run: as the person's own account of the machine, where the settings give them one, else with a uid
-/// that Carrel keeps for them (`Uids`). Who has such a uid already keeps it until their home is handed over
-/// (`HomeHandover`), whatever the settings say by now. What belongs to apps never runs as a person.
-/// @param homes where users without an account have theirs
-record SessionAccounts(AccountRule rule, Uids uids, Path homes) {
-    private static final int LOOKED_UP_MOST = 1_000;
-    private static final int TOLD_MOST = 10;
+/// Determines the system user for a user's sessions. This is the user's system account if the settings assign one, and
+/// otherwise a uid that Carrel assigns (`Uids`). A user keeps an assigned uid until their home is transferred
+/// (`HomeOwnershipTransfer`), even if the settings change. Sessions that belong to apps never run as a personal
+/// account.
+/// @param homes the directory that contains the homes of users without a system account
+record SessionAccounts(SystemAccountMapping rule, Uids uids, Path homes) {
+    private static final int MAX_LOOKUPS = 1_000;
+    private static final int MAX_REPORTED_PROBLEMS = 10;
 
-    /// May wait for the machine's name services.
-    /// @throws IOException which says why somebody can't work with the account they are given
+    /// Returns the account for the user's sessions. This method may block on the machine's name services.
+    /// @throws IOException if the user cannot use the assigned account
     Account of(Owner user) throws IOException {
-        Optional<Integer> kept = rule.isEmpty() ? uids.known(user) : uids.current(user);
-        Optional<Account> own = kept.isEmpty() ? machines(user) : Optional.empty();
-        return own.isPresent() ? own.get() : madeUp(user, kept.isPresent() ? kept.get() : uids.of(user));
+        Optional<Integer> assignedUid = rule.isEmpty() ? uids.cached(user) : uids.current(user);
+        Optional<Account> own = assignedUid.isEmpty() ? systemAccount(user) : Optional.empty();
+        return own.isPresent()
+                ? own.get()
+                : syntheticAccount(user, assignedUid.isPresent() ? assignedUid.get() : uids.of(user));
     }
 
-    /// Without waiting for anybody.
-    Optional<Account> known(Owner user) {
-        return rule.isEmpty() ? uids.known(user).map(uid -> madeUp(user, uid)) : Optional.empty();
+    /// Returns the user's account if it can be determined without blocking.
+    Optional<Account> cached(Owner user) {
+        return rule.isEmpty() ? uids.cached(user).map(uid -> syntheticAccount(user, uid)) : Optional.empty();
     }
 
-    private Account madeUp(Owner user, int uid) {
-        return new Account(user.value(), uid, uid, homes.resolve(user.value()), SystemAccounts.USUAL_SHELL);
+    private Account syntheticAccount(Owner user, int uid) {
+        return new Account(user.value(), uid, uid, homes.resolve(user.value()), SystemAccounts.DEFAULT_SHELL);
     }
 
-    /// Where somebody's files are: in the home of their account, where that is one of `homes`.
+    /// Returns the path of the user's home. The system account's home is used only if it is below `homes`.
     Path home(Owner user) throws IOException {
-        Optional<Account> own = uids.current(user).isPresent() ? Optional.empty() : machines(user);
-        return own.map(Account::home).filter(home -> isAmong(homes, home)).orElse(homes.resolve(user.value()));
+        Optional<Account> own = uids.current(user).isPresent() ? Optional.empty() : systemAccount(user);
+        return own.map(Account::home).filter(home -> isBelow(homes, home)).orElse(homes.resolve(user.value()));
     }
 
-    /// Of the first users that the rule names, in their order: looking up thousands may take minutes.
-    static List<String> obstacles(AccountRule rule) {
+    /// Returns the problems with the accounts that the rule assigns. Only the first users in alphabetical order are
+    /// checked, because thousands of lookups could take minutes.
+    static List<String> problems(SystemAccountMapping rule) {
         return rule.accounts().keySet().stream()
                 .filter(UserId::isWellFormed)
                 .sorted()
-                .limit(LOOKED_UP_MOST)
-                .flatMap(name -> obstacle(rule, new UserId(name)).stream())
-                .limit(TOLD_MOST)
+                .limit(MAX_LOOKUPS)
+                .flatMap(name -> problem(rule, new UserId(name)).stream())
+                .limit(MAX_REPORTED_PROBLEMS)
                 .toList();
     }
 
-    /// As whom a user works here, for people.
-    static String told(Directories directories, UserId user) throws InterruptedException {
+    /// Describes the user's account on this machine, for display.
+    static String describe(Directories directories, UserId user) throws InterruptedException {
         try {
-            Optional<Account> own = machines(directories.accounts(), user);
+            Optional<Account> own = systemAccount(directories.accounts(), user);
             if (own.isEmpty()) return "none (sessions run with a uid that Carrel assigns)";
             Account account = own.get();
             return account.name() + " (uid " + account.uid() + ")"
-                    + refusal(directories, account)
-                            .map(why -> ", but sessions cannot start: " + why)
+                    + pamProblem(directories, account)
+                            .map(reason -> ", but sessions cannot start: " + reason)
                             .orElse("");
-        } catch (IOException without) {
-            return "none: " + without.getMessage();
+        } catch (IOException unusable) {
+            return "none: " + unusable.getMessage();
         }
     }
 
-    private static Optional<String> refusal(Directories directories, Account account)
+    private static Optional<String> pamProblem(Directories directories, Account account)
             throws IOException, InterruptedException {
         if (directories.pamService().isEmpty()
                 || SessionDirectory.FileOwner.self().uid() != 0) return Optional.empty();
-        // elsewhere Carrel makes it
-        Path home = isAmong(directories.homes(), account.home()) ? account.home() : Path.of("/");
-        return new PamSession(directories.pamService().get(), account.at(home)).refusal();
+        // If the account's home is outside the homes directory, Carrel creates the session's home itself.
+        Path home = isBelow(directories.homes(), account.home()) ? account.home() : Path.of("/");
+        return new PamSession(directories.pamService().get(), account.withHome(home)).tryOpen();
     }
 
-    private static boolean isAmong(Path homes, Path home) {
+    private static boolean isBelow(Path homes, Path home) {
         return home.startsWith(homes) && !home.equals(homes);
     }
 
-    private static Optional<String> obstacle(AccountRule rule, UserId user) {
+    private static Optional<String> problem(SystemAccountMapping rule, UserId user) {
         try {
-            machines(rule, user);
+            systemAccount(rule, user);
             return Optional.empty();
-        } catch (IOException without) {
-            return Optional.of(String.valueOf(without.getMessage()));
+        } catch (IOException unusable) {
+            return Optional.of(String.valueOf(unusable.getMessage()));
         }
     }
 
-    /// The account that the settings give them, as the machine knows it.
-    Optional<Account> machines(Owner user) throws IOException {
-        return machines(rule, user);
+    /// Looks up the system account that the settings assign to the user.
+    Optional<Account> systemAccount(Owner user) throws IOException {
+        return systemAccount(rule, user);
     }
 
-    private static Optional<Account> machines(AccountRule rule, Owner user) throws IOException {
+    private static Optional<Account> systemAccount(SystemAccountMapping rule, Owner user) throws IOException {
         Optional<String> name = user instanceof UserId ? rule.accountOf(user) : Optional.empty();
         if (name.isEmpty()) return Optional.empty();
         Optional<Account> account = SystemAccounts.find(name.get());
         // Carrel puts `_` before a name that starts with a digit, such as a student number.
-        if (account.isEmpty() && user instanceof UserId person && name.get().equals("_" + person.forClients()))
-            account = SystemAccounts.find(person.forClients());
-        if (account.isEmpty() && rule.names(user))
+        if (account.isEmpty() && user instanceof UserId person && name.get().equals("_" + person.externalName()))
+            account = SystemAccounts.find(person.externalName());
+        if (account.isEmpty() && rule.listsExplicitly(user))
             throw new IOException("sessions.accounts assigns the system account " + name.get() + " to " + user
                     + ", but that account does not exist on this node; create the account, or change the setting");
-        if (account.isPresent() && !account.get().isPersons())
+        if (account.isPresent() && !account.get().isPersonal())
             throw new IOException("the account " + name.get() + " has uid "
                     + account.get().uid() + ", which is outside the range for regular users. The uid must be at least "
-                    + SystemAccounts.LEAST_UID
+                    + SystemAccounts.MIN_UID
                     + " and not below UID_MIN in /etc/login.defs; assign a different account to " + user
                     + " in sessions.accounts");
         return account;

@@ -8,27 +8,30 @@ import org.carrel.launch.Launcher.Signal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Signals to all processes of a session.
+/// Sends signals to all processes of a session.
 record SessionSignals(String boot, Cgroups cgroups) {
     private static final Logger log = LoggerFactory.getLogger(SessionSignals.class);
 
-    /// how long the shim may take to start its program, and a family to die without it
-    private static final Duration MOMENT = Duration.ofSeconds(1);
+    /// How long to wait for the shim to start its program, and for the other processes to exit before the shim is
+    /// also killed.
+    private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
 
-    /// how long the shim may take to record the end of a killed program; on a busy machine it waits for a core
-    private static final Duration LAST_WORD = Duration.ofSeconds(5);
+    /// How long the shim may take to record the exit of a killed program. On a busy machine, the shim has to wait
+    /// for a CPU.
+    private static final Duration EXIT_STATUS_TIMEOUT = Duration.ofSeconds(5);
 
-    /// a process that can't be killed for so long waits for something in the kernel, a lost file server for example
-    private static final Duration KILL_PATIENCE = Duration.ofSeconds(2);
+    /// How long to wait for killed processes. A process that survives longer is blocked in the kernel, for example
+    /// on an unreachable file server.
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final int MOST_TOLD = 20;
+    private static final int MAX_LOGGED_PIDS = 20;
 
-    void send(Identity leader, Signal signal) throws IOException {
+    void send(SessionLeader leader, Signal signal) throws IOException {
         if (signal == Signal.KILL) kill(leader);
         else send(leader, number(signal));
     }
 
-    /// as Linux numbers them on x86-64 and arm64
+    /// Returns the Linux signal number on x86-64 and arm64.
     static int number(Signal signal) {
         return switch (signal) {
             case INT -> 2;
@@ -39,43 +42,46 @@ record SessionSignals(String boot, Cgroups cgroups) {
         };
     }
 
-    /// The shim alone would swallow it, so for a moment after a start this waits for the program itself.
-    private void send(Identity leader, int signal) throws IOException {
-        long deadline = System.nanoTime() + MOMENT.toNanos();
+    /// Sends a signal to all processes. If only the shim is running, waits briefly for the program to start,
+    /// because the shim ignores the signal.
+    private void send(SessionLeader leader, int signal) throws IOException {
+        long deadline = System.nanoTime() + SHORT_WAIT.toNanos();
         List<ProcStat> members = SessionProcesses.of(leader, boot);
         while (members.size() == 1 && leader.isAlive(boot) && System.nanoTime() < deadline) {
             pause();
             members = SessionProcesses.of(leader, boot);
         }
         for (ProcStat member : members)
-            NativeCalls.signal(member.pid(), signal, () -> SessionProcesses.isStill(member, leader, boot));
+            NativeCalls.signal(member.pid(), signal, () -> SessionProcesses.isStillMember(member, leader, boot));
     }
 
-    /// Everything but the shim first, so that it can record the end; the shim too when it stays. In rounds: a
-    /// process may fork while its family is being counted, and a shim that was about to start the program starts
-    /// it meanwhile, which would outlive it. So until nothing is left at all.
-    void kill(Identity leader) throws IOException {
-        // each time is counted from signals that were sent: counting a family that forks without end takes long
+    /// Kills all processes of a session. The shim is spared at first, so that it can record the exit status. The
+    /// method repeats until no process is left, because processes can fork during a scan and the shim may only just
+    /// be starting the program.
+    void kill(SessionLeader leader) throws IOException {
+        // Timeouts are measured from when the signals were sent, because scanning a fork bomb can take a long time.
         OptionalLong firstKilled = OptionalLong.empty();
         OptionalLong allKilled = OptionalLong.empty();
         while (true) {
             Duration waited = since(firstKilled);
             List<ProcStat> members = SessionProcesses.of(leader, boot);
             if (members.isEmpty()) return;
-            if (since(allKilled).compareTo(KILL_PATIENCE) > 0) {
+            if (since(allKilled).compareTo(KILL_TIMEOUT) > 0) {
                 log.warn(
                         "processes are still running after they were killed session={} pids={}",
                         leader.id(),
                         pids(members));
                 return;
             }
-            boolean shimAlone = members.stream().allMatch(leader::is);
-            boolean withShim = allKilled.isPresent() || waited.compareTo(shimAlone ? LAST_WORD : MOMENT) > 0;
-            // where the shim alone is left, who waits in its group to close a session of PAM is to see its end
+            boolean shimAlone = members.stream().allMatch(leader::matches);
+            boolean withShim =
+                    allKilled.isPresent() || waited.compareTo(shimAlone ? EXIT_STATUS_TIMEOUT : SHORT_WAIT) > 0;
+            // If only the shim is left, do not kill the whole cgroup. The process that closes the PAM session is in
+            // that group and must see the shim exit.
             if (withShim && !shimAlone) cgroups.kill(leader.id());
             for (ProcStat member : members)
-                if (withShim || !leader.is(member))
-                    NativeCalls.signal(member.pid(), 9, () -> SessionProcesses.isStill(member, leader, boot));
+                if (withShim || !leader.matches(member))
+                    NativeCalls.signal(member.pid(), 9, () -> SessionProcesses.isStillMember(member, leader, boot));
             if (firstKilled.isEmpty()) firstKilled = OptionalLong.of(System.nanoTime());
             if (withShim && allKilled.isEmpty()) allKilled = OptionalLong.of(System.nanoTime());
             pause();
@@ -87,7 +93,7 @@ record SessionSignals(String boot, Cgroups cgroups) {
     }
 
     private static List<Long> pids(List<ProcStat> members) {
-        return members.stream().map(ProcStat::pid).limit(MOST_TOLD).toList();
+        return members.stream().map(ProcStat::pid).limit(MAX_LOGGED_PIDS).toList();
     }
 
     private static void pause() throws IOException {

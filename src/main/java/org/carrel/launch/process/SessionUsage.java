@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.Launcher.Usage;
 
-/// What the processes of each session use.
+/// Measures the CPU time and memory of each session's processes.
 final class SessionUsage {
     private static final Duration SAMPLE_AGE = Duration.ofMillis(500);
 
@@ -20,7 +20,7 @@ final class SessionUsage {
         this.boot = boot;
     }
 
-    Usage of(Identity leader) throws IOException {
+    Usage of(SessionLeader leader) throws IOException {
         List<ProcStat> members = table.members(leader, boot);
         long cpu = 0;
         long memory = 0;
@@ -28,7 +28,7 @@ final class SessionUsage {
             cpu += member.cpuTicks() * Proc.NANOS_PER_TICK;
             memory += Proc.memoryBytes(member.pid());
         }
-        long seen = clocks.computeIfAbsent(leader.id(), id -> new CpuClock()).at(cpu);
+        long seen = clocks.computeIfAbsent(leader.id(), id -> new CpuClock()).update(cpu);
         return new Usage(seen, memory, members.size());
     }
 
@@ -36,12 +36,13 @@ final class SessionUsage {
         clocks.remove(id);
     }
 
-    /// CPU time that never falls: what a child had used vanishes when it is reaped by somebody outside the session.
+    /// Keeps the CPU time from decreasing. A child's time would otherwise be lost when a process outside the
+    /// session reaps the child.
     private static final class CpuClock {
         private long total;
         private long last;
 
-        synchronized long at(long now) {
+        synchronized long update(long now) {
             if (now > last) total += now - last;
             last = now;
             return total;

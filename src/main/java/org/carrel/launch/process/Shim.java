@@ -1,20 +1,22 @@
 package org.carrel.launch.process;
 
-/// The shell that stands between Carrel and a program. POSIX sh, because every machine has one and it costs 1 MB.
+/// The shell scripts that wrap a session's program. They use POSIX sh, which every machine has and which needs only
+/// about 1 MB.
 final class Shim {
-    /// Names the session in the environment of each of its processes. Never believed without the uid.
+    /// The environment variable that contains the session ID in each of the session's processes. It is trusted only
+    /// together with the uid.
     static final String MARKER = "CARREL_SESSION";
 
-    /// written on standard error as the first thing
-    static final String BEGAN = "carrel-shim-began";
+    /// The first line that the shim writes to standard error.
+    static final String STARTED = "carrel-shim-began";
 
-    /// written on standard error as the last thing before the program's own output goes to the log
+    /// The last line that the shim writes to standard error before redirecting it to the session's log.
     static final String READY = "carrel-shim-ready";
 
-    /// With the launcher's own rights: opens the file for the exit status, joins the cgroups, sets limits, then
-    /// becomes the next program. Arguments: exit file, files of cgroups to join (colons between), command. Raising
-    /// one's own score for the kernel's memory killer needs no privilege.
-    static final String BEFORE = """
+    /// A script that runs with the launcher's privileges. It opens the exit status file, joins the cgroups, sets
+    /// limits and executes the command. Raising its own OOM score needs no privileges. The arguments are the exit
+    /// status file, the colon-separated cgroup files and the command.
+    static final String SETUP_SCRIPT = """
             echo %s >&2
             exec 3>>"$1" || exit 97
             old=$IFS; IFS=:
@@ -26,22 +28,26 @@ final class Shim {
             ulimit -n 8192 2>/dev/null || ulimit -n "$(ulimit -H -n)" 2>/dev/null
             shift 2
             exec "$@"
-            """.formatted(BEGAN);
+            """.formatted(STARTED);
 
-    /// As a person: takes what their login shell makes of the environment, and becomes the next program. What the shell
-    /// says meanwhile is dropped, since a start tells by standard error how far it is. Arguments: shell, command.
-    static final String LOGIN = """
+    /// A script for personal accounts that executes the command with the environment of the user's login shell. The
+    /// login shell's output is discarded, because standard error reports the progress of the launch. The arguments
+    /// are the shell and the command.
+    static final String LOGIN_SCRIPT = """
             shell=$1
             shift
             exec 4>&1 5>&2 >/dev/null 2>&1
             exec "$shell" -l -c 'exec "$@" >&4 2>&5 4>&- 5>&-' carrel-login "$@"
             """;
 
-    /// With the session's rights: runs the program in the foreground (a shell starts background jobs deaf to INT)
-    /// and writes its status. `trap :` keeps the shim alive when its whole group is signalled; the program gets the
-    /// default back. A socket that a person's umask closes is opened to its group, the gateway's, as soon as it is
-    /// there. Arguments: umask or nothing, directory, where sockets are to be opened or nothing, command.
-    static final String AROUND = """
+    /// A script that runs the program with the session's privileges and records its exit status. The program runs
+    /// in the foreground, because background jobs ignore SIGINT. `trap :` keeps the shim alive when its process
+    /// group is signaled, while the program gets the default handlers.
+    ///
+    /// If a socket directory is given, the socket is made writable for the gateway's group as soon as it exists,
+    /// because a personal umask may prevent that. The arguments are the umask (may be empty), the working
+    /// directory, the socket directory (may be empty) and the command.
+    static final String SUPERVISE_SCRIPT = """
             [ -z "$1" ] || umask "$1"
             cd -- "$2" || exit 98
             unset OLDPWD

@@ -16,48 +16,51 @@ import org.carrel.launch.process.SystemAccounts.Account;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One start: a chain of programs that become one another, `[systemd-run] -> sh -> setsid -> [PAM] -> [unshare] ->
-/// [names] -> [nice] -> [setpriv] -> env -> [login shell -> env] -> sh`, so that the pid stays the same all along. The
-/// last one is the shim.
+/// Starts a session's process through a chain of programs that exec each other, so that the pid stays the same:
+/// `[systemd-run] -> sh -> setsid -> [PAM] -> [unshare] -> [passwd mounts] -> [nice] -> [setpriv] -> env -> [login
+/// shell -> env] -> sh`. The last shell is the shim.
 ///
-/// Standard error is a pipe to us until the shim says that it is there; so whatever fails before that is told in
-/// its own words, and a start that came through needs no guessing by time.
+/// Standard error is a pipe to Carrel until the shim reports that it is ready. Any earlier failure is therefore
+/// reported with its original message, and success is detected without relying on timing.
 ///
-/// @param account as whom it runs, with the session's home
-/// @param names   as `SessionNames.before`
-/// @param pam     of a person's account, where the settings want one
+/// @param account the account that runs the process, with its home set to the session's home
+/// @param passwdMountPrefix the command prefix from `PasswdOverlay.prepare`
+/// @param pam the PAM session for a personal account, if the settings require one
 record Spawn(
-        Job job,
-        SessionDirectory box,
+        ProcessSpec job,
+        SessionDirectory sessionDirectory,
         Account account,
-        boolean apart,
-        List<String> names,
+        boolean separateUids,
+        List<String> passwdMountPrefix,
         Optional<PamSession> pam,
-        Cgroups.Way way) {
+        Cgroups.Enrollment enrollment) {
     static final String PATH = "/usr/local/bin:/usr/bin:/bin:/usr/local/sbin:/usr/sbin:/sbin";
 
     private static final Logger log = LoggerFactory.getLogger(Spawn.class);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    /// a start must not slow the sessions that run; taken back once it answers
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+    /// The nice value of a starting session, which keeps it from slowing down running sessions. The priority is
+    /// restored when the session is ready.
     private static final String NICENESS = "10";
 
-    /// Those that understand `-l` and what `Shim.LOGIN` says to them.
+    /// The shells that support `-l` and the syntax in `Shim.LOGIN_SCRIPT`.
     private static final Set<String> LOGIN_SHELLS = Set.of("sh", "bash", "dash", "ksh", "zsh");
 
-    /// Who is started in the background by a shell is deaf to INT and QUIT, and so would be all that it starts.
-    private static final String HEARD = "HUP,INT,QUIT,TERM";
+    /// The signals whose default handling is restored. If a shell started Carrel in the background, all its
+    /// descendants would otherwise ignore SIGINT and SIGQUIT.
+    private static final String RESET_SIGNALS = "HUP,INT,QUIT,TERM";
 
-    /// Brings up loopback, the only thing in a new network. `perl` where there is no `ip`: Debian always has it.
+    /// A script that enables the loopback interface in a new network namespace. If `ip` is missing, it uses Perl,
+    /// which Debian always has.
     private static final String LOOPBACK_UP = """
             ip link set lo up 2>/dev/null || perl -MSocket -e 'socket(S,AF_INET,SOCK_DGRAM,0) or die $!;
               my $up=pack("a16 s x14","lo",0x41); ioctl(S,0x8914,$up) or die $!' || exit 96
             exec "$@"
             """;
 
-    /// With no group but the first of whoever has this uid.
+    /// Returns a command prefix that switches to the uid and its primary group, without supplementary groups.
     static List<String> dropTo(int uid) {
-        int gid = Uids.isOurs(uid)
+        int gid = Uids.isInCarrelRange(uid)
                 ? uid
                 : SystemAccounts.of(uid).map(Account::gid).orElse(uid);
         return dropTo(uid, gid);
@@ -78,43 +81,46 @@ record Spawn(
                 "--bounding-set=-all");
     }
 
-    /// Without limits where the way to them doesn't lead on, or not in time: who waits for a session is worse off
-    /// without one.
-    Identity run(String boot) throws IOException, LaunchException, InterruptedException {
-        if (job.ownNetwork() && !apart)
+    /// Starts the process. If the wrapper that applies resource limits fails or times out, the process is started
+    /// without limits, because that is better for the user than no session.
+    SessionLeader run(String boot) throws IOException, LaunchException, InterruptedException {
+        if (job.ownNetwork() && !separateUids)
             throw new LaunchException("the session needs a private network, which is available only if Carrel"
                     + " is started as root; make the app listen on `{socket}` instead");
-        Attempt attempt = attempt(way.through(), boot);
-        if (!way.through().isEmpty() && !attempt.said().contains(Shim.BEGAN)) {
-            String why = attempt.said().isEmpty()
-                    ? "no response within " + way.patience().toSeconds() + " s"
-                    : plain(attempt.said());
+        Attempt attempt = attempt(enrollment.commandPrefix(), boot);
+        if (!enrollment.commandPrefix().isEmpty() && !attempt.errorOutput().contains(Shim.STARTED)) {
+            String reason = attempt.errorOutput().isEmpty()
+                    ? "no response within " + enrollment.timeout().toSeconds() + " s"
+                    : sanitize(attempt.errorOutput());
             log.warn(
                     "could not apply resource limits; starting the session without limits session={} because={}",
                     job.id(),
-                    why);
+                    reason);
             attempt = attempt(List.of(), boot);
         }
-        if (attempt.said().endsWith(Shim.READY)) return attempt.identity();
-        throw new LaunchException(sentence(attempt.said()));
+        if (attempt.errorOutput().endsWith(Shim.READY)) return attempt.identity();
+        throw new LaunchException(failureMessage(attempt.errorOutput()));
     }
 
-    /// @param said what came on standard error until the shim was there, or until it had failed
-    private record Attempt(Identity identity, String said) {}
+    /// @param errorOutput the standard error output until the shim was ready or the launch failed
+    private record Attempt(SessionLeader identity, String errorOutput) {}
 
-    private Attempt attempt(List<String> through, String boot) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(through);
-        command.addAll(outside());
+    private Attempt attempt(List<String> commandPrefix, String boot) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(commandPrefix);
+        command.addAll(setupCommand());
         File input = new File("/dev/null");
         if (pam.isPresent()) {
-            command.addAll(pam.get().words(way.joins()));
-            input = box.input(PamSession.input(inside())).toFile();
-        } else command.addAll(inside());
+            command.addAll(pam.get().command(enrollment.procsFiles()));
+            input = sessionDirectory
+                    .writeInput(PamSession.input(sessionCommand()))
+                    .toFile();
+        } else command.addAll(sessionCommand());
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.redirectInput(input);
-        builder.redirectOutput(ProcessBuilder.Redirect.appendTo(box.log().toFile()));
+        builder.redirectOutput(
+                ProcessBuilder.Redirect.appendTo(sessionDirectory.log().toFile()));
         builder.directory(new File("/"));
-        // nothing that was asked for comes into the environment before the rights are dropped
+        // The requested environment variables are set only after privileges have been dropped.
         Map<String, String> before = builder.environment();
         before.clear();
         before.put("PATH", PATH);
@@ -122,83 +128,85 @@ record Spawn(
         Process process = builder.start();
         if (pam.isPresent()) SessionDirectory.deleteFile(input.toPath());
         long start = Proc.stat(process.pid()).map(ProcStat::start).orElse(0L);
-        Identity identity = new Identity(job.id(), process.pid(), start, boot, account.uid());
-        StartErrors words = StartErrors.of(process.getErrorStream());
+        SessionLeader identity = new SessionLeader(job.id(), process.pid(), start, boot, account.uid());
+        StartErrors errors = StartErrors.of(process.getErrorStream());
         boolean ready = false;
         try {
-            // should it begin at this very moment, it says so, and there is no second one
-            if (!through.isEmpty() && !words.beginWithin(way.patience())) process.destroyForcibly();
-            String said = words.all(PATIENCE);
-            ready = said.endsWith(Shim.READY);
-            return new Attempt(identity, said);
+            // If the shim starts just as the timeout expires, its output shows that, and no second attempt is made.
+            if (!commandPrefix.isEmpty() && !errors.awaitStart(enrollment.timeout())) process.destroyForcibly();
+            String errorOutput = errors.awaitOutput(START_TIMEOUT);
+            ready = errorOutput.endsWith(Shim.READY);
+            return new Attempt(identity, errorOutput);
         } finally {
-            // still our own child, not reaped before this program has seen it: the pid can't have been given away
+            // Killing is safe, because the process is a direct child whose pid cannot be reused until this JVM reaps
+            // it.
             if (!ready) process.destroyForcibly();
         }
     }
 
-    private List<String> outside() {
+    private List<String> setupCommand() {
         return List.of(
                 "/bin/sh",
                 "-c",
-                Shim.BEFORE,
+                Shim.SETUP_SCRIPT,
                 "carrel-start",
-                box.exit().toString(),
-                way.joins().stream().map(Path::toString).collect(Collectors.joining(":")),
+                sessionDirectory.exit().toString(),
+                enrollment.procsFiles().stream().map(Path::toString).collect(Collectors.joining(":")),
                 "setsid");
     }
 
-    private List<String> inside() {
+    private List<String> sessionCommand() {
         List<String> command = new ArrayList<>();
         if (job.ownNetwork()) command.addAll(List.of("unshare", "-n", "/bin/sh", "-c", LOOPBACK_UP, "carrel-network"));
-        command.addAll(names);
-        if (apart) {
+        command.addAll(passwdMountPrefix);
+        if (separateUids) {
             command.addAll(List.of("nice", "-n", NICENESS));
             command.addAll(dropTo(account.uid(), account.gid(), groups()));
         }
-        command.addAll(List.of("/usr/bin/env", "-i", "--default-signal=" + HEARD));
-        command.addAll(words(usual()));
-        if (pam.isPresent()) command.add(PamSession.VARIABLES);
-        if (isPersons())
-            command.addAll(List.of("/bin/sh", "-c", Shim.LOGIN, "carrel-login", loginShell(), "/usr/bin/env"));
-        command.addAll(words(own()));
-        String directory = job.directory().isEmpty() ? box.tmp().toString() : job.directory();
-        command.addAll(List.of("/bin/sh", "-c", Shim.AROUND, "carrel-session", umask(), directory));
-        command.add(isPersons() ? box.sockets().toString() : "");
+        command.addAll(List.of("/usr/bin/env", "-i", "--default-signal=" + RESET_SIGNALS));
+        command.addAll(assignments(defaultEnvironment()));
+        if (pam.isPresent()) command.add(PamSession.VARIABLES_PLACEHOLDER);
+        if (isPersonalAccount())
+            command.addAll(List.of("/bin/sh", "-c", Shim.LOGIN_SCRIPT, "carrel-login", loginShell(), "/usr/bin/env"));
+        command.addAll(assignments(sessionEnvironment()));
+        String directory = job.directory().isEmpty() ? sessionDirectory.tmp().toString() : job.directory();
+        command.addAll(List.of("/bin/sh", "-c", Shim.SUPERVISE_SCRIPT, "carrel-session", umask(), directory));
+        command.add(isPersonalAccount() ? sessionDirectory.sockets().toString() : "");
         command.addAll(job.argv());
         return command;
     }
 
     private String groups() {
-        if (pam.isPresent()) return "--keep-groups"; // as PAM's modules have left them
-        return isPersons() ? "--init-groups" : "--clear-groups";
+        if (pam.isPresent()) return "--keep-groups"; // Keep the groups that the PAM modules have set.
+        return isPersonalAccount() ? "--init-groups" : "--clear-groups";
     }
 
-    /// Apart, the group of what it makes is its own, or the gateway's for a socket. A person's first group may be
-    /// shared
-    /// with others, so their own umask counts.
+    /// Returns the session's umask. With separate uids, group access is safe, because the group is either private
+    /// or, for sockets, the gateway's. A personal account may share its primary group, so it keeps its own umask.
     private String umask() {
-        if (isPersons()) return "";
-        return apart ? "007" : "077";
+        if (isPersonalAccount()) return "";
+        return separateUids ? "007" : "077";
     }
 
-    private boolean isPersons() {
-        return apart && !Uids.isOurs(account.uid());
+    private boolean isPersonalAccount() {
+        return separateUids && !Uids.isInCarrelRange(account.uid());
     }
 
     private String loginShell() {
         String shell = account.shell();
-        return LOGIN_SHELLS.contains(shell.substring(shell.lastIndexOf('/') + 1)) ? shell : SystemAccounts.USUAL_SHELL;
+        return LOGIN_SHELLS.contains(shell.substring(shell.lastIndexOf('/') + 1))
+                ? shell
+                : SystemAccounts.DEFAULT_SHELL;
     }
 
-    private static List<String> words(Map<String, String> environment) {
+    private static List<String> assignments(Map<String, String> environment) {
         return environment.entrySet().stream()
                 .map(variable -> variable.getKey() + "=" + variable.getValue())
                 .toList();
     }
 
-    /// What a login may change.
-    private Map<String, String> usual() {
+    /// Returns the default environment, which PAM and the login shell may change.
+    private Map<String, String> defaultEnvironment() {
         Map<String, String> environment = new TreeMap<>();
         environment.put("PATH", PATH);
         environment.put("HOME", account.home().toString());
@@ -210,25 +218,28 @@ record Spawn(
         return environment;
     }
 
-    private Map<String, String> own() {
+    private Map<String, String> sessionEnvironment() {
         Map<String, String> environment = new TreeMap<>(job.environment());
-        environment.put("TMPDIR", box.tmp().toString());
+        environment.put("TMPDIR", sessionDirectory.tmp().toString());
         environment.put(Shim.MARKER, job.id().value());
         return environment;
     }
 
-    private String sentence(String said) {
-        String last = said.lines()
-                .filter(line -> !line.equals(Shim.BEGAN))
+    private String failureMessage(String errorOutput) {
+        String last = errorOutput
+                .lines()
+                .filter(line -> !line.equals(Shim.STARTED))
                 .reduce((first, second) -> second)
                 .orElse("the process exited without an error message");
         if (last.contains("can't cd to") || last.contains("cd:"))
             return "the session's user cannot enter the directory " + job.directory()
                     + "; check that the directory exists and is readable";
-        return last.startsWith("PAM refuses") ? plain(last) : "could not start the session's process: " + plain(last);
+        return last.startsWith("PAM refuses")
+                ? sanitize(last)
+                : "could not start the session's process: " + sanitize(last);
     }
 
-    private static String plain(String said) {
-        return said.replaceAll("\\p{Cntrl}", "?");
+    private static String sanitize(String errorOutput) {
+        return errorOutput.replaceAll("\\p{Cntrl}", "?");
     }
 }

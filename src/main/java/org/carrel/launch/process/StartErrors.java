@@ -10,51 +10,51 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// What a start says on standard error until its shim lets go of that, at most `MOST` bytes. The thread that reads it
-/// ends with the process.
+/// Captures up to `MAX_BYTES` bytes of a starting process's standard error, until the shim redirects the stream. The
+/// reader thread ends at the latest when the process exits.
 final class StartErrors {
-    private static final int MOST = 4096;
+    private static final int MAX_BYTES = 4096;
 
-    private final CountDownLatch begun = new CountDownLatch(1);
-    private final CompletableFuture<String> all = new CompletableFuture<>();
+    private final CountDownLatch started = new CountDownLatch(1);
+    private final CompletableFuture<String> output = new CompletableFuture<>();
 
     private StartErrors() {}
 
-    /// @param errors closed at its end
+    /// @param errors the stream to read, which is closed afterward
     static StartErrors of(InputStream errors) {
-        StartErrors words = new StartErrors();
-        Thread.startVirtualThread(() -> words.read(errors));
-        return words;
+        StartErrors reader = new StartErrors();
+        Thread.startVirtualThread(() -> reader.read(errors));
+        return reader;
     }
 
     private void read(InputStream errors) {
-        byte[] bytes = new byte[MOST];
-        String said = "";
+        byte[] bytes = new byte[MAX_BYTES];
+        String text = "";
         try (errors) {
             int length = 0;
-            for (int more = 0; more >= 0 && length < MOST; more = errors.read(bytes, length, MOST - length)) {
+            for (int more = 0; more >= 0 && length < MAX_BYTES; more = errors.read(bytes, length, MAX_BYTES - length)) {
                 length += more;
-                said = new String(bytes, 0, length, StandardCharsets.UTF_8).strip();
-                if (said.contains(Shim.BEGAN)) begun.countDown();
+                text = new String(bytes, 0, length, StandardCharsets.UTF_8).strip();
+                if (text.contains(Shim.STARTED)) started.countDown();
             }
-            all.complete(said);
+            output.complete(text);
         } catch (IOException e) {
-            all.completeExceptionally(e);
+            output.completeExceptionally(e);
         } finally {
-            begun.countDown();
+            started.countDown();
         }
     }
 
-    /// @return whether the shim has begun by then, or will never
-    boolean beginWithin(Duration patience) throws InterruptedException {
-        return begun.await(patience.toMillis(), TimeUnit.MILLISECONDS);
+    /// Returns true if the shim has started or the stream has ended within the timeout.
+    boolean awaitStart(Duration timeout) throws InterruptedException {
+        return started.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    String all(Duration patience) throws IOException, InterruptedException {
+    String awaitOutput(Duration timeout) throws IOException, InterruptedException {
         try {
-            return all.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            return output.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw new IOException("the process did not start within " + patience.toSeconds() + " s", e);
+            throw new IOException("the process did not start within " + timeout.toSeconds() + " s", e);
         } catch (ExecutionException e) {
             throw new IOException(
                     "could not read the error output of the process that was being started", e.getCause());

@@ -23,65 +23,73 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import jdk.net.ExtendedSocketOptions;
 import org.carrel.domain.Require;
-import org.carrel.launch.EngineGate;
+import org.carrel.launch.ContainerEngineProxy;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
-import org.carrel.launch.process.StarterWords.Ask;
-import org.carrel.launch.process.StarterWords.Told;
+import org.carrel.launch.process.StarterMessages.Request;
+import org.carrel.launch.process.StarterMessages.Response;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The privileged part: listens on a socket that only the unprivileged part of Carrel can open, and does what
-/// `ProcessControl` can do, no more. It believes nothing it is sent: users get their uid from its own file, paths
-/// are made here from ids, and a process is touched only if its uid is one that sessions run with and its identity
-/// agrees, or if it is a genuine `rsession` of a person's account (`RSessions`).
+/// The server of the privileged starter. It listens on a socket that only the unprivileged part of Carrel can open, and
+/// offers only the operations of `ProcessControl`.
 ///
-/// One thread for each connection, at most `MOST_CONNECTIONS`; each has `PATIENCE`. Platform threads: what one of them
-/// does may hang in the kernel, and the others go on.
+/// Requests are not trusted. Uids come from the starter's own file, and paths are built from IDs. The starter acts on a
+/// process only if it has a session uid and a matching identity, or if it is a verified `rsession` of a personal
+/// account (`RSessions`).
+///
+/// Each of at most `MAX_CONNECTIONS` connections has its own thread and times out after `IDLE_TIMEOUT` without
+/// activity. Platform threads are used, so that a call that hangs in the kernel does not block other connections.
 final class Starter implements AutoCloseable {
-    static final int MOST_CONNECTIONS = 128;
-    static final Duration PATIENCE = Duration.ofSeconds(150);
-    /// Who finds all connections taken waits here; the kernel keeps `net.core.somaxconn` at most.
+    static final int MAX_CONNECTIONS = 128;
+    static final Duration IDLE_TIMEOUT = Duration.ofSeconds(150);
+    /// The listen backlog, in which clients wait while all connections are in use. The kernel limits it to
+    /// `net.core.somaxconn`.
     private static final int BACKLOG = 4096;
 
     private static final Logger log = LoggerFactory.getLogger(Starter.class);
 
-    private final LocalProcessControl hands;
+    private final LocalProcessControl processControl;
     private final StartsLock lock;
     private final ServerSocketChannel listener;
     private final Path socket;
     private final UserPrincipal allowed;
-    private final Semaphore room = new Semaphore(MOST_CONNECTIONS);
-    private final ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor(
+    private final Semaphore permits = new Semaphore(MAX_CONNECTIONS);
+    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(
             task -> Thread.ofPlatform().daemon().name("starter-watch").unstarted(task));
 
     private Starter(
-            LocalProcessControl hands,
+            LocalProcessControl processControl,
             StartsLock lock,
             ServerSocketChannel listener,
             Path socket,
             UserPrincipal allowed) {
-        this.hands = hands;
+        this.processControl = processControl;
         this.lock = lock;
         this.listener = listener;
         this.socket = socket;
         this.allowed = allowed;
     }
 
-    /// @param socket  in a directory where only root can write
-    /// @param lock    one file for all starters of these directories
-    /// @param gateway who may connect, and nobody else
-    static Starter listen(LocalProcessControl hands, Path lock, Path socket, FileOwner gateway) throws IOException {
-        // takes the place of a killed starter's: whoever waits there sees no moment without a socket
+    /// @param socket the socket path, in a directory that only root can write to
+    /// @param lock the lock file that all starters for these directories share
+    /// @param gateway the only user that may connect
+    static Starter listen(LocalProcessControl processControl, Path lock, Path socket, FileOwner gateway)
+            throws IOException {
+        // Replace a killed starter's socket atomically, so that waiting clients never find the path missing.
         Path fresh = socket.resolveSibling(socket.getFileName() + ".new");
         Files.deleteIfExists(fresh);
         ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         listener.bind(UnixDomainSocketAddress.of(fresh), BACKLOG);
         Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rw-------"));
-        gateway.take(fresh);
+        gateway.chown(fresh);
         Files.move(fresh, socket, StandardCopyOption.ATOMIC_MOVE);
         Starter starter = new Starter(
-                hands, StartsLock.open(lock), listener, socket, Files.getOwner(socket, LinkOption.NOFOLLOW_LINKS));
+                processControl,
+                StartsLock.open(lock),
+                listener,
+                socket,
+                Files.getOwner(socket, LinkOption.NOFOLLOW_LINKS));
         Thread.ofPlatform().daemon().name("starter-accept").start(starter::accept);
         return starter;
     }
@@ -89,13 +97,13 @@ final class Starter implements AutoCloseable {
     private void accept() {
         while (listener.isOpen()) {
             try {
-                room.acquireUninterruptibly();
+                permits.acquireUninterruptibly();
                 SocketChannel channel = listener.accept();
                 Thread.ofPlatform().daemon().name("starter-ask").start(() -> {
                     try {
                         serve(channel);
                     } finally {
-                        room.release();
+                        permits.release();
                     }
                 });
             } catch (ClosedChannelException e) {
@@ -109,7 +117,7 @@ final class Starter implements AutoCloseable {
 
     private void serve(SocketChannel channel) {
         try (channel;
-                Patience patience = new Patience(watch, PATIENCE, () -> close(channel))) {
+                InactivityWatchdog watchdog = new InactivityWatchdog(scheduler, IDLE_TIMEOUT, () -> close(channel))) {
             UserPrincipal peer =
                     channel.getOption(ExtendedSocketOptions.SO_PEERCRED).user();
             if (!peer.equals(allowed)) {
@@ -117,9 +125,9 @@ final class Starter implements AutoCloseable {
                 return;
             }
             boolean first = true;
-            while (serveQuestion(channel, patience, first)) {
+            while (serveRequest(channel, watchdog, first)) {
                 first = false;
-                patience.heard();
+                watchdog.recordActivity();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -128,164 +136,180 @@ final class Starter implements AutoCloseable {
         }
     }
 
-    /// @return whether another may follow: behind a measurement, see `SharedLine`
-    private boolean serveQuestion(SocketChannel channel, Patience patience, boolean first)
+    /// Handles one request. Returns true if the connection stays open, which is the case only after a measurement;
+    /// see `SharedStarterConnection`.
+    private boolean serveRequest(SocketChannel channel, InactivityWatchdog watchdog, boolean first)
             throws IOException, InterruptedException {
-        Told told;
+        Response response;
         try {
-            Ask ask = StarterWire.asked(channel);
-            if (ask instanceof Ask.Engine) {
-                EngineGate.pass(channel, hands.engineSocket(), Uids::isOurs, hands::isPersons, patience::heard);
+            Request request = StarterWire.readRequest(channel);
+            if (request instanceof Request.Engine) {
+                ContainerEngineProxy.forward(
+                        channel,
+                        processControl.engineSocket(),
+                        Uids::isInCarrelRange,
+                        processControl::runsAsPersonalAccount,
+                        watchdog::recordActivity);
                 return false;
             }
-            told = answer(ask, channel, patience);
+            response = handle(request, channel, watchdog);
         } catch (LaunchException e) {
-            told = new Told.Refused(String.valueOf(e.getMessage()));
+            response = new Response.Refused(String.valueOf(e.getMessage()));
         } catch (IOException | RuntimeException e) {
             if (!first && e instanceof EOFException) return false;
             log.warn("privileged starter could not handle a request because={}", e.toString());
-            told = new Told.Failed(String.valueOf(e.getMessage()));
+            response = new Response.Failed(String.valueOf(e.getMessage()));
         }
-        StarterWire.tell(channel, told);
-        return told instanceof Told.Used;
+        StarterWire.writeResponse(channel, response);
+        return response instanceof Response.Measured;
     }
 
-    private Told answer(Ask ask, SocketChannel asker, Patience patience)
+    private Response handle(Request request, SocketChannel client, InactivityWatchdog watchdog)
             throws IOException, LaunchException, InterruptedException {
-        return switch (ask) {
-            case Ask.Start(var job) -> {
-                // before the lock: files that hang hold up no other start
-                Path home = hands.userFiles().home(job);
-                yield new Told.Began(lock.starting(() -> start(job, home, asker)));
+        return switch (request) {
+            case Request.Start(var job) -> {
+                // Access the home before taking the lock, so that an unresponsive file system does not block other
+                // starts.
+                Path home = processControl.userFiles().home(job);
+                yield new Response.Started(lock.runStart(() -> start(job, home, client)));
             }
-            case Ask.Send(var signal, var to) -> {
-                hands.signal(to, signal);
-                yield new Told.Done();
+            case Request.SendSignal(var signal, var to) -> {
+                processControl.signal(to, signal);
+                yield new Response.Done();
             }
-            case Ask.Settle(var identity) -> {
-                hands.settle(identity);
-                yield new Told.Done();
+            case Request.MarkReady(var identity) -> {
+                processControl.onReady(identity);
+                yield new Response.Done();
             }
-            case Ask.Measure(var identity) -> new Told.Used(hands.usage(identity));
-            case Ask.Scan() -> new Told.Found(lock.<List<Identity>, IOException>looking(hands::scan));
-            case Ask.Clean(var identity) -> {
-                hands.clean(identity);
-                yield new Told.Done();
+            case Request.Measure(var identity) -> new Response.Measured(processControl.usage(identity));
+            case Request.Scan() ->
+                new Response.Found(lock.<List<SessionLeader>, IOException>runScan(processControl::scan));
+            case Request.Clean(var identity) -> {
+                processControl.clean(identity);
+                yield new Response.Done();
             }
-            case Ask.Forget(var id) -> {
-                hands.forget(id);
-                yield new Told.Done();
+            case Request.Forget(var id) -> {
+                processControl.forget(id);
+                yield new Response.Done();
             }
-            case Ask.Homes() -> new Told.FoundHomes(hands.userFiles().present());
-            case Ask.Pack(var user, var inUse) ->
-                talk(asker, patience, (from, to) -> {
-                    if (inUse) return new Told.Packed(hands.userFiles().packInUse(user, to));
-                    hands.userFiles().pack(user, to);
-                    return new Told.Done();
+            case Request.Homes() ->
+                new Response.FoundHomes(processControl.userFiles().present());
+            case Request.Pack(var user, var inUse) ->
+                stream(client, watchdog, (from, to) -> {
+                    if (inUse)
+                        return new Response.Packed(processControl.userFiles().packInUse(user, to));
+                    processControl.userFiles().pack(user, to);
+                    return new Response.Done();
                 });
-            case Ask.Unpack(var user) -> {
-                StarterWire.tell(asker, new Told.Done());
-                hands.userFiles().unpack(user, ChunkedBytes.input(asker, patience));
-                yield new Told.Done();
+            case Request.Unpack(var user) -> {
+                StarterWire.writeResponse(client, new Response.Done());
+                processControl.userFiles().unpack(user, ChunkedBytes.input(client, watchdog));
+                yield new Response.Done();
             }
-            case Ask.SetAside(var user) -> {
-                hands.userFiles().setAside(user);
-                yield new Told.Done();
+            case Request.SetAside(var user) -> {
+                processControl.userFiles().setAside(user);
+                yield new Response.Done();
             }
-            case Ask.ServeCopy(var copy, var user) ->
-                talk(asker, patience, (from, to) -> {
-                    hands.userFiles().serve(copy, user, from, to);
-                    return new Told.Done();
+            case Request.ServeCopy(var copy, var user) ->
+                stream(client, watchdog, (from, to) -> {
+                    processControl.userFiles().serve(copy, user, from, to);
+                    return new Response.Done();
                 });
-            case Ask.ReceiveReplica(var user, var label, var bytesPerSecond) ->
-                talk(asker, patience, (from, to) -> {
-                    hands.userFiles().receive(user, label, bytesPerSecond, from, to);
-                    return new Told.Done();
+            case Request.ReceiveReplica(var user, var label, var bytesPerSecond) ->
+                stream(client, watchdog, (from, to) -> {
+                    processControl.userFiles().receive(user, label, bytesPerSecond, from, to);
+                    return new Response.Done();
                 });
-            case Ask.ReceiveBeside(var user, var folder, var bytesPerSecond) ->
-                talk(
-                        asker,
-                        patience,
-                        (from, to) -> new Told.Folder(
-                                hands.userFiles().receiveBeside(user, folder, bytesPerSecond, from, to)));
-            case Ask.RestoreReplica(var user) -> {
-                hands.userFiles().restore(user);
-                yield new Told.Done();
+            case Request.ReceiveBeside(var user, var folder, var bytesPerSecond) ->
+                stream(
+                        client,
+                        watchdog,
+                        (from, to) -> new Response.Folder(
+                                processControl.userFiles().receiveIntoFolder(user, folder, bytesPerSecond, from, to)));
+            case Request.RestoreReplica(var user) -> {
+                processControl.userFiles().restore(user);
+                yield new Response.Done();
             }
-            case Ask.PruneReplica(var user, var isObsolete, var now) -> {
-                hands.userFiles().prune(user, isObsolete, now);
-                yield new Told.Done();
+            case Request.PruneReplica(var user, var isObsolete, var now) -> {
+                processControl.userFiles().prune(user, isObsolete, now);
+                yield new Response.Done();
             }
-            case Ask.Copies() -> new Told.FoundCopies(hands.userFiles().all());
-            case Ask.FindCopy(var user, var kind) ->
-                new Told.FoundCopies(List.of(hands.userFiles().find(user, kind)));
-            case Ask.Relabel(var copy, var label) ->
-                new Told.Changed(hands.userFiles().relabel(copy, label));
-            case Ask.Hold(var copy, var isAccountGone) ->
-                new Told.Changed(hands.userFiles().hold(copy, isAccountGone));
-            case Ask.BringBack(var held, var user, var account, var folder) ->
-                new Told.Folder(hands.userFiles().bringBack(held, user, account, folder));
-            case Ask.RSessions() -> new Told.FoundR(hands.rsessions());
-            case Ask.Whereabouts() -> new Told.FoundAt(hands.whereabouts());
-            case Ask.MeasureR(var session) -> new Told.UsedR(hands.use(session));
-            case Ask.SendR(var signal, var to) -> {
-                hands.signal(to, signal);
-                yield new Told.Done();
+            case Request.Copies() ->
+                new Response.FoundCopies(processControl.userFiles().all());
+            case Request.FindCopy(var user, var kind) ->
+                new Response.FoundCopies(List.of(processControl.userFiles().find(user, kind)));
+            case Request.Relabel(var copy, var label) ->
+                new Response.Changed(processControl.userFiles().relabel(copy, label));
+            case Request.Hold(var copy, var isAccountGone) ->
+                new Response.Changed(processControl.userFiles().hold(copy, isAccountGone));
+            case Request.BringBack(var held, var user, var account, var folder) ->
+                new Response.Folder(processControl.userFiles().returnToUser(held, user, account, folder));
+            case Request.RSessions() -> new Response.FoundRSessions(processControl.rsessions());
+            case Request.LocateRSessions() -> new Response.FoundLocations(processControl.rsessionLocations());
+            case Request.MeasureRSession(var session) -> new Response.MeasuredRSession(processControl.use(session));
+            case Request.SignalRSession(var signal, var to) -> {
+                processControl.signal(to, signal);
+                yield new Response.Done();
             }
-            case Ask.Children(var identity) -> new Told.FoundChildren(hands.children(identity));
-            case Ask.EndChild(var identity, var connection) -> {
-                hands.end(identity, connection);
-                yield new Told.Done();
+            case Request.Children(var identity) -> new Response.FoundChildren(processControl.children(identity));
+            case Request.EndChild(var identity, var connection) -> {
+                processControl.end(identity, connection);
+                yield new Response.Done();
             }
-            case Ask.Sweep(var identity, var directories) -> {
-                hands.sweep(identity, directories);
-                yield new Told.Done();
+            case Request.Sweep(var identity, var directories) -> {
+                processControl.sweep(identity, directories);
+                yield new Response.Done();
             }
-            case Ask.Furnish(var id, var home, var files) -> new Told.Furnished(hands.furnish(id, home, files));
-            case Ask.ReplaceFile(var id, var name, var text) -> {
-                hands.replaceFile(id, name, text);
-                yield new Told.Done();
+            case Request.CreateDirectories(var id, var home, var files) ->
+                new Response.DirectoriesCreated(processControl.createDirectories(id, home, files));
+            case Request.ReplaceFile(var id, var name, var text) -> {
+                processControl.replaceFile(id, name, text);
+                yield new Response.Done();
             }
-            case Ask.Empty(var id) -> {
-                hands.empty(id);
-                yield new Told.Done();
+            case Request.DeleteAllButLog(var id) -> {
+                processControl.deleteAllButLog(id);
+                yield new Response.Done();
             }
-            case Ask.AwaitHome(var home) -> {
-                hands.userFiles().awaitHome(home);
-                yield new Told.Done();
+            case Request.AwaitHome(var home) -> {
+                processControl.userFiles().awaitHome(home);
+                yield new Response.Done();
             }
-            case Ask.HungFiles() -> new Told.HungFiles(hands.userFiles().hungFiles());
-            case Ask.Engine() ->
+            case Request.HungFiles() ->
+                new Response.HungFiles(processControl.userFiles().hungFiles());
+            case Request.Engine() ->
                 throw new IllegalStateException("internal error: a request for the container engine"
                         + " reached the wrong handler in the privileged starter");
         };
     }
 
-    private interface Talk {
-        Told over(InputStream from, OutputStream to) throws IOException, InterruptedException;
+    private interface StreamHandler {
+        Response run(InputStream from, OutputStream to) throws IOException, InterruptedException;
     }
 
-    /// The frames are ended in any case: what went wrong is said behind them.
-    private static Told talk(SocketChannel asker, Patience patience, Talk talk)
+    /// Runs a streaming operation. The stream is terminated even on failure, because the error response follows it.
+    private static Response stream(SocketChannel client, InactivityWatchdog watchdog, StreamHandler handler)
             throws IOException, InterruptedException {
         try {
-            Told told = talk.over(ChunkedBytes.input(asker, patience), ChunkedBytes.output(asker, patience));
-            ChunkedBytes.end(asker);
-            return told;
+            Response response =
+                    handler.run(ChunkedBytes.input(client, watchdog), ChunkedBytes.output(client, watchdog));
+            ChunkedBytes.end(client);
+            return response;
         } catch (IOException failed) {
-            ChunkedBytes.end(asker);
+            ChunkedBytes.end(client);
             throw failed;
         }
     }
 
-    /// Nothing for an asker who has died meanwhile: its successor has looked what runs, and would never find it.
-    private Identity start(Job job, Path home, SocketChannel asker)
+    /// Starts the process unless the client has exited. The client's successor may already have scanned for
+    /// sessions and would never find this one.
+    private SessionLeader start(ProcessSpec job, Path home, SocketChannel client)
             throws IOException, LaunchException, InterruptedException {
-        asker.configureBlocking(false);
-        int heard = asker.read(ByteBuffer.allocate(1));
-        asker.configureBlocking(true);
-        if (heard != 0) throw new LaunchException("the Carrel process that requested this session has disconnected");
-        return hands.start(job, home);
+        client.configureBlocking(false);
+        int bytesRead = client.read(ByteBuffer.allocate(1));
+        client.configureBlocking(true);
+        if (bytesRead != 0)
+            throw new LaunchException("the Carrel process that requested this session has disconnected");
+        return processControl.start(job, home);
     }
 
     private static void close(SocketChannel channel) {
@@ -296,8 +320,9 @@ final class Starter implements AutoCloseable {
         }
     }
 
-    /// A link put anywhere above by somebody else would be followed with root's rights.
-    /// @throws IllegalArgumentException naming the directory that others may change
+    /// Checks that only root can modify the directory and its ancestors. Otherwise another user could plant a
+    /// symbolic link that root would follow.
+    /// @throws IllegalArgumentException with the name of the directory that other users can modify
     static void requireOnlyRootWrites(Path directory) throws IOException {
         Path path = directory.toRealPath();
         while (path != null) {
@@ -316,9 +341,9 @@ final class Starter implements AutoCloseable {
     @Override
     public void close() throws IOException {
         listener.close();
-        watch.shutdownNow();
+        scheduler.shutdownNow();
         Files.deleteIfExists(socket);
         lock.close();
-        hands.close();
+        processControl.close();
     }
 }

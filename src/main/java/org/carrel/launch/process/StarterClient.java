@@ -8,34 +8,34 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.carrel.domain.session.SessionId;
-import org.carrel.launch.Boxes;
-import org.carrel.launch.Forks;
+import org.carrel.launch.ContainerHost;
+import org.carrel.launch.ForkingServers;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.Launcher.Usage;
-import org.carrel.launch.process.StarterWords.Ask;
-import org.carrel.launch.process.StarterWords.Told;
+import org.carrel.launch.process.StarterMessages.Request;
+import org.carrel.launch.process.StarterMessages.Response;
 
-/// Hands of the privileged starter, asked over its socket. When the starter is gone, every question fails with what to
-/// do; sessions go on.
+/// Implements `ProcessControl` by sending requests to the privileged starter. If the starter is not running, every
+/// request fails with advice, and sessions keep running.
 final class StarterClient implements ProcessControl {
     private final StarterConnection starter;
-    private final SharedLine measurements;
+    private final SharedStarterConnection measurements;
     private final StarterUserFiles userFiles;
 
     StarterClient(Path socket) {
         this.starter = new StarterConnection(socket);
-        this.measurements = new SharedLine(starter, Duration.ofSeconds(1));
+        this.measurements = new SharedStarterConnection(starter, Duration.ofSeconds(1));
         this.userFiles = new StarterUserFiles(starter);
     }
 
     @Override
-    public Identity start(Job job) throws LaunchException, InterruptedException {
+    public SessionLeader start(ProcessSpec job) throws LaunchException, InterruptedException {
         try {
-            return switch (starter.exchange(new Ask.Start(job))) {
-                case Told.Began(var identity) -> identity;
-                case Told.Refused(var sentence) -> throw new LaunchException(sentence);
-                case Told other -> throw StarterConnection.unasked(other);
+            return switch (starter.exchange(new Request.Start(job))) {
+                case Response.Started(var identity) -> identity;
+                case Response.Refused(var message) -> throw new LaunchException(message);
+                case Response other -> throw StarterConnection.unexpectedResponse(other);
             };
         } catch (InterruptedIOException e) {
             throw new InterruptedException(e.getMessage());
@@ -45,13 +45,13 @@ final class StarterClient implements ProcessControl {
     }
 
     @Override
-    public Boxes.Box furnish(SessionId id, HomeRequest home, Map<String, String> files)
+    public ContainerHost.RunAs createDirectories(SessionId id, HomeRequest home, Map<String, String> files)
             throws LaunchException, InterruptedException {
         try {
-            return switch (starter.exchange(new Ask.Furnish(id, home, files))) {
-                case Told.Furnished(var box) -> box;
-                case Told.Refused(var sentence) -> throw new LaunchException(sentence);
-                case Told other -> throw StarterConnection.unasked(other);
+            return switch (starter.exchange(new Request.CreateDirectories(id, home, files))) {
+                case Response.DirectoriesCreated(var runAs) -> runAs;
+                case Response.Refused(var message) -> throw new LaunchException(message);
+                case Response other -> throw StarterConnection.unexpectedResponse(other);
             };
         } catch (InterruptedIOException e) {
             throw new InterruptedException(e.getMessage());
@@ -62,20 +62,20 @@ final class StarterClient implements ProcessControl {
 
     @Override
     public void replaceFile(SessionId id, String name, String text) throws IOException {
-        starter.run(new Ask.ReplaceFile(id, name, text));
+        starter.run(new Request.ReplaceFile(id, name, text));
     }
 
     @Override
-    public void empty(SessionId id) throws IOException {
-        starter.run(new Ask.Empty(id));
+    public void deleteAllButLog(SessionId id) throws IOException {
+        starter.run(new Request.DeleteAllButLog(id));
     }
 
-    /// Through the starter, whose gate lets little pass.
+    /// Connects through the starter, which filters the request with `ContainerEngineProxy`.
     @Override
     public SocketChannel engine() throws IOException {
         SocketChannel channel = starter.connect();
         try {
-            StarterWire.ask(channel, new Ask.Engine());
+            StarterWire.writeRequest(channel, new Request.Engine());
             return channel;
         } catch (IOException | RuntimeException gone) {
             channel.close();
@@ -84,80 +84,80 @@ final class StarterClient implements ProcessControl {
     }
 
     @Override
-    public void signal(Identity identity, Signal signal) throws IOException {
-        starter.run(new Ask.Send(signal, identity));
+    public void signal(SessionLeader identity, Signal signal) throws IOException {
+        starter.run(new Request.SendSignal(signal, identity));
     }
 
     @Override
-    public void settle(Identity identity) throws IOException {
-        starter.run(new Ask.Settle(identity));
+    public void onReady(SessionLeader identity) throws IOException {
+        starter.run(new Request.MarkReady(identity));
     }
 
     @Override
-    public Usage usage(Identity identity) throws IOException {
-        Told told = measurements.exchange(new Ask.Measure(identity));
-        if (told instanceof Told.Used(var usage)) return usage;
-        throw StarterConnection.unasked(told);
+    public Usage usage(SessionLeader identity) throws IOException {
+        Response response = measurements.exchange(new Request.Measure(identity));
+        if (response instanceof Response.Measured(var usage)) return usage;
+        throw StarterConnection.unexpectedResponse(response);
     }
 
     @Override
-    public List<Identity> scan() throws IOException {
-        Told told = starter.exchange(new Ask.Scan());
-        if (told instanceof Told.Found(var all)) return all;
-        throw StarterConnection.unasked(told);
+    public List<SessionLeader> scan() throws IOException {
+        Response response = starter.exchange(new Request.Scan());
+        if (response instanceof Response.Found(var all)) return all;
+        throw StarterConnection.unexpectedResponse(response);
     }
 
     @Override
-    public void clean(Identity identity) throws IOException {
-        starter.run(new Ask.Clean(identity));
+    public void clean(SessionLeader identity) throws IOException {
+        starter.run(new Request.Clean(identity));
     }
 
     @Override
     public void forget(SessionId id) throws IOException {
-        starter.run(new Ask.Forget(id));
+        starter.run(new Request.Forget(id));
     }
 
     @Override
     public List<RSession> rsessions() throws IOException {
-        Told told = starter.exchange(new Ask.RSessions());
-        if (told instanceof Told.FoundR(var all)) return all;
-        throw StarterConnection.unasked(told);
+        Response response = starter.exchange(new Request.RSessions());
+        if (response instanceof Response.FoundRSessions(var all)) return all;
+        throw StarterConnection.unexpectedResponse(response);
     }
 
     @Override
-    public List<RSession.At> whereabouts() throws IOException {
-        Told told = starter.exchange(new Ask.Whereabouts());
-        if (told instanceof Told.FoundAt(var all)) return all;
-        throw StarterConnection.unasked(told);
+    public List<RSession.Location> rsessionLocations() throws IOException {
+        Response response = starter.exchange(new Request.LocateRSessions());
+        if (response instanceof Response.FoundLocations(var all)) return all;
+        throw StarterConnection.unexpectedResponse(response);
     }
 
     @Override
     public RSession.Use use(RSession session) throws IOException {
-        Told told = starter.exchange(new Ask.MeasureR(session));
-        if (told instanceof Told.UsedR(var use)) return use;
-        throw StarterConnection.unasked(told);
+        Response response = starter.exchange(new Request.MeasureRSession(session));
+        if (response instanceof Response.MeasuredRSession(var use)) return use;
+        throw StarterConnection.unexpectedResponse(response);
     }
 
     @Override
     public void signal(RSession session, Signal signal) throws IOException {
-        starter.run(new Ask.SendR(signal, session));
+        starter.run(new Request.SignalRSession(signal, session));
     }
 
     @Override
-    public List<Forks.Child> children(Identity identity) throws IOException {
-        Told told = starter.exchange(new Ask.Children(identity));
-        if (told instanceof Told.FoundChildren(var all)) return all;
-        throw StarterConnection.unasked(told);
+    public List<ForkingServers.Child> children(SessionLeader identity) throws IOException {
+        Response response = starter.exchange(new Request.Children(identity));
+        if (response instanceof Response.FoundChildren(var all)) return all;
+        throw StarterConnection.unexpectedResponse(response);
     }
 
     @Override
-    public void end(Identity identity, long connection) throws IOException {
-        starter.run(new Ask.EndChild(identity, connection));
+    public void end(SessionLeader identity, long connection) throws IOException {
+        starter.run(new Request.EndChild(identity, connection));
     }
 
     @Override
-    public void sweep(Identity identity, String directories) throws IOException {
-        starter.run(new Ask.Sweep(identity, directories));
+    public void sweep(SessionLeader identity, String directories) throws IOException {
+        starter.run(new Request.Sweep(identity, directories));
     }
 
     @Override
@@ -166,7 +166,7 @@ final class StarterClient implements ProcessControl {
     }
 
     @Override
-    public boolean apart() {
+    public boolean hasSeparateUids() {
         return true;
     }
 

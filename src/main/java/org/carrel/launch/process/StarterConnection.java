@@ -12,59 +12,61 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import org.carrel.launch.process.StarterWords.Ask;
-import org.carrel.launch.process.StarterWords.Told;
+import org.carrel.launch.process.StarterMessages.Request;
+import org.carrel.launch.process.StarterMessages.Response;
 
-/// Questions to the privileged starter, each over a connection of its own or the `SharedLine`. One that was killed is
-/// waited for, since it is begun again; when it stays away, every question fails with what to do.
+/// Sends requests to the privileged starter, each over a new connection or over the `SharedStarterConnection`.
+/// Connection attempts are retried for a while, because a killed starter is restarted. If the starter stays down, every
+/// request fails with advice.
 final class StarterConnection implements AutoCloseable {
-    /// ten seconds together
-    private static final int TRIES = 100;
+    /// The number of connection attempts, which take ten seconds in total.
+    private static final int MAX_ATTEMPTS = 100;
 
-    private static final Duration TRY_EVERY = Duration.ofMillis(100);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
     private final Path socket;
-    private final ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor(
+    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(
             task -> Thread.ofPlatform().daemon().name("starter-patience").unstarted(task));
 
     StarterConnection(Path socket) {
         this.socket = socket;
     }
 
-    Told exchange(Ask ask) throws IOException {
-        return exchange(ask, (channel, patience) -> told(channel));
+    Response exchange(Request request) throws IOException {
+        return exchange(request, (channel, watchdog) -> readResponse(channel));
     }
 
-    /// For what has no answer but that it was done.
-    void run(Ask ask) throws IOException {
-        done(exchange(ask));
+    /// Sends a request that has no result, and waits for its completion.
+    void run(Request request) throws IOException {
+        requireDone(exchange(request));
     }
 
-    interface Talk {
-        Told over(SocketChannel channel, Patience patience) throws IOException;
+    interface ResponseHandler {
+        Response handle(SocketChannel channel, InactivityWatchdog watchdog) throws IOException;
     }
 
-    Told exchange(Ask ask, Talk talk) throws IOException {
+    Response exchange(Request request, ResponseHandler handler) throws IOException {
         try (SocketChannel channel = connect()) {
-            return exchange(channel, ask, talk);
+            return exchange(channel, request, handler);
         } catch (ClosedByInterruptException e) {
             throw interrupted(e);
         }
     }
 
-    /// @param open stays open
-    Told exchange(SocketChannel open, Ask ask) throws IOException {
+    /// @param open an existing connection, which is left open
+    Response exchange(SocketChannel open, Request request) throws IOException {
         try {
-            return exchange(open, ask, (channel, patience) -> told(channel));
+            return exchange(open, request, (channel, watchdog) -> readResponse(channel));
         } catch (ClosedByInterruptException e) {
             throw interrupted(e);
         }
     }
 
-    private Told exchange(SocketChannel channel, Ask ask, Talk talk) throws IOException {
-        try (Patience patience = new Patience(watch, Starter.PATIENCE, () -> close(channel))) {
-            StarterWire.ask(channel, ask);
-            return talk.over(channel, patience);
+    private Response exchange(SocketChannel channel, Request request, ResponseHandler handler) throws IOException {
+        try (InactivityWatchdog watchdog =
+                new InactivityWatchdog(scheduler, Starter.IDLE_TIMEOUT, () -> close(channel))) {
+            StarterWire.writeRequest(channel, request);
+            return handler.handle(channel, watchdog);
         }
     }
 
@@ -75,14 +77,14 @@ final class StarterConnection implements AutoCloseable {
         return interrupted;
     }
 
-    static Told told(SocketChannel channel) throws IOException {
-        Told told = StarterWire.told(channel);
-        if (told instanceof Told.Failed(var sentence)) throw new IOException(sentence);
-        return told;
+    static Response readResponse(SocketChannel channel) throws IOException {
+        Response response = StarterWire.readResponse(channel);
+        if (response instanceof Response.Failed(var message)) throw new IOException(message);
+        return response;
     }
 
-    /// A full queue refuses at once, on a virtual thread; so does a starter that was killed, whose socket is still
-    /// there.
+    /// Connects to the starter, retrying refused connections. A connection is refused if the starter was killed and
+    /// left its socket behind or, on a virtual thread, if the backlog is full.
     SocketChannel connect() throws IOException {
         for (int tries = 1; true; tries++) {
             SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
@@ -92,7 +94,7 @@ final class StarterConnection implements AutoCloseable {
             } catch (IOException e) {
                 channel.close();
                 boolean mayAnswerSoon = e.getCause() instanceof SocketException && Files.exists(socket);
-                if (!mayAnswerSoon || tries == TRIES) throw e;
+                if (!mayAnswerSoon || tries == MAX_ATTEMPTS) throw e;
             }
             pause();
         }
@@ -100,7 +102,7 @@ final class StarterConnection implements AutoCloseable {
 
     private static void pause() throws IOException {
         try {
-            Thread.sleep(TRY_EVERY);
+            Thread.sleep(RETRY_INTERVAL);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ClosedByInterruptException();
@@ -120,24 +122,24 @@ final class StarterConnection implements AutoCloseable {
         }
     }
 
-    static void done(Told told) throws IOException {
-        if (!(told instanceof Told.Done)) throw unasked(told);
+    static void requireDone(Response response) throws IOException {
+        if (!(response instanceof Response.Done)) throw unexpectedResponse(response);
     }
 
-    static IOException unasked(Told told) {
-        return new IOException("unexpected response from the privileged starter: " + told);
+    static IOException unexpectedResponse(Response response) {
+        return new IOException("unexpected response from the privileged starter: " + response);
     }
 
     static void close(SocketChannel channel) {
         try {
             channel.close();
         } catch (IOException e) {
-            // it was given up already
+            // The connection is being abandoned anyway.
         }
     }
 
     @Override
     public void close() {
-        watch.shutdownNow();
+        scheduler.shutdownNow();
     }
 }

@@ -6,14 +6,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.domain.user.AccountRule;
-import org.carrel.launch.process.StarterWords.Setting;
+import org.carrel.domain.user.SystemAccountMapping;
+import org.carrel.launch.process.StarterMessages.Configuration;
 
-/// The program of the privileged starter: a JVM of its own, started by root, ended by the end of its standard input, so
-/// that it doesn't outlive the one who started it. Sessions go on without it.
+/// The entry point of the privileged starter, a separate JVM that root starts. It exits when its standard input closes,
+/// so it does not outlive its parent. Sessions keep running without it.
 ///
-/// Its standard input begins with a `Setting`; what stands behind it isn't read as anything, since who writes there has
-/// given up root.
+/// Standard input starts with a `Configuration`. All further input is ignored, because the parent has dropped root
+/// privileges by then.
 public final class StarterMain {
     private StarterMain() {}
 
@@ -27,46 +27,46 @@ public final class StarterMain {
         }
     }
 
-    private static void fail(String why) {
-        System.out.println(StarterProcess.FAILED + why);
+    private static void fail(String reason) {
+        System.out.println(StarterProcess.FAILED + reason);
         System.exit(1);
     }
 
     private static void serve() throws IOException {
-        Optional<Setting> said = KeptSetting.read(System.getenv(), System.in);
-        if (said.isEmpty()) return; // it was not needed
-        Setting setting = said.get();
+        Optional<Configuration> received = StarterSettingsFile.read(System.getenv(), System.in);
+        if (received.isEmpty()) return; // The parent sent no settings, because it did not need the starter.
+        Configuration configuration = received.get();
         Directories directories = new Directories(
-                path(setting.boxes()),
-                path(setting.homes()),
-                path(setting.run()),
-                path(setting.engine()),
-                new AccountRule(setting.accounts()),
-                Optional.of(setting.pamService()).filter(service -> !service.isEmpty()),
-                setting.rservers());
-        Path uids = path(setting.uids());
-        Path socket = path(setting.socket());
-        for (Path directory : new Path[] {directories.boxes(), directories.run()}) {
+                path(configuration.sessions()),
+                path(configuration.homes()),
+                path(configuration.run()),
+                path(configuration.engine()),
+                new SystemAccountMapping(configuration.accounts()),
+                Optional.of(configuration.pamService()).filter(service -> !service.isEmpty()),
+                configuration.rservers());
+        Path uids = path(configuration.uids());
+        Path socket = path(configuration.socket());
+        for (Path directory : new Path[] {directories.sessions(), directories.run()}) {
             Files.createDirectories(directory);
             Starter.requireOnlyRootWrites(directory);
         }
         Starter.requireOnlyRootWrites(socket.resolve("..").normalize());
-        Path own = directories.boxes().resolveSibling("uids-copy");
+        Path own = directories.sessions().resolveSibling("uids-copy");
         Optional<Path> copy = uids.startsWith(own.resolveSibling("")) ? Optional.empty() : Optional.of(own);
-        LocalProcessControl hands = LocalProcessControl.ofRoot(
-                directories, setting.gateway(), new Uids(uids, copy), Cgroups.ofThisMachine());
-        Path lock = directories.boxes().resolveSibling("starts.lock");
-        List<RserverGate> gates = new ArrayList<>();
-        try (Starter _ = Starter.listen(hands, lock, socket, setting.gateway());
-                NamesKeeper _ = NamesKeeper.open(hands)) {
+        LocalProcessControl processControl = LocalProcessControl.ofRoot(
+                directories, configuration.gateway(), new Uids(uids, copy), Cgroups.ofThisMachine());
+        Path lock = directories.sessions().resolveSibling("starts.lock");
+        List<RserverSocketRelay> relays = new ArrayList<>();
+        try (Starter _ = Starter.listen(processControl, lock, socket, configuration.gateway());
+                PasswdFileWatcher _ = PasswdFileWatcher.open(processControl)) {
             for (String server : directories.rservers())
-                gates.add(RserverGate.listen(directories.run(), server, setting.gateway()));
+                relays.add(RserverSocketRelay.listen(directories.run(), server, configuration.gateway()));
             System.out.println(StarterProcess.LISTENING);
             while (System.in.read() >= 0) {
-                // nothing is said here any more; only the end counts
+                // Discard all further input and wait for the end of the stream.
             }
         } finally {
-            for (RserverGate gate : gates) gate.close();
+            for (RserverSocketRelay relay : relays) relay.close();
         }
     }
 

@@ -12,25 +12,29 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
-import org.carrel.launch.process.StarterWords.Setting;
+import org.carrel.launch.process.StarterMessages.Configuration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The starter as its parent sees it. To be begun while still root, before root is given up; closing it ends the
-/// starter and nothing else. In a session of its own, so that a Ctrl-C which stops Carrel doesn't take it away
-/// while sessions are being stopped. One that is killed, as the kernel does where memory runs out, is begun again.
+/// Starts and stops the privileged starter from its parent process. The starter must be started before the parent drops
+/// root privileges. Closing this object stops only the starter.
+///
+/// The starter runs in its own Unix session, so that Ctrl-C does not kill it while Carrel is still stopping sessions.
+/// If the starter is killed, for example by the OOM killer, it is restarted.
 public final class StarterProcess implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StarterProcess.class);
     static final String LISTENING = "carrel-starter-listening";
-    /// Starts the line in which the starter reports why it exits.
+    /// The prefix of the line in which the starter reports why it exits.
     static final String FAILED = "the privileged starter failed: ";
 
-    /// the property that names its cache
-    private static final String CACHE = "carrel.starter.aot";
+    /// The system property that contains the path of the starter's AOT cache.
+    private static final String CACHE_PROPERTY = "carrel.starter.aot";
 
-    /// Only root can begin it again, and its parent has given root up: so a shell stays beside it. What it was told
-    /// lies in a file without a name, which is gone with the shell. Without a place for that it is begun once.
-    private static final String KEEPER = """
+    /// A script that stays running as root and restarts the starter, which the unprivileged parent cannot do. The
+    /// starter's settings are kept in an unlinked file that disappears with the shell. If that file cannot be
+    /// created, the starter runs without supervision.
+    private static final String SUPERVISOR_SCRIPT =
+            """
             file=$(mktemp /run/carrel-starter.XXXXXX 2>/dev/null) || exec "$@"
             exec 3<>"$file"
             rm -f "$file"
@@ -39,12 +43,12 @@ public final class StarterProcess implements AutoCloseable {
                 sleep 1
                 %s=/proc/self/fd/3 "$@"
             done
-            """.formatted(KeptSetting.KEEP, KeptSetting.KEPT);
+            """.formatted(StarterSettingsFile.SAVE_VARIABLE, StarterSettingsFile.LOAD_VARIABLE);
 
-    private static final String SOCKET_START = "starter-";
-    /// a small board that boots has much to do at once
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
-    private static final Duration END = Duration.ofSeconds(5);
+    private static final String SOCKET_PREFIX = "starter-";
+    /// The startup timeout, which is long because a small single-board computer is very busy while it boots.
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final Process process;
     private Optional<Path> socket = Optional.empty();
@@ -54,18 +58,18 @@ public final class StarterProcess implements AutoCloseable {
         this.process = process;
     }
 
-    /// Begins it and doesn't wait: it comes up while its parent goes on opening, and does nothing until it was told
-    /// where.
-    public static StarterProcess begin() throws IOException {
-        return begin(cached());
+    /// Launches the starter without waiting, so that it starts in parallel with its parent. The starter does
+    /// nothing until it receives its settings.
+    public static StarterProcess start() throws IOException {
+        return start(cacheOptions());
     }
 
-    static StarterProcess begin(List<String> cache) throws IOException {
+    static StarterProcess start(List<String> cache) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 "/usr/bin/setsid",
                 "/bin/sh",
                 "-c",
-                KEEPER,
+                SUPERVISOR_SCRIPT,
                 "carrel-starter",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx96m",
@@ -73,16 +77,19 @@ public final class StarterProcess implements AutoCloseable {
                 "-XX:TrimNativeHeapInterval=10000",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
-                "-XX:CompileThresholdScaling=10", // compiling what runs once took a quarter of its start
+                // Compiling code that runs only once took a quarter of the startup time.
+                "-XX:CompileThresholdScaling=10",
                 "-XX:+UseCompactObjectHeaders",
-                // as for the program itself (see the script `carrel`), but root's cache stays at a random address
+                // These options match those in the `carrel` script, except that root's AOT cache keeps its randomized
+                // address.
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:AsyncDeflationInterval=10000",
                 "-XX:ServiceThreadCleanupInterval=10000",
                 "--enable-native-access=ALL-UNNAMED"));
         command.addAll(cache);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), StarterMain.class.getName()));
-        // what it says passes through this program, whose own outputs may become others in a hot restart
+        // The starter's output passes through this process, because a hot restart can change this process's output
+        // streams.
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         String zone = System.getenv("TZ");
         builder.environment().clear();
@@ -92,20 +99,21 @@ public final class StarterProcess implements AutoCloseable {
         return new StarterProcess(builder.start());
     }
 
-    /// The names of files and the words of commands pass through it, in this locale's encoding; the script `carrel`
-    /// chose one that has all letters.
+    /// Returns the locale in which the starter encodes file names and command arguments. The `carrel` script
+    /// selects a locale that supports all characters.
     private static String locale() {
         String chosen = System.getenv("LC_ALL");
         return chosen == null || chosen.isEmpty() ? "C.UTF-8" : chosen;
     }
 
-    /// Where it is to work, and for whom. Once, and while still root: what is said later it doesn't hear.
-    /// @param uids the file that remembers who has which uid
-    /// @param uid  and `gid` of the user this program is going to be
-    public synchronized void tell(Directories directories, Path uids, int uid, int gid) throws IOException {
+    /// Sends the starter its settings. Call this method once, before dropping root privileges. The starter ignores
+    /// later input.
+    /// @param uids the file that records the users' uids
+    /// @param uid the uid that this process will have after dropping root privileges, together with `gid`
+    public synchronized void configure(Directories directories, Path uids, int uid, int gid) throws IOException {
         Path own = ownSocket(directories.run());
-        Setting setting = new Setting(
-                directories.boxes().toString(),
+        Configuration configuration = new Configuration(
+                directories.sessions().toString(),
                 directories.homes().toString(),
                 directories.run().toString(),
                 uids.toString(),
@@ -116,33 +124,34 @@ public final class StarterProcess implements AutoCloseable {
                 directories.rservers(),
                 new FileOwner(uid, gid));
         try {
-            StarterWire.set(process.getOutputStream(), setting);
-        } catch (IOException deaf) {
-            log.warn("privileged starter exited before it received its settings because={}", deaf.toString());
+            StarterWire.set(process.getOutputStream(), configuration);
+        } catch (IOException exited) {
+            log.warn("privileged starter exited before it received its settings because={}", exited.toString());
         }
         socket = Optional.of(own);
     }
 
-    /// It is waited for at every start of root's, and stays for as long as Carrel: it has a cache of its own few
-    /// classes, since Carrel's would bring all of Carrel's with it. Without one it comes up all the same, later.
-    private static List<String> cached() {
-        String cache = System.getProperty(CACHE);
+    /// Returns the JVM options for the starter's AOT cache. Every startup as root waits for the starter, which then
+    /// runs as long as Carrel. It has its own small cache, because Carrel's cache would load all of Carrel's
+    /// classes. Without a cache, it starts more slowly.
+    private static List<String> cacheOptions() {
+        String cache = System.getProperty(CACHE_PROPERTY);
         return cache == null ? List.of() : List.of("-Xlog:aot*=off", "-Xlog:cds*=off", "-XX:AOTCache=" + cache);
     }
 
-    /// While one Carrel takes the place of another there are two starters, each its own program's. Those of programs
-    /// that are gone are deleted.
+    /// Returns a socket path that is unique to this process, because two starters run during a hot restart. Also
+    /// deletes the sockets of processes that have exited.
     private static Path ownSocket(Path run) throws IOException {
         if (Files.isDirectory(run))
-            try (DirectoryStream<Path> sockets = Files.newDirectoryStream(run, SOCKET_START + "*.sock")) {
-                for (Path socket : sockets) if (!isOfTheLiving(socket)) Files.deleteIfExists(socket);
+            try (DirectoryStream<Path> sockets = Files.newDirectoryStream(run, SOCKET_PREFIX + "*.sock")) {
+                for (Path socket : sockets) if (!hasLiveOwner(socket)) Files.deleteIfExists(socket);
             }
-        return run.resolve(SOCKET_START + ProcessHandle.current().pid() + ".sock");
+        return run.resolve(SOCKET_PREFIX + ProcessHandle.current().pid() + ".sock");
     }
 
-    private static boolean isOfTheLiving(Path socket) {
+    private static boolean hasLiveOwner(Path socket) {
         String name = socket.getFileName().toString();
-        String pid = name.substring(SOCKET_START.length(), name.length() - ".sock".length());
+        String pid = name.substring(SOCKET_PREFIX.length(), name.length() - ".sock".length());
         return pid.matches("[0-9]{1,10}")
                 && ProcessHandle.of(Long.parseLong(pid)).isPresent();
     }
@@ -151,37 +160,37 @@ public final class StarterProcess implements AutoCloseable {
         long started = System.nanoTime();
         Thread deadline = Thread.ofVirtual().start(() -> {
             try {
-                if (!process.waitFor(PATIENCE)) process.destroyForcibly();
+                if (!process.waitFor(START_TIMEOUT)) process.destroyForcibly();
             } catch (InterruptedException e) {
-                // it came up
+                // The wait ended before the deadline.
             }
         });
         BufferedReader output =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-        Optional<String> line = next(output);
+        Optional<String> line = readLine(output);
         while (line.isPresent() && !line.get().equals(LISTENING) && !line.get().startsWith(FAILED)) {
             System.err.println(line.get());
-            line = next(output);
+            line = readLine(output);
         }
         deadline.interrupt();
         if (line.isEmpty()) {
-            boolean isLate = System.nanoTime() - started >= PATIENCE.toNanos();
+            boolean isLate = System.nanoTime() - started >= START_TIMEOUT.toNanos();
             throw new IOException("the privileged starter "
-                    + (isLate ? "did not start within " + PATIENCE.toSeconds() + " s" : "exited while starting")
+                    + (isLate ? "did not start within " + START_TIMEOUT.toSeconds() + " s" : "exited while starting")
                     + "; see its output earlier in the log");
         }
         if (line.get().startsWith(FAILED)) throw new IOException(line.get());
-        Thread.ofVirtual().name("starter-output").start(() -> output.lines().forEach(StarterProcess::hear));
+        Thread.ofVirtual().name("starter-output").start(() -> output.lines().forEach(StarterProcess::forwardLine));
         listening = true;
     }
 
-    private static void hear(String line) {
+    private static void forwardLine(String line) {
         if (line.equals(LISTENING)) log.warn("the privileged starter was killed and has been restarted");
         else System.err.println(line);
     }
 
-    /// Nothing when it has ended, or was ended for being late: then there is no more to be read.
-    private static Optional<String> next(BufferedReader output) {
+    /// Reads the next line. Returns empty if the starter has exited or was killed after the timeout.
+    private static Optional<String> readLine(BufferedReader output) {
         try {
             return Optional.ofNullable(output.readLine());
         } catch (IOException closed) {
@@ -189,8 +198,8 @@ public final class StarterProcess implements AutoCloseable {
         }
     }
 
-    /// A launcher that works through this starter; waits until the starter is there.
-    /// @throws IOException when it doesn't come up, with what to do
+    /// Waits until the starter is listening, and returns a launcher that uses it.
+    /// @throws IOException if the starter fails to start
     public synchronized ProcessLauncher launcher(Directories directories) throws IOException {
         Path own = socket.orElseThrow(
                 () -> new IllegalStateException("the privileged starter has not received its settings yet"));
@@ -198,20 +207,20 @@ public final class StarterProcess implements AutoCloseable {
         return ProcessLauncher.of(directories, new StarterClient(own));
     }
 
-    /// The shell that begins the starter.
+    /// Returns the shell that supervises the starter.
     ProcessHandle process() {
         return process.toHandle();
     }
 
     @Override
     public void close() throws IOException {
-        close(END);
+        close(STOP_TIMEOUT);
     }
 
-    void close(Duration patience) throws IOException {
+    void close(Duration timeout) throws IOException {
         process.getOutputStream().close();
         try {
-            if (!process.waitFor(patience)) process.destroyForcibly();
+            if (!process.waitFor(timeout)) process.destroyForcibly();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

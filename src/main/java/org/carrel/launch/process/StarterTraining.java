@@ -13,20 +13,20 @@ import org.carrel.domain.user.UserId;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 
-/// A training run of the privileged starter, which makes the cache it starts with from then on. Source: JEP 514.
+/// Runs the privileged starter in training mode to create its AOT cache. Source: JEP 514.
 public final class StarterTraining {
-    /// for the JVM to write the cache, on a small board
-    private static final Duration WRITING = Duration.ofSeconds(90);
+    /// The time that the JVM may take to write the cache, which allows for a small single-board computer.
+    private static final Duration CACHE_WRITE_TIMEOUT = Duration.ofSeconds(90);
 
     private StarterTraining() {}
 
-    /// As root only. What it starts ends with it.
-    /// @param directory an empty one in which only root writes
-    /// @param cache     to be made
+    /// Performs the training run, which requires root. All started processes exit before this method returns.
+    /// @param directory an empty directory that only root can write to
+    /// @param cache the cache file to create
     public static void run(Path directory, Path cache) throws IOException, LaunchException, InterruptedException {
         Directories directories = Directories.below(directory.resolve("s"), directory.resolve("r"));
-        StarterProcess starter = StarterProcess.begin(List.of("-XX:AOTCacheOutput=" + cache));
-        starter.tell(directories, directory.resolve("uids"), 0, 0);
+        StarterProcess starter = StarterProcess.start(List.of("-XX:AOTCacheOutput=" + cache));
+        starter.configure(directories, directory.resolve("uids"), 0, 0);
         try (ProcessLauncher launcher = starter.launcher(directories)) {
             launcher.scan();
             SessionId id = new SessionId("aaaaaaaaaaaaaaaa");
@@ -42,7 +42,7 @@ public final class StarterTraining {
             launcher.usage(handle);
             launcher.clean(id, handle);
         } finally {
-            starter.close(WRITING);
+            starter.close(CACHE_WRITE_TIMEOUT);
         }
     }
 }

@@ -12,18 +12,18 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.LaunchException;
-import org.carrel.launch.process.StarterWords.Ask;
-import org.carrel.launch.process.StarterWords.Told;
+import org.carrel.launch.process.StarterMessages.Request;
+import org.carrel.launch.process.StarterMessages.Response;
 
-/// Users' files in the hands of the privileged starter.
+/// Accesses users' files through the privileged starter.
 record StarterUserFiles(StarterConnection starter) implements UserFiles {
     @Override
     public void awaitHome(HomeRequest request) throws LaunchException, InterruptedException {
         try {
-            switch (starter.exchange(new Ask.AwaitHome(request))) {
-                case Told.Done() -> {}
-                case Told.Refused(var sentence) -> throw new LaunchException(sentence);
-                case Told other -> throw StarterConnection.unasked(other);
+            switch (starter.exchange(new Request.AwaitHome(request))) {
+                case Response.Done() -> {}
+                case Response.Refused(var message) -> throw new LaunchException(message);
+                case Response other -> throw StarterConnection.unexpectedResponse(other);
             }
         } catch (InterruptedIOException e) {
             throw new InterruptedException(e.getMessage());
@@ -35,144 +35,145 @@ record StarterUserFiles(StarterConnection starter) implements UserFiles {
 
     @Override
     public List<String> hungFiles() throws IOException {
-        Told told = starter.exchange(new Ask.HungFiles());
-        if (told instanceof Told.HungFiles(var all)) return all;
-        throw StarterConnection.unasked(told);
+        Response response = starter.exchange(new Request.HungFiles());
+        if (response instanceof Response.HungFiles(var all)) return all;
+        throw StarterConnection.unexpectedResponse(response);
     }
 
     @Override
     public void pack(Owner user, OutputStream to) throws IOException {
-        StarterConnection.done(pack(new Ask.Pack(user, false), to));
+        StarterConnection.requireDone(pack(new Request.Pack(user, false), to));
     }
 
     @Override
     public List<String> packInUse(Owner user, OutputStream to) throws IOException {
-        Told told = pack(new Ask.Pack(user, true), to);
-        if (told instanceof Told.Packed(var unreadable)) return unreadable;
-        throw StarterConnection.unasked(told);
+        Response response = pack(new Request.Pack(user, true), to);
+        if (response instanceof Response.Packed(var unreadable)) return unreadable;
+        throw StarterConnection.unexpectedResponse(response);
     }
 
     @Override
     public List<Owner> present() throws IOException {
-        Told told = starter.exchange(new Ask.Homes());
-        if (told instanceof Told.FoundHomes(var all)) return all;
-        throw StarterConnection.unasked(told);
+        Response response = starter.exchange(new Request.Homes());
+        if (response instanceof Response.FoundHomes(var all)) return all;
+        throw StarterConnection.unexpectedResponse(response);
     }
 
-    private Told pack(Ask.Pack what, OutputStream to) throws IOException {
-        return starter.exchange(what, (channel, patience) -> {
-            ChunkedBytes.read(channel, patience, to);
-            return StarterConnection.told(channel);
+    private Response pack(Request.Pack request, OutputStream to) throws IOException {
+        return starter.exchange(request, (channel, watchdog) -> {
+            ChunkedBytes.read(channel, watchdog, to);
+            return StarterConnection.readResponse(channel);
         });
     }
 
     @Override
     public void unpack(Owner user, InputStream from) throws IOException {
-        StarterConnection.done(starter.exchange(new Ask.Unpack(user), (channel, patience) -> {
-            StarterConnection.told(channel);
+        StarterConnection.requireDone(starter.exchange(new Request.Unpack(user), (channel, watchdog) -> {
+            StarterConnection.readResponse(channel);
             try {
-                ChunkedBytes.write(channel, patience, from);
+                ChunkedBytes.write(channel, watchdog, from);
             } catch (ChunkedBytes.SourceFailed failed) {
-                throw failed.why;
-            } catch (IOException brokenOff) {
-                // the starter has said why, before it hung up
-                StarterConnection.told(channel);
-                throw brokenOff;
+                throw failed.failure;
+            } catch (IOException aborted) {
+                // The starter sent the reason before it closed the connection.
+                StarterConnection.readResponse(channel);
+                throw aborted;
             }
-            return StarterConnection.told(channel);
+            return StarterConnection.readResponse(channel);
         }));
     }
 
     @Override
     public void setAside(Owner user) throws IOException {
-        starter.run(new Ask.SetAside(user));
+        starter.run(new Request.SetAside(user));
     }
 
     @Override
-    public Optional<String> obstacle() {
-        return RsyncReplicas.missing();
+    public Optional<String> transferProblem() {
+        return RsyncReplicas.installationProblem();
     }
 
     @Override
     public void serve(StoredCopy copy, Owner user, InputStream from, OutputStream to) throws IOException {
-        StarterConnection.done(bothWays(new Ask.ServeCopy(copy, user), from, to));
+        StarterConnection.requireDone(exchangeStreams(new Request.ServeCopy(copy, user), from, to));
     }
 
     @Override
     public void receive(Owner user, HomeLabel label, long bytesPerSecond, InputStream from, OutputStream to)
             throws IOException {
-        StarterConnection.done(bothWays(new Ask.ReceiveReplica(user, label, bytesPerSecond), from, to));
+        StarterConnection.requireDone(
+                exchangeStreams(new Request.ReceiveReplica(user, label, bytesPerSecond), from, to));
     }
 
     @Override
-    public Optional<String> receiveBeside(
+    public Optional<String> receiveIntoFolder(
             Owner user, String folder, long bytesPerSecond, InputStream from, OutputStream to) throws IOException {
-        return folder(bothWays(new Ask.ReceiveBeside(user, folder, bytesPerSecond), from, to));
+        return folder(exchangeStreams(new Request.ReceiveBeside(user, folder, bytesPerSecond), from, to));
     }
 
     @Override
     public void restore(Owner user) throws IOException {
-        starter.run(new Ask.RestoreReplica(user));
+        starter.run(new Request.RestoreReplica(user));
     }
 
     @Override
     public void prune(Owner user, boolean isObsolete, Instant now) throws IOException {
-        starter.run(new Ask.PruneReplica(user, isObsolete, now));
+        starter.run(new Request.PruneReplica(user, isObsolete, now));
     }
 
     @Override
     public List<StoredCopy> all() throws IOException {
-        return copies(starter.exchange(new Ask.Copies()));
+        return copies(starter.exchange(new Request.Copies()));
     }
 
     @Override
     public StoredCopy find(Owner user, StoredCopy.Kind kind) throws IOException {
-        return copies(starter.exchange(new Ask.FindCopy(user, kind))).getFirst();
+        return copies(starter.exchange(new Request.FindCopy(user, kind))).getFirst();
     }
 
     @Override
     public boolean relabel(StoredCopy copy, HomeLabel label) throws IOException {
-        return changed(starter.exchange(new Ask.Relabel(copy, label)));
+        return changed(starter.exchange(new Request.Relabel(copy, label)));
     }
 
     @Override
     public boolean hold(StoredCopy copy, boolean isAccountGone) throws IOException {
-        return changed(starter.exchange(new Ask.Hold(copy, isAccountGone)));
+        return changed(starter.exchange(new Request.Hold(copy, isAccountGone)));
     }
 
     @Override
-    public Optional<String> bringBack(StoredCopy held, Owner user, AccountId account, String folder)
+    public Optional<String> returnToUser(StoredCopy held, Owner user, AccountId account, String folder)
             throws IOException {
-        return folder(starter.exchange(new Ask.BringBack(held, user, account, folder)));
+        return folder(starter.exchange(new Request.BringBack(held, user, account, folder)));
     }
 
-    private static List<StoredCopy> copies(Told told) throws IOException {
-        if (told instanceof Told.FoundCopies(var all)) return all;
-        throw StarterConnection.unasked(told);
+    private static List<StoredCopy> copies(Response response) throws IOException {
+        if (response instanceof Response.FoundCopies(var all)) return all;
+        throw StarterConnection.unexpectedResponse(response);
     }
 
-    private static boolean changed(Told told) throws IOException {
-        if (told instanceof Told.Changed(var isChanged)) return isChanged;
-        throw StarterConnection.unasked(told);
+    private static boolean changed(Response response) throws IOException {
+        if (response instanceof Response.Changed(var isChanged)) return isChanged;
+        throw StarterConnection.unexpectedResponse(response);
     }
 
-    private static Optional<String> folder(Told told) throws IOException {
-        if (told instanceof Told.Folder(var name)) return name;
-        throw StarterConnection.unasked(told);
+    private static Optional<String> folder(Response response) throws IOException {
+        if (response instanceof Response.Folder(var name)) return name;
+        throw StarterConnection.unexpectedResponse(response);
     }
 
-    private Told bothWays(Ask ask, InputStream from, OutputStream to) throws IOException {
-        return starter.exchange(ask, (channel, patience) -> {
+    private Response exchangeStreams(Request request, InputStream from, OutputStream to) throws IOException {
+        return starter.exchange(request, (channel, watchdog) -> {
             Thread.ofVirtual().name("starter-feed").start(() -> {
                 try {
-                    ChunkedBytes.write(channel, patience, from);
+                    ChunkedBytes.write(channel, watchdog, from);
                 } catch (IOException over) {
-                    // the starter has ended it, and says why
+                    // The starter has ended the transfer, and its response gives the reason.
                 }
             });
-            ChunkedBytes.read(channel, patience, to);
+            ChunkedBytes.read(channel, watchdog, to);
             to.close();
-            return StarterConnection.told(channel);
+            return StarterConnection.readResponse(channel);
         });
     }
 }

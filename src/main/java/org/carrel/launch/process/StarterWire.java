@@ -23,43 +23,43 @@ import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
-import org.carrel.launch.Boxes;
-import org.carrel.launch.Forks.Child;
+import org.carrel.launch.ContainerHost;
+import org.carrel.launch.ForkingServers.Child;
 import org.carrel.launch.Launcher.Activity;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.Launcher.Usage;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
-import org.carrel.launch.process.StarterWords.Ask;
-import org.carrel.launch.process.StarterWords.Setting;
-import org.carrel.launch.process.StarterWords.Told;
+import org.carrel.launch.process.StarterMessages.Configuration;
+import org.carrel.launch.process.StarterMessages.Request;
+import org.carrel.launch.process.StarterMessages.Response;
 
-/// How the starter and its parent talk: one connection for each question, one message each way. Those that
-/// carry files talk on in frames: see `ChunkedBytes`. Written out by hand, because it is read as root, and waited for
-/// at every start:
-/// a mapper of objects does by reflection whatever the bytes name, and takes a tenth of a second of each side to
-/// begin with.
+/// The wire format between the starter and its parent. A connection normally carries one request and one response. File
+/// transfers add frames; see `ChunkedBytes`.
 ///
-/// | what | bytes |
+/// The codec is handwritten, because it runs as root and at every startup. An object mapper would use reflection on
+/// untrusted input and would take a tenth of a second to initialize in each process.
+///
+/// | Element | Encoding |
 /// |---|---|
-/// | message | length in 4, then so many: what it is in 1, then its members one behind the other |
-/// | number | 4 or 8, the highest first |
-/// | text | its length in 4, then UTF-8 |
-/// | list, map | how many in 4, then each, of a map key and value |
-/// | yes or no | 1 or 0 in 1 |
+/// | message | 4-byte length, 1-byte type, then the fields in order |
+/// | number | 4 or 8 bytes, big-endian |
+/// | string | 4-byte length, then UTF-8 |
+/// | list, map | 4-byte count, then the elements or key-value pairs |
+/// | boolean | 1 byte, 0 or 1 |
 ///
-/// Both ends are the same program, so there are no versions. Everything that reads throws `IOException` for what isn't
-/// well-formed to its last byte, and `IllegalArgumentException` for members that can't be.
+/// Both ends run the same build, so the format has no version. Readers throw `IOException` for a malformed message and
+/// `IllegalArgumentException` for an invalid field value.
 final class StarterWire {
-    static final int MOST_ASKED = 1024 * 1024;
-    static final int MOST_TOLD = 16 * 1024 * 1024;
-    private static final int MOST_SET = 2 * 1024 * 1024;
+    static final int MAX_REQUEST_BYTES = 1024 * 1024;
+    static final int MAX_RESPONSE_BYTES = 16 * 1024 * 1024;
+    private static final int MAX_CONFIGURATION_BYTES = 2 * 1024 * 1024;
 
     private StarterWire() {}
 
-    private enum Verb {
+    private enum RequestType {
         START,
-        SEND,
-        SETTLE,
+        SEND_SIGNAL,
+        MARK_READY,
         MEASURE,
         SCAN,
         CLEAN,
@@ -78,31 +78,31 @@ final class StarterWire {
         HOLD,
         BRING_BACK,
         RSESSIONS,
-        WHEREABOUTS,
-        MEASURE_R,
-        SEND_R,
+        LOCATE_RSESSIONS,
+        MEASURE_RSESSION,
+        SIGNAL_RSESSION,
         CHILDREN,
         END_CHILD,
         SWEEP,
-        FURNISH,
+        CREATE_DIRECTORIES,
         REPLACE_FILE,
-        EMPTY,
+        DELETE_ALL_BUT_LOG,
         ENGINE,
         AWAIT_HOME,
         HUNG_FILES,
         HOMES
     }
 
-    private enum Answer {
+    private enum ResponseType {
         DONE,
-        BEGAN,
-        USED,
+        STARTED,
+        MEASURED,
         FOUND,
-        FOUND_R,
-        FOUND_AT,
-        USED_R,
+        FOUND_RSESSIONS,
+        FOUND_LOCATIONS,
+        MEASURED_RSESSION,
         FOUND_CHILDREN,
-        FURNISHED,
+        DIRECTORIES_CREATED,
         HUNG_FILES,
         FOUND_COPIES,
         CHANGED,
@@ -113,276 +113,284 @@ final class StarterWire {
         PACKED
     }
 
-    // ---- messages
+    // ---- Messages
 
-    static void ask(SocketChannel channel, Ask ask) throws IOException {
-        send(channel, framed(asking(ask), MOST_ASKED));
+    static void writeRequest(SocketChannel channel, Request request) throws IOException {
+        send(channel, framed(encodeRequest(request), MAX_REQUEST_BYTES));
     }
 
-    static Ask asked(SocketChannel channel) throws IOException {
-        return asked(received(channel, MOST_ASKED));
+    static Request readRequest(SocketChannel channel) throws IOException {
+        return readRequest(receive(channel, MAX_REQUEST_BYTES));
     }
 
-    static void tell(SocketChannel channel, Told told) throws IOException {
-        send(channel, framed(telling(told), MOST_TOLD));
+    static void writeResponse(SocketChannel channel, Response response) throws IOException {
+        send(channel, framed(encodeResponse(response), MAX_RESPONSE_BYTES));
     }
 
-    static Told told(SocketChannel channel) throws IOException {
-        return told(received(channel, MOST_TOLD));
+    static Response readResponse(SocketChannel channel) throws IOException {
+        return readResponse(receive(channel, MAX_RESPONSE_BYTES));
     }
 
-    static void set(OutputStream to, Setting setting) throws IOException {
-        to.write(framed(setting(setting), MOST_SET).array());
+    static void set(OutputStream to, Configuration configuration) throws IOException {
+        to.write(framed(configuration(configuration), MAX_CONFIGURATION_BYTES).array());
         to.flush();
     }
 
-    /// @return empty when it ended before anything was said
-    static Optional<Setting> set(InputStream from) throws IOException {
+    /// Reads the starter's settings. Returns empty if the stream ends before any data.
+    static Optional<Configuration> set(InputStream from) throws IOException {
         byte[] length = from.readNBytes(4);
         if (length.length == 0) return Optional.empty();
         if (length.length < 4) throw new EOFException("incomplete privileged starter message");
-        byte[] bytes = from.readNBytes(checked(ByteBuffer.wrap(length).getInt(), MOST_SET));
-        return Optional.of(whole(ByteBuffer.wrap(bytes), StarterWire::setting));
+        byte[] bytes = from.readNBytes(checkLength(ByteBuffer.wrap(length).getInt(), MAX_CONFIGURATION_BYTES));
+        return Optional.of(decodeFully(ByteBuffer.wrap(bytes), StarterWire::configuration));
     }
 
-    // ---- their bytes, without the length
+    // ---- Message bodies, without the length prefix
 
-    static byte[] asking(Ask ask) throws IOException {
+    static byte[] encodeRequest(Request request) throws IOException {
         return bytes(out -> {
-            switch (ask) {
-                case Ask.Start(var job) -> write(begin(out, Verb.START), job);
-                case Ask.Send(var signal, var to) -> write(begin(begin(out, Verb.SEND), signal), to);
-                case Ask.Settle(var identity) -> write(begin(out, Verb.SETTLE), identity);
-                case Ask.Measure(var identity) -> write(begin(out, Verb.MEASURE), identity);
-                case Ask.Scan() -> begin(out, Verb.SCAN);
-                case Ask.Clean(var identity) -> write(begin(out, Verb.CLEAN), identity);
-                case Ask.Forget(var id) -> write(begin(out, Verb.FORGET), id.value());
-                case Ask.Pack(var user, var inUse) -> {
-                    write(begin(out, Verb.PACK), user.value());
+            switch (request) {
+                case Request.Start(var job) -> write(writeEnum(out, RequestType.START), job);
+                case Request.SendSignal(var signal, var to) ->
+                    write(writeEnum(writeEnum(out, RequestType.SEND_SIGNAL), signal), to);
+                case Request.MarkReady(var identity) -> write(writeEnum(out, RequestType.MARK_READY), identity);
+                case Request.Measure(var identity) -> write(writeEnum(out, RequestType.MEASURE), identity);
+                case Request.Scan() -> writeEnum(out, RequestType.SCAN);
+                case Request.Clean(var identity) -> write(writeEnum(out, RequestType.CLEAN), identity);
+                case Request.Forget(var id) -> write(writeEnum(out, RequestType.FORGET), id.value());
+                case Request.Pack(var user, var inUse) -> {
+                    write(writeEnum(out, RequestType.PACK), user.value());
                     out.writeBoolean(inUse);
                 }
-                case Ask.Homes() -> begin(out, Verb.HOMES);
-                case Ask.Unpack(var user) -> write(begin(out, Verb.UNPACK), user.value());
-                case Ask.SetAside(var user) -> write(begin(out, Verb.SET_ASIDE), user.value());
-                case Ask.ServeCopy(var copy, var user) -> {
-                    write(begin(out, Verb.SERVE_COPY), copy);
+                case Request.Homes() -> writeEnum(out, RequestType.HOMES);
+                case Request.Unpack(var user) -> write(writeEnum(out, RequestType.UNPACK), user.value());
+                case Request.SetAside(var user) -> write(writeEnum(out, RequestType.SET_ASIDE), user.value());
+                case Request.ServeCopy(var copy, var user) -> {
+                    write(writeEnum(out, RequestType.SERVE_COPY), copy);
                     write(out, user.value());
                 }
-                case Ask.ReceiveReplica(var user, var label, var bytesPerSecond) -> {
-                    write(begin(out, Verb.RECEIVE_REPLICA), user.value());
+                case Request.ReceiveReplica(var user, var label, var bytesPerSecond) -> {
+                    write(writeEnum(out, RequestType.RECEIVE_REPLICA), user.value());
                     write(out, label.text());
                     out.writeLong(bytesPerSecond);
                 }
-                case Ask.ReceiveBeside(var user, var folder, var bytesPerSecond) -> {
-                    write(begin(out, Verb.RECEIVE_BESIDE), user.value());
+                case Request.ReceiveBeside(var user, var folder, var bytesPerSecond) -> {
+                    write(writeEnum(out, RequestType.RECEIVE_BESIDE), user.value());
                     write(out, folder);
                     out.writeLong(bytesPerSecond);
                 }
-                case Ask.RestoreReplica(var user) -> write(begin(out, Verb.RESTORE_REPLICA), user.value());
-                case Ask.PruneReplica(var user, var isObsolete, var now) -> {
-                    write(begin(out, Verb.PRUNE_REPLICA), user.value());
+                case Request.RestoreReplica(var user) ->
+                    write(writeEnum(out, RequestType.RESTORE_REPLICA), user.value());
+                case Request.PruneReplica(var user, var isObsolete, var now) -> {
+                    write(writeEnum(out, RequestType.PRUNE_REPLICA), user.value());
                     out.writeBoolean(isObsolete);
                     out.writeLong(now.toEpochMilli());
                 }
-                case Ask.Copies() -> begin(out, Verb.COPIES);
-                case Ask.FindCopy(var user, var kind) -> {
-                    write(begin(out, Verb.FIND_COPY), user.value());
-                    begin(out, kind);
+                case Request.Copies() -> writeEnum(out, RequestType.COPIES);
+                case Request.FindCopy(var user, var kind) -> {
+                    write(writeEnum(out, RequestType.FIND_COPY), user.value());
+                    writeEnum(out, kind);
                 }
-                case Ask.Relabel(var copy, var label) -> {
-                    write(begin(out, Verb.RELABEL), copy);
+                case Request.Relabel(var copy, var label) -> {
+                    write(writeEnum(out, RequestType.RELABEL), copy);
                     write(out, label.text());
                 }
-                case Ask.Hold(var copy, var isAccountGone) -> {
-                    write(begin(out, Verb.HOLD), copy);
+                case Request.Hold(var copy, var isAccountGone) -> {
+                    write(writeEnum(out, RequestType.HOLD), copy);
                     out.writeBoolean(isAccountGone);
                 }
-                case Ask.BringBack(var held, var user, var account, var folder) -> {
-                    write(begin(out, Verb.BRING_BACK), held);
+                case Request.BringBack(var held, var user, var account, var folder) -> {
+                    write(writeEnum(out, RequestType.BRING_BACK), held);
                     for (String text : List.of(user.value(), account.value(), folder)) write(out, text);
                 }
-                case Ask.RSessions() -> begin(out, Verb.RSESSIONS);
-                case Ask.Whereabouts() -> begin(out, Verb.WHEREABOUTS);
-                case Ask.MeasureR(var session) -> write(begin(out, Verb.MEASURE_R), session);
-                case Ask.SendR(var signal, var to) -> write(begin(begin(out, Verb.SEND_R), signal), to);
-                case Ask.Children(var identity) -> write(begin(out, Verb.CHILDREN), identity);
-                case Ask.EndChild(var identity, var connection) -> {
-                    write(begin(out, Verb.END_CHILD), identity);
+                case Request.RSessions() -> writeEnum(out, RequestType.RSESSIONS);
+                case Request.LocateRSessions() -> writeEnum(out, RequestType.LOCATE_RSESSIONS);
+                case Request.MeasureRSession(var session) ->
+                    write(writeEnum(out, RequestType.MEASURE_RSESSION), session);
+                case Request.SignalRSession(var signal, var to) ->
+                    write(writeEnum(writeEnum(out, RequestType.SIGNAL_RSESSION), signal), to);
+                case Request.Children(var identity) -> write(writeEnum(out, RequestType.CHILDREN), identity);
+                case Request.EndChild(var identity, var connection) -> {
+                    write(writeEnum(out, RequestType.END_CHILD), identity);
                     out.writeLong(connection);
                 }
-                case Ask.Sweep(var identity, var directories) -> {
-                    write(begin(out, Verb.SWEEP), identity);
+                case Request.Sweep(var identity, var directories) -> {
+                    write(writeEnum(out, RequestType.SWEEP), identity);
                     write(out, directories);
                 }
-                case Ask.Furnish(var id, var home, var files) -> {
-                    write(begin(out, Verb.FURNISH), id.value());
+                case Request.CreateDirectories(var id, var home, var files) -> {
+                    write(writeEnum(out, RequestType.CREATE_DIRECTORIES), id.value());
                     write(out, home);
                     write(out, files);
                 }
-                case Ask.ReplaceFile(var id, var name, var text) -> {
-                    write(begin(out, Verb.REPLACE_FILE), id.value());
+                case Request.ReplaceFile(var id, var name, var text) -> {
+                    write(writeEnum(out, RequestType.REPLACE_FILE), id.value());
                     write(out, name);
                     write(out, text);
                 }
-                case Ask.Empty(var id) -> write(begin(out, Verb.EMPTY), id.value());
-                case Ask.Engine() -> begin(out, Verb.ENGINE);
-                case Ask.AwaitHome(var home) -> write(begin(out, Verb.AWAIT_HOME), home);
-                case Ask.HungFiles() -> begin(out, Verb.HUNG_FILES);
+                case Request.DeleteAllButLog(var id) ->
+                    write(writeEnum(out, RequestType.DELETE_ALL_BUT_LOG), id.value());
+                case Request.Engine() -> writeEnum(out, RequestType.ENGINE);
+                case Request.AwaitHome(var home) -> write(writeEnum(out, RequestType.AWAIT_HOME), home);
+                case Request.HungFiles() -> writeEnum(out, RequestType.HUNG_FILES);
             }
         });
     }
 
-    static Ask asked(ByteBuffer bytes) throws IOException {
-        return whole(bytes, in -> switch (oneOf(in, Verb.values())) {
-            case START -> new Ask.Start(job(in));
-            case SEND -> new Ask.Send(oneOf(in, Signal.values()), identity(in));
-            case SETTLE -> new Ask.Settle(identity(in));
-            case MEASURE -> new Ask.Measure(identity(in));
-            case SCAN -> new Ask.Scan();
-            case CLEAN -> new Ask.Clean(identity(in));
-            case FORGET -> new Ask.Forget(new SessionId(text(in)));
-            case PACK -> new Ask.Pack(Owner.parse(text(in)), yes(in));
-            case HOMES -> new Ask.Homes();
-            case UNPACK -> new Ask.Unpack(Owner.parse(text(in)));
-            case SET_ASIDE -> new Ask.SetAside(Owner.parse(text(in)));
-            case SERVE_COPY -> new Ask.ServeCopy(copy(in), Owner.parse(text(in)));
+    static Request readRequest(ByteBuffer bytes) throws IOException {
+        return decodeFully(bytes, in -> switch (readEnum(in, RequestType.values())) {
+            case START -> new Request.Start(job(in));
+            case SEND_SIGNAL -> new Request.SendSignal(readEnum(in, Signal.values()), identity(in));
+            case MARK_READY -> new Request.MarkReady(identity(in));
+            case MEASURE -> new Request.Measure(identity(in));
+            case SCAN -> new Request.Scan();
+            case CLEAN -> new Request.Clean(identity(in));
+            case FORGET -> new Request.Forget(new SessionId(text(in)));
+            case PACK -> new Request.Pack(Owner.parse(text(in)), readBoolean(in));
+            case HOMES -> new Request.Homes();
+            case UNPACK -> new Request.Unpack(Owner.parse(text(in)));
+            case SET_ASIDE -> new Request.SetAside(Owner.parse(text(in)));
+            case SERVE_COPY -> new Request.ServeCopy(copy(in), Owner.parse(text(in)));
             case RECEIVE_REPLICA ->
-                new Ask.ReceiveReplica(Owner.parse(text(in)), HomeLabel.parse(text(in)), in.getLong());
-            case RECEIVE_BESIDE -> new Ask.ReceiveBeside(Owner.parse(text(in)), text(in), in.getLong());
-            case RESTORE_REPLICA -> new Ask.RestoreReplica(Owner.parse(text(in)));
+                new Request.ReceiveReplica(Owner.parse(text(in)), HomeLabel.parse(text(in)), in.getLong());
+            case RECEIVE_BESIDE -> new Request.ReceiveBeside(Owner.parse(text(in)), text(in), in.getLong());
+            case RESTORE_REPLICA -> new Request.RestoreReplica(Owner.parse(text(in)));
             case PRUNE_REPLICA ->
-                new Ask.PruneReplica(Owner.parse(text(in)), yes(in), Instant.ofEpochMilli(in.getLong()));
-            case COPIES -> new Ask.Copies();
-            case FIND_COPY -> new Ask.FindCopy(Owner.parse(text(in)), oneOf(in, StoredCopy.Kind.values()));
-            case RELABEL -> new Ask.Relabel(copy(in), HomeLabel.parse(text(in)));
-            case HOLD -> new Ask.Hold(copy(in), yes(in));
-            case BRING_BACK -> new Ask.BringBack(copy(in), Owner.parse(text(in)), new AccountId(text(in)), text(in));
-            case RSESSIONS -> new Ask.RSessions();
-            case WHEREABOUTS -> new Ask.Whereabouts();
-            case MEASURE_R -> new Ask.MeasureR(rsession(in));
-            case SEND_R -> new Ask.SendR(oneOf(in, Signal.values()), rsession(in));
-            case CHILDREN -> new Ask.Children(identity(in));
-            case END_CHILD -> new Ask.EndChild(identity(in), in.getLong());
-            case SWEEP -> new Ask.Sweep(identity(in), text(in));
-            case FURNISH -> new Ask.Furnish(new SessionId(text(in)), homeRequest(in), map(in));
-            case REPLACE_FILE -> new Ask.ReplaceFile(new SessionId(text(in)), text(in), text(in));
-            case EMPTY -> new Ask.Empty(new SessionId(text(in)));
-            case ENGINE -> new Ask.Engine();
-            case AWAIT_HOME -> new Ask.AwaitHome(homeRequest(in));
-            case HUNG_FILES -> new Ask.HungFiles();
+                new Request.PruneReplica(Owner.parse(text(in)), readBoolean(in), Instant.ofEpochMilli(in.getLong()));
+            case COPIES -> new Request.Copies();
+            case FIND_COPY -> new Request.FindCopy(Owner.parse(text(in)), readEnum(in, StoredCopy.Kind.values()));
+            case RELABEL -> new Request.Relabel(copy(in), HomeLabel.parse(text(in)));
+            case HOLD -> new Request.Hold(copy(in), readBoolean(in));
+            case BRING_BACK ->
+                new Request.BringBack(copy(in), Owner.parse(text(in)), new AccountId(text(in)), text(in));
+            case RSESSIONS -> new Request.RSessions();
+            case LOCATE_RSESSIONS -> new Request.LocateRSessions();
+            case MEASURE_RSESSION -> new Request.MeasureRSession(rsession(in));
+            case SIGNAL_RSESSION -> new Request.SignalRSession(readEnum(in, Signal.values()), rsession(in));
+            case CHILDREN -> new Request.Children(identity(in));
+            case END_CHILD -> new Request.EndChild(identity(in), in.getLong());
+            case SWEEP -> new Request.Sweep(identity(in), text(in));
+            case CREATE_DIRECTORIES -> new Request.CreateDirectories(new SessionId(text(in)), homeRequest(in), map(in));
+            case REPLACE_FILE -> new Request.ReplaceFile(new SessionId(text(in)), text(in), text(in));
+            case DELETE_ALL_BUT_LOG -> new Request.DeleteAllButLog(new SessionId(text(in)));
+            case ENGINE -> new Request.Engine();
+            case AWAIT_HOME -> new Request.AwaitHome(homeRequest(in));
+            case HUNG_FILES -> new Request.HungFiles();
         });
     }
 
-    static byte[] telling(Told told) throws IOException {
+    static byte[] encodeResponse(Response response) throws IOException {
         return bytes(out -> {
-            switch (told) {
-                case Told.Done() -> begin(out, Answer.DONE);
-                case Told.Began(var identity) -> write(begin(out, Answer.BEGAN), identity);
-                case Told.Used(var usage) -> write(begin(out, Answer.USED), usage);
-                case Told.Found(var all) -> {
-                    begin(out, Answer.FOUND).writeInt(all.size());
-                    for (Identity identity : all) write(out, identity);
+            switch (response) {
+                case Response.Done() -> writeEnum(out, ResponseType.DONE);
+                case Response.Started(var identity) -> write(writeEnum(out, ResponseType.STARTED), identity);
+                case Response.Measured(var usage) -> write(writeEnum(out, ResponseType.MEASURED), usage);
+                case Response.Found(var all) -> {
+                    writeEnum(out, ResponseType.FOUND).writeInt(all.size());
+                    for (SessionLeader identity : all) write(out, identity);
                 }
-                case Told.FoundR(var all) -> {
-                    begin(out, Answer.FOUND_R).writeInt(all.size());
+                case Response.FoundRSessions(var all) -> {
+                    writeEnum(out, ResponseType.FOUND_RSESSIONS).writeInt(all.size());
                     for (RSession session : all) write(out, session);
                 }
-                case Told.FoundHomes(var all) -> {
-                    begin(out, Answer.FOUND_HOMES).writeInt(all.size());
+                case Response.FoundHomes(var all) -> {
+                    writeEnum(out, ResponseType.FOUND_HOMES).writeInt(all.size());
                     for (Owner owner : all) write(out, owner.value());
                 }
-                case Told.FoundAt(var all) -> {
-                    begin(out, Answer.FOUND_AT).writeInt(all.size());
-                    for (RSession.At at : all) write(out, at);
+                case Response.FoundLocations(var all) -> {
+                    writeEnum(out, ResponseType.FOUND_LOCATIONS).writeInt(all.size());
+                    for (RSession.Location location : all) write(out, location);
                 }
-                case Told.UsedR(var use) -> {
-                    write(begin(out, Answer.USED_R), use.usage());
+                case Response.MeasuredRSession(var use) -> {
+                    write(writeEnum(out, ResponseType.MEASURED_RSESSION), use.usage());
                     out.writeBoolean(use.activity().isPresent());
                     if (use.activity().isPresent()) write(out, use.activity().get());
                 }
-                case Told.FoundChildren(var all) -> {
-                    begin(out, Answer.FOUND_CHILDREN).writeInt(all.size());
+                case Response.FoundChildren(var all) -> {
+                    writeEnum(out, ResponseType.FOUND_CHILDREN).writeInt(all.size());
                     for (Child child : all) write(out, child);
                 }
-                case Told.Furnished(var box) -> {
-                    begin(out, Answer.FURNISHED).writeInt(box.uid());
-                    out.writeInt(box.gid());
-                    out.writeInt(box.groups().size());
-                    for (int group : box.groups()) out.writeInt(group);
-                    out.writeByte(box.isPersons() ? 1 : 0);
-                    write(out, box.name());
-                    write(out, box.home());
+                case Response.DirectoriesCreated(var runAs) -> {
+                    writeEnum(out, ResponseType.DIRECTORIES_CREATED).writeInt(runAs.uid());
+                    out.writeInt(runAs.gid());
+                    out.writeInt(runAs.groups().size());
+                    for (int group : runAs.groups()) out.writeInt(group);
+                    out.writeByte(runAs.isPersonalAccount() ? 1 : 0);
+                    write(out, runAs.name());
+                    write(out, runAs.home());
                 }
-                case Told.HungFiles(var all) -> {
-                    begin(out, Answer.HUNG_FILES).writeInt(all.size());
+                case Response.HungFiles(var all) -> {
+                    writeEnum(out, ResponseType.HUNG_FILES).writeInt(all.size());
                     for (String path : all) write(out, path);
                 }
-                case Told.Packed(var unreadable) -> {
-                    begin(out, Answer.PACKED).writeInt(unreadable.size());
+                case Response.Packed(var unreadable) -> {
+                    writeEnum(out, ResponseType.PACKED).writeInt(unreadable.size());
                     for (String message : unreadable) write(out, message);
                 }
-                case Told.FoundCopies(var all) -> {
-                    begin(out, Answer.FOUND_COPIES).writeInt(all.size());
+                case Response.FoundCopies(var all) -> {
+                    writeEnum(out, ResponseType.FOUND_COPIES).writeInt(all.size());
                     for (StoredCopy copy : all) write(out, copy);
                 }
-                case Told.Changed(var isChanged) -> begin(out, Answer.CHANGED).writeBoolean(isChanged);
-                case Told.Folder(var name) -> write(begin(out, Answer.FOLDER), name.orElse(""));
-                case Told.Refused(var sentence) -> write(begin(out, Answer.REFUSED), sentence);
-                case Told.Failed(var sentence) -> write(begin(out, Answer.FAILED), sentence);
+                case Response.Changed(var isChanged) ->
+                    writeEnum(out, ResponseType.CHANGED).writeBoolean(isChanged);
+                case Response.Folder(var name) -> write(writeEnum(out, ResponseType.FOLDER), name.orElse(""));
+                case Response.Refused(var message) -> write(writeEnum(out, ResponseType.REFUSED), message);
+                case Response.Failed(var message) -> write(writeEnum(out, ResponseType.FAILED), message);
             }
         });
     }
 
-    static Told told(ByteBuffer bytes) throws IOException {
-        return whole(bytes, in -> switch (oneOf(in, Answer.values())) {
-            case DONE -> new Told.Done();
-            case BEGAN -> new Told.Began(identity(in));
-            case USED -> new Told.Used(usage(in));
-            case FOUND -> new Told.Found(list(in, StarterWire::identity));
-            case FOUND_R -> new Told.FoundR(list(in, StarterWire::rsession));
-            case FOUND_HOMES -> new Told.FoundHomes(list(in, owner -> Owner.parse(text(owner))));
-            case FOUND_AT -> new Told.FoundAt(list(in, StarterWire::at));
-            case USED_R ->
-                new Told.UsedR(new RSession.Use(usage(in), yes(in) ? Optional.of(activity(in)) : Optional.empty()));
-            case FOUND_CHILDREN -> new Told.FoundChildren(list(in, StarterWire::child));
-            case FURNISHED ->
-                new Told.Furnished(new Boxes.Box(
-                        in.getInt(), in.getInt(), list(in, ByteBuffer::getInt), yes(in), text(in), text(in)));
-            case HUNG_FILES -> new Told.HungFiles(list(in, StarterWire::text));
-            case PACKED -> new Told.Packed(list(in, StarterWire::text));
-            case FOUND_COPIES -> new Told.FoundCopies(list(in, StarterWire::copy));
-            case CHANGED -> new Told.Changed(yes(in));
-            case FOLDER -> new Told.Folder(optionalText(in));
-            case REFUSED -> new Told.Refused(text(in));
-            case FAILED -> new Told.Failed(text(in));
+    static Response readResponse(ByteBuffer bytes) throws IOException {
+        return decodeFully(bytes, in -> switch (readEnum(in, ResponseType.values())) {
+            case DONE -> new Response.Done();
+            case STARTED -> new Response.Started(identity(in));
+            case MEASURED -> new Response.Measured(usage(in));
+            case FOUND -> new Response.Found(list(in, StarterWire::identity));
+            case FOUND_RSESSIONS -> new Response.FoundRSessions(list(in, StarterWire::rsession));
+            case FOUND_HOMES -> new Response.FoundHomes(list(in, owner -> Owner.parse(text(owner))));
+            case FOUND_LOCATIONS -> new Response.FoundLocations(list(in, StarterWire::location));
+            case MEASURED_RSESSION ->
+                new Response.MeasuredRSession(
+                        new RSession.Use(usage(in), readBoolean(in) ? Optional.of(activity(in)) : Optional.empty()));
+            case FOUND_CHILDREN -> new Response.FoundChildren(list(in, StarterWire::child));
+            case DIRECTORIES_CREATED ->
+                new Response.DirectoriesCreated(new ContainerHost.RunAs(
+                        in.getInt(), in.getInt(), list(in, ByteBuffer::getInt), readBoolean(in), text(in), text(in)));
+            case HUNG_FILES -> new Response.HungFiles(list(in, StarterWire::text));
+            case PACKED -> new Response.Packed(list(in, StarterWire::text));
+            case FOUND_COPIES -> new Response.FoundCopies(list(in, StarterWire::copy));
+            case CHANGED -> new Response.Changed(readBoolean(in));
+            case FOLDER -> new Response.Folder(optionalText(in));
+            case REFUSED -> new Response.Refused(text(in));
+            case FAILED -> new Response.Failed(text(in));
         });
     }
 
-    // ---- their members: writing
+    // ---- Writing fields
 
-    private static byte[] setting(Setting setting) throws IOException {
+    private static byte[] configuration(Configuration configuration) throws IOException {
         return bytes(out -> {
             for (String text : List.of(
-                    setting.boxes(),
-                    setting.homes(),
-                    setting.run(),
-                    setting.uids(),
-                    setting.socket(),
-                    setting.engine())) write(out, text);
-            write(out, setting.accounts());
-            write(out, setting.pamService());
-            out.writeInt(setting.rservers().size());
-            for (String server : setting.rservers()) write(out, server);
-            out.writeInt(setting.gateway().uid());
-            out.writeInt(setting.gateway().gid());
+                    configuration.sessions(),
+                    configuration.homes(),
+                    configuration.run(),
+                    configuration.uids(),
+                    configuration.socket(),
+                    configuration.engine())) write(out, text);
+            write(out, configuration.accounts());
+            write(out, configuration.pamService());
+            out.writeInt(configuration.rservers().size());
+            for (String server : configuration.rservers()) write(out, server);
+            out.writeInt(configuration.gateway().uid());
+            out.writeInt(configuration.gateway().gid());
         });
     }
 
-    private static void write(DataOutputStream out, Job job) throws IOException {
+    private static void write(DataOutputStream out, ProcessSpec job) throws IOException {
         write(out, job.id().value());
         write(out, job.user().value());
         out.writeInt(job.argv().size());
-        for (String word : job.argv()) write(out, word);
+        for (String argument : job.argv()) write(out, argument);
         write(out, job.environment());
         write(out, job.directory());
         write(out, job.files());
@@ -402,11 +410,11 @@ final class StarterWire {
 
     private static void write(DataOutputStream out, StoredCopy copy) throws IOException {
         write(out, copy.user().value());
-        write(begin(out, copy.kind()), copy.time());
-        write(begin(out, copy.content()), copy.label().text());
+        write(writeEnum(out, copy.kind()), copy.time());
+        write(writeEnum(out, copy.content()), copy.label().text());
     }
 
-    private static void write(DataOutputStream out, Identity identity) throws IOException {
+    private static void write(DataOutputStream out, SessionLeader identity) throws IOException {
         write(out, identity.id().value());
         out.writeLong(identity.pid());
         out.writeLong(identity.start());
@@ -421,15 +429,15 @@ final class StarterWire {
         out.writeInt(session.uid());
     }
 
-    private static void write(DataOutputStream out, RSession.At at) throws IOException {
-        write(out, at.session());
-        write(out, at.directory());
-        write(out, at.program());
+    private static void write(DataOutputStream out, RSession.Location location) throws IOException {
+        write(out, location.session());
+        write(out, location.directory());
+        write(out, location.program());
     }
 
     private static void write(DataOutputStream out, Child child) throws IOException {
         out.writeLong(child.connection());
-        out.writeLong(child.other());
+        out.writeLong(child.peerInode());
         out.writeLong(child.pid());
         out.writeLong(child.age().toMillis());
         write(out, child.usage());
@@ -462,15 +470,15 @@ final class StarterWire {
         out.write(bytes);
     }
 
-    private static DataOutputStream begin(DataOutputStream out, Enum<?> what) throws IOException {
-        out.writeByte(what.ordinal());
+    private static DataOutputStream writeEnum(DataOutputStream out, Enum<?> constant) throws IOException {
+        out.writeByte(constant.ordinal());
         return out;
     }
 
-    // ---- their members: reading
+    // ---- Reading fields
 
-    private static Setting setting(ByteBuffer in) throws IOException {
-        return new Setting(
+    private static Configuration configuration(ByteBuffer in) throws IOException {
+        return new Configuration(
                 text(in),
                 text(in),
                 text(in),
@@ -484,15 +492,15 @@ final class StarterWire {
     }
 
     private static HomeRequest homeRequest(ByteBuffer in) throws IOException {
-        return new HomeRequest(Owner.parse(text(in)), optionalText(in).map(AccountId::new), yes(in));
+        return new HomeRequest(Owner.parse(text(in)), optionalText(in).map(AccountId::new), readBoolean(in));
     }
 
     private static StoredCopy copy(ByteBuffer in) throws IOException {
         return new StoredCopy(
                 Owner.parse(text(in)),
-                oneOf(in, StoredCopy.Kind.values()),
+                readEnum(in, StoredCopy.Kind.values()),
                 text(in),
-                oneOf(in, StoredCopy.Content.values()),
+                readEnum(in, StoredCopy.Content.values()),
                 HomeLabel.parse(text(in)));
     }
 
@@ -500,8 +508,8 @@ final class StarterWire {
         return Optional.of(text(in)).filter(text -> !text.isEmpty());
     }
 
-    private static Job job(ByteBuffer in) throws IOException {
-        return new Job(
+    private static ProcessSpec job(ByteBuffer in) throws IOException {
+        return new ProcessSpec(
                 new SessionId(text(in)),
                 Owner.parse(text(in)),
                 list(in, StarterWire::text),
@@ -509,21 +517,21 @@ final class StarterWire {
                 text(in),
                 map(in),
                 new ResourceLimits(in.getInt(), in.getInt(), in.getLong()),
-                yes(in),
-                yes(in),
+                readBoolean(in),
+                readBoolean(in),
                 optionalText(in).map(AccountId::new));
     }
 
-    private static Identity identity(ByteBuffer in) throws IOException {
-        return new Identity(new SessionId(text(in)), in.getLong(), in.getLong(), text(in), in.getInt());
+    private static SessionLeader identity(ByteBuffer in) throws IOException {
+        return new SessionLeader(new SessionId(text(in)), in.getLong(), in.getLong(), text(in), in.getInt());
     }
 
     private static RSession rsession(ByteBuffer in) throws IOException {
         return new RSession(in.getLong(), in.getLong(), text(in), in.getInt());
     }
 
-    private static RSession.At at(ByteBuffer in) throws IOException {
-        return new RSession.At(rsession(in), text(in), text(in));
+    private static RSession.Location location(ByteBuffer in) throws IOException {
+        return new RSession.Location(rsession(in), text(in), text(in));
     }
 
     private static Child child(ByteBuffer in) {
@@ -536,8 +544,8 @@ final class StarterWire {
 
     private static Activity activity(ByteBuffer in) throws IOException {
         return new Activity(
-                yes(in),
-                yes(in),
+                readBoolean(in),
+                readBoolean(in),
                 Optional.of(Instant.ofEpochMilli(in.getLong())).filter(it -> it.toEpochMilli() > 0),
                 Optional.of(text(in)).filter(it -> !it.isEmpty()));
     }
@@ -550,13 +558,14 @@ final class StarterWire {
         return map;
     }
 
-    private static <T> List<T> list(ByteBuffer in, Reading<T> one) throws IOException {
+    private static <T> List<T> list(ByteBuffer in, Decoder<T> one) throws IOException {
         List<T> list = new ArrayList<>();
-        for (int left = count(in); left > 0; left--) list.add(one.of(in));
+        for (int left = count(in); left > 0; left--) list.add(one.decode(in));
         return list;
     }
 
-    /// Each takes four bytes at least, so nobody is promised more than came.
+    /// Reads an element count. Each element takes at least four bytes, so the count is checked against the
+    /// remaining data.
     private static int count(ByteBuffer in) throws IOException {
         int count = in.getInt();
         if (count < 0 || count > in.remaining() / 4)
@@ -564,7 +573,7 @@ final class StarterWire {
         return count;
     }
 
-    /// @throws java.nio.charset.CharacterCodingException when it is no UTF-8
+    /// @throws java.nio.charset.CharacterCodingException if the bytes are not valid UTF-8
     private static String text(ByteBuffer in) throws IOException {
         int length = in.getInt();
         if (length < 0 || length > in.remaining())
@@ -574,38 +583,38 @@ final class StarterWire {
         return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
     }
 
-    private static boolean yes(ByteBuffer in) throws IOException {
+    private static boolean readBoolean(ByteBuffer in) throws IOException {
         byte b = in.get();
         if (b != 0 && b != 1) throw new IOException("invalid privileged starter message: a boolean must be 0 or 1");
         return b == 1;
     }
 
-    private static <T> T oneOf(ByteBuffer in, T[] all) throws IOException {
+    private static <T> T readEnum(ByteBuffer in, T[] all) throws IOException {
         int which = in.get();
         if (which < 0 || which >= all.length)
             throw new IOException("invalid privileged starter message: unknown enum value " + which);
         return all[which];
     }
 
-    // ---- bytes
+    // ---- Framing
 
-    private interface Reading<T> {
-        T of(ByteBuffer in) throws IOException;
+    private interface Decoder<T> {
+        T decode(ByteBuffer in) throws IOException;
     }
 
-    private interface Writing {
-        void to(DataOutputStream out) throws IOException;
+    private interface Encoder {
+        void encode(DataOutputStream out) throws IOException;
     }
 
-    private static byte[] bytes(Writing writing) throws IOException {
+    private static byte[] bytes(Encoder encoder) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        writing.to(new DataOutputStream(bytes));
+        encoder.encode(new DataOutputStream(bytes));
         return bytes.toByteArray();
     }
 
-    private static <T> T whole(ByteBuffer bytes, Reading<T> reading) throws IOException {
+    private static <T> T decodeFully(ByteBuffer bytes, Decoder<T> decoder) throws IOException {
         try {
-            T read = reading.of(bytes);
+            T read = decoder.decode(bytes);
             if (bytes.hasRemaining())
                 throw new IOException(
                         "invalid privileged starter message: " + bytes.remaining() + " extra bytes at the end");
@@ -615,16 +624,16 @@ final class StarterWire {
         }
     }
 
-    private static ByteBuffer framed(byte[] bytes, int most) throws IOException {
+    private static ByteBuffer framed(byte[] bytes, int maxBytes) throws IOException {
         return ByteBuffer.allocate(4 + bytes.length)
-                .putInt(checked(bytes.length, most))
+                .putInt(checkLength(bytes.length, maxBytes))
                 .put(bytes)
                 .flip();
     }
 
-    private static int checked(int length, int most) throws IOException {
-        if (length < 0 || length > most)
-            throw new IOException("privileged starter message is larger than " + most + " bytes");
+    private static int checkLength(int length, int maxBytes) throws IOException {
+        if (length < 0 || length > maxBytes)
+            throw new IOException("privileged starter message is larger than " + maxBytes + " bytes");
         return length;
     }
 
@@ -632,11 +641,11 @@ final class StarterWire {
         while (bytes.hasRemaining()) channel.write(bytes);
     }
 
-    private static ByteBuffer received(SocketChannel channel, int most) throws IOException {
-        return exactly(channel, checked(exactly(channel, 4).getInt(), most));
+    private static ByteBuffer receive(SocketChannel channel, int maxBytes) throws IOException {
+        return readFully(channel, checkLength(readFully(channel, 4).getInt(), maxBytes));
     }
 
-    private static ByteBuffer exactly(SocketChannel channel, int length) throws IOException {
+    private static ByteBuffer readFully(SocketChannel channel, int length) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(length);
         while (bytes.hasRemaining())
             if (channel.read(bytes) < 0) throw new EOFException("incomplete privileged starter message");

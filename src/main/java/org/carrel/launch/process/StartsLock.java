@@ -15,22 +15,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a look at what runs from falling into a start, also into one of another starter: one whose Carrel was killed
-/// may still be about to start what it was asked for, when the next Carrel already looks what there is to adopt.
+/// Prevents a scan for running sessions from overlapping with a session start, even a start in another starter process.
+/// The starter of a killed Carrel process may still be starting a session while the next Carrel process scans for
+/// sessions to adopt.
 ///
-/// Starts lock a byte each of one file, a look locks all of it: POSIX locks, which the kernel takes back from whoever
-/// dies.
+/// Each start locks one byte of a file, and a scan locks the whole file. These are POSIX locks, which the kernel
+/// releases when their process exits.
 final class StartsLock implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StartsLock.class);
-    /// longer than any start takes
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    /// The lock timeout, which is longer than any start takes.
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
     private static final long STEP_MILLIS = 20;
 
-    private final ReentrantReadWriteLock here = new ReentrantReadWriteLock();
+    private final ReentrantReadWriteLock localLock = new ReentrantReadWriteLock();
     private final AtomicLong starts = new AtomicLong();
     private final FileChannel file;
-    /// The disk takes nothing, so nobody starts anything, and there are only locks for readers.
+    /// Whether the disk is not writable. No session can start in that case, and only shared locks are available.
     private final boolean readOnly;
 
     private StartsLock(FileChannel file, boolean readOnly) {
@@ -45,42 +46,42 @@ final class StartsLock implements AutoCloseable {
                             path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.READ),
                     false);
         } catch (IOException refused) {
-            if (!WriteFault.isOfDisk(refused) || !Files.exists(path)) throw refused;
+            if (!WriteFault.isDiskFault(refused) || !Files.exists(path)) throw refused;
             return new StartsLock(FileChannel.open(path, StandardOpenOption.READ), true);
         }
     }
 
-    /// What is done under it.
+    /// An operation that runs while the lock is held.
     interface Work<T, E extends Exception> {
         T run() throws IOException, InterruptedException, E;
     }
 
-    <T, E extends Exception> T starting(Work<T, E> start) throws IOException, InterruptedException, E {
-        here.readLock().lock();
+    <T, E extends Exception> T runStart(Work<T, E> start) throws IOException, InterruptedException, E {
+        localLock.readLock().lock();
         try (FileLock _ = file.lock(starts.getAndIncrement(), 1, true)) {
             return start.run();
         } finally {
-            here.readLock().unlock();
+            localLock.readLock().unlock();
         }
     }
 
-    /// Waits for all starts that are under way, at most 40 s.
-    <T, E extends Exception> T looking(Work<T, E> look) throws IOException, InterruptedException, E {
-        here.writeLock().lock();
-        try (FileLock lock = all()) {
+    /// Runs a scan after waiting up to 40 seconds for all starts in progress.
+    <T, E extends Exception> T runScan(Work<T, E> scan) throws IOException, InterruptedException, E {
+        localLock.writeLock().lock();
+        try (FileLock lock = lockWholeFile()) {
             if (lock == null)
                 log.warn(
                         "timed out after {} while waiting for another privileged starter to"
                                 + " finish starting sessions; scanning for running sessions anyway",
-                        PATIENCE);
-            return look.run();
+                        TIMEOUT);
+            return scan.run();
         } finally {
-            here.writeLock().unlock();
+            localLock.writeLock().unlock();
         }
     }
 
-    private @Nullable FileLock all() throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+    private @Nullable FileLock lockWholeFile() throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         FileLock lock = file.tryLock(0, Long.MAX_VALUE, readOnly);
         while (lock == null && System.nanoTime() < deadline) {
             TimeUnit.MILLISECONDS.sleep(STEP_MILLIS);
@@ -89,22 +90,22 @@ final class StartsLock implements AutoCloseable {
         return lock;
     }
 
-    /// Waits for starts of its own that are under way, at most 40 s: with the file their locks would be given back, and
-    /// the next look fall into them. None begins afterwards.
+    /// Waits up to 40 seconds for this process's starts, because closing the file would release their locks and let
+    /// a scan overlap with them. No start is possible afterward.
     @Override
     public void close() throws IOException {
-        boolean alone = false;
+        boolean acquired = false;
         try {
-            alone = here.writeLock().tryLock(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            if (!alone)
+            acquired = localLock.writeLock().tryLock(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            if (!acquired)
                 log.warn(
                         "timed out after {} while waiting for sessions to finish starting; shutting down anyway",
-                        PATIENCE);
+                        TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
             file.close();
-            if (alone) here.writeLock().unlock();
+            if (acquired) localLock.writeLock().unlock();
         }
     }
 }

@@ -19,28 +19,29 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 
-/// The machine's accounts, as its name services know them (files, LDAP, …). Any thread.
-/// Source: getpwnam_r(3), getpwuid_r(3); of `struct passwd` with glibc on 64 bits: name at 0, uid at 16, gid at 20,
-/// home at 32, shell at 40.
+/// Looks up system accounts through the machine's name services, such as files or LDAP. This class is thread-safe.
+/// Sources: getpwnam_r(3), getpwuid_r(3). In the 64-bit glibc `struct passwd`, the offsets are 0 for the name, 16 for
+/// the uid, 20 for the gid, 32 for the home and 40 for the shell.
 final class SystemAccounts {
     private static final int BUFFER_BYTES = 16 << 10;
-    /// more than `struct passwd` takes on any Linux
+    /// A size that exceeds `struct passwd` on every Linux system.
     private static final int ENTRY_BYTES = 128;
-    /// below are those of the system, root among them, whatever the machine says of itself
-    static final int LEAST_UID = 1_000;
-    /// what the kernel calls whom it can't name
+    /// The lowest uid of a personal account. Lower uids, including root, are always treated as reserved, regardless
+    /// of the machine's configuration.
+    static final int MIN_UID = 1_000;
+    /// The overflow uid, which the kernel uses for users that it cannot map.
     private static final int NOBODY = 65_534;
 
-    private static final int UID_AT = 16;
-    private static final int GID_AT = 20;
-    private static final int HOME_AT = 32;
-    private static final int SHELL_AT = 40;
-    /// Source: passwd(5), of an empty field
-    static final String USUAL_SHELL = "/bin/sh";
-    /// What getpwnam_r(3) returns for a name that nobody has: 0, ENOENT, ESRCH, EBADF or EPERM.
+    private static final int UID_OFFSET = 16;
+    private static final int GID_OFFSET = 20;
+    private static final int HOME_OFFSET = 32;
+    private static final int SHELL_OFFSET = 40;
+    /// The shell of an account whose shell field is empty. Source: passwd(5).
+    static final String DEFAULT_SHELL = "/bin/sh";
+    /// The results of getpwnam_r(3) that can mean an unknown name: 0, ENOENT, ESRCH, EBADF and EPERM.
     private static final Set<Integer> NOT_FOUND = Set.of(0, 2, 3, 9, 1);
 
-    private static final Pattern UID_MIN = Pattern.compile("(?m)^\\s*UID_MIN\\s+([0-9]{1,9})\\b");
+    private static final Pattern UID_MIN_PATTERN = Pattern.compile("(?m)^\\s*UID_MIN\\s+([0-9]{1,9})\\b");
 
     private static final Linker LINKER = Linker.nativeLinker();
     private static final MethodHandle BY_NAME = handle("getpwnam_r", ADDRESS);
@@ -53,26 +54,27 @@ final class SystemAccounts {
             return new FileOwner(uid, gid);
         }
 
-        /// The same with another home.
-        Account at(Path other) {
+        Account withHome(Path other) {
             return new Account(name, uid, gid, other, shell);
         }
 
-        /// It is a person's, not the system's.
-        boolean isPersons() {
-            return uid >= leastUid() && uid != NOBODY && !Uids.isOurs(uid);
+        /// Returns whether this is a regular user's account, and not reserved for the operating system or for
+        /// Carrel.
+        boolean isPersonal() {
+            return uid >= minUid() && uid != NOBODY && !Uids.isInCarrelRange(uid);
         }
     }
 
     static Optional<Account> named(String name) {
         try {
             return find(name);
-        } catch (IOException silent) {
+        } catch (IOException unavailable) {
             return Optional.empty();
         }
     }
 
-    /// @throws IOException when the machine's name services don't answer, which isn't to know nobody of that name
+    /// Returns the account, or empty if no account has this name.
+    /// @throws IOException if the name service fails, so that it is unknown whether the account exists
     @SuppressWarnings("restricted")
     static Optional<Account> find(String name) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
@@ -91,9 +93,9 @@ final class SystemAccounts {
         }
     }
 
-    /// As far as the number says, without a look at anybody's account.
-    static boolean mayBePersons(int uid) {
-        return uid >= LEAST_UID && uid != NOBODY && !Uids.isOurs(uid);
+    /// Returns whether the uid is in the range for personal accounts, without looking up the account.
+    static boolean isInPersonalRange(int uid) {
+        return uid >= MIN_UID && uid != NOBODY && !Uids.isInCarrelRange(uid);
     }
 
     @SuppressWarnings("restricted")
@@ -113,15 +115,15 @@ final class SystemAccounts {
     private static Optional<Account> account(MemorySegment entry, MemorySegment found) {
         if (found.get(ADDRESS, 0).address() == 0) return Optional.empty();
         String name = text(entry.get(ADDRESS, 0));
-        String home = text(entry.get(ADDRESS, HOME_AT));
+        String home = text(entry.get(ADDRESS, HOME_OFFSET));
         if (name.isEmpty() || !home.startsWith("/")) return Optional.empty();
-        String shell = text(entry.get(ADDRESS, SHELL_AT));
+        String shell = text(entry.get(ADDRESS, SHELL_OFFSET));
         return Optional.of(new Account(
                 name,
-                entry.get(JAVA_INT, UID_AT),
-                entry.get(JAVA_INT, GID_AT),
+                entry.get(JAVA_INT, UID_OFFSET),
+                entry.get(JAVA_INT, GID_OFFSET),
                 Path.of(home),
-                shell.isEmpty() ? USUAL_SHELL : shell));
+                shell.isEmpty() ? DEFAULT_SHELL : shell));
     }
 
     @SuppressWarnings("restricted")
@@ -129,12 +131,13 @@ final class SystemAccounts {
         return at.address() == 0 ? "" : at.reinterpret(BUFFER_BYTES).getString(0);
     }
 
-    private static int leastUid() {
+    private static int minUid() {
         try {
-            Matcher said = UID_MIN.matcher(Files.readString(Path.of("/etc/login.defs"), StandardCharsets.ISO_8859_1));
-            return said.find() ? Math.max(LEAST_UID, Integer.parseInt(said.group(1))) : LEAST_UID;
+            Matcher matcher =
+                    UID_MIN_PATTERN.matcher(Files.readString(Path.of("/etc/login.defs"), StandardCharsets.ISO_8859_1));
+            return matcher.find() ? Math.max(MIN_UID, Integer.parseInt(matcher.group(1))) : MIN_UID;
         } catch (IOException none) {
-            return LEAST_UID;
+            return MIN_UID;
         }
     }
 

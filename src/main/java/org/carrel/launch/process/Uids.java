@@ -17,18 +17,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
+import org.carrel.base.file.AtomicFile;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Visitor;
-import org.carrel.base.file.AtomicFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives every user a uid of their own, always the same, without an entry in the machine's user database.
-/// Kept in a file of lines `user uid`; only starters write it, each new line under a lock, since those of several
-/// Carrels on one machine may share it.
+/// Assigns each user a permanent uid without creating a system account. The assignments are stored in a file with lines
+/// of the form `user uid`. Only starters write the file. They lock it, because several Carrel instances on one machine
+/// may share it.
 final class Uids {
-    /// Between the ordinary users (from 1000) and the sub-uids of containers (from 100,000), outside systemd's dynamic
-    /// users (61184 to 65519) and nobody (65534).
+    /// The first uid of the range. The range lies between regular users (from 1000) and containers' subordinate
+    /// uids (from 100,000). It avoids systemd's dynamic users (61184 to 65519) and nobody (65534).
     static final int FIRST = 70_000;
 
     static final int LAST = 79_999;
@@ -37,16 +37,17 @@ final class Uids {
 
     private final Path file;
     private final Optional<Path> copy;
-    /// replaced as a whole
+    /// The cached assignments. The map is replaced and never modified.
     private volatile Map<Owner, Integer> uids = Map.of();
     private volatile FileTime readAt = FileTime.fromMillis(0);
-    private final Set<Owner> leaving = new HashSet<>();
+    private final Set<Owner> releasing = new HashSet<>();
 
     Uids(Path file) {
         this(file, Optional.empty());
     }
 
-    /// @param copy on this machine's own disk: a file server that keeps the file may be away when Carrel starts
+    /// @param copy the path of a local copy, because the file server that stores the file may be unavailable when
+    ///     Carrel starts
     Uids(Path file, Optional<Path> copy) {
         this.file = file;
         this.copy = copy;
@@ -56,15 +57,16 @@ final class Uids {
         return file;
     }
 
-    /// @throws IllegalArgumentException naming a line that makes no sense
+    /// @throws IllegalArgumentException if a line is invalid
     synchronized void read() throws IOException {
         if (!Files.exists(file)) return;
         readAt = Files.getLastModifiedTime(file);
         uids = read(file);
-        remember();
+        writeCopy();
     }
 
-    /// Until the file itself can be read. Waits for nobody.
+    /// Loads the local copy, which is used until the real file can be read. This method does not access the file
+    /// server.
     void readCopy() {
         if (copy.isEmpty() || Files.notExists(copy.get())) return;
         try {
@@ -78,9 +80,9 @@ final class Uids {
         }
     }
 
-    private void remember() {
+    private void writeCopy() {
         if (copy.isEmpty()) return;
-        // a visitor's becomes somebody else's
+        // Omit visitors, because their uids are reused.
         Map<Owner, Integer> lasting = new TreeMap<>(uids);
         lasting.keySet().removeIf(Visitor.class::isInstance);
         try {
@@ -97,38 +99,39 @@ final class Uids {
         int number = 0;
         for (String line : Files.readAllLines(file, StandardCharsets.UTF_8)) {
             number++;
-            String[] words = line.split(" ");
-            require(words.length == 2, file + " line " + number + ": expected \"user uid\"");
-            int uid = Integer.parseInt(words[1]);
+            String[] fields = line.split(" ");
+            require(fields.length == 2, file + " line " + number + ": expected \"user uid\"");
+            int uid = Integer.parseInt(fields[1]);
             require(
-                    isOurs(uid),
+                    isInCarrelRange(uid),
                     file + " line " + number + ": uid " + uid + " is outside the range " + FIRST + " to " + LAST);
             require(!found.containsValue(uid), file + " line " + number + ": uid " + uid + " is assigned twice");
-            found.put(Owner.parse(words[0]), uid);
+            found.put(Owner.parse(fields[0]), uid);
         }
         return found;
     }
 
-    static boolean isOurs(int uid) {
+    static boolean isInCarrelRange(int uid) {
         return uid >= FIRST && uid <= LAST;
     }
 
-    /// As far as it is in memory; waits for nobody.
-    Optional<Integer> known(Owner user) {
+    /// Returns the user's uid from memory, without blocking.
+    Optional<Integer> cached(Owner user) {
         return Optional.ofNullable(uids.get(user));
     }
 
-    /// As the file says now: others than this program may have changed it.
+    /// Returns the user's uid after reloading the file if another process has changed it.
     Optional<Integer> current(Owner user) throws IOException {
         if (Files.exists(file) && !Files.getLastModifiedTime(file).equals(readAt)) read();
-        return known(user);
+        return cached(user);
     }
 
     Map<Owner, Integer> all() {
         return uids;
     }
 
-    /// @throws IOException when it can't be kept, or every uid of the range is taken
+    /// Returns the user's uid, assigning a new one if necessary.
+    /// @throws IOException if the assignment cannot be saved or all uids are in use
     synchronized int of(Owner user) throws IOException {
         Integer known = uids.get(user);
         if (known != null) return known;
@@ -137,51 +140,53 @@ final class Uids {
                         StandardOpenOption.CREATE,
                         StandardOpenOption.WRITE);
                 FileLock _ = channel.lock()) {
-            read(); // another starter may have added some since
+            read(); // Another starter may have added assignments in the meantime.
             known = uids.get(user);
-            return known != null ? known : added(user);
+            return known != null ? known : assign(user);
         }
     }
 
-    interface Before {
+    interface Cleanup {
         void release(int uid) throws IOException;
     }
 
-    /// For users who never come again.
-    /// @param before removes what they have left
-    void release(Owner user, Before before) throws IOException {
-        Optional<Integer> uid = leave(user);
+    /// Releases the uid of a user who will never return.
+    /// @param cleanup removes the user's remaining processes and files
+    void release(Owner user, Cleanup cleanup) throws IOException {
+        Optional<Integer> uid = markReleasing(user);
         if (uid.isEmpty()) return;
         try {
-            before.release(uid.get()); // takes its time, in which others get their uids
+            // The cleanup can be slow, so it runs without the lock that other assignments need.
+            cleanup.release(uid.get());
             remove(user);
         } finally {
-            stay(user);
+            unmarkReleasing(user);
         }
     }
 
-    /// One at a time: a second one would end processes of whoever has the uid next.
-    private synchronized Optional<Integer> leave(Owner user) throws IOException {
+    /// Marks the uid as being released. A second concurrent cleanup is rejected, because it could kill the
+    /// processes of the uid's next user.
+    private synchronized Optional<Integer> markReleasing(Owner user) throws IOException {
         Optional<Integer> uid = Optional.ofNullable(uids.get(user));
-        if (uid.isPresent() && !leaving.add(user))
+        if (uid.isPresent() && !releasing.add(user))
             throw new IOException("the files and processes of " + user + " are already being removed");
         return uid;
     }
 
-    private synchronized void stay(Owner user) {
-        leaving.remove(user);
+    private synchronized void unmarkReleasing(Owner user) {
+        releasing.remove(user);
     }
 
-    /// For a user whose sessions run with another one from now on. Files elsewhere may still belong to this one, so it
-    /// is given to nobody.
+    /// Retires the uid of a user whose sessions now run with another uid. A retired uid is never reassigned,
+    /// because it may still own files elsewhere.
     synchronized void retire(Owner user) throws IOException {
         Integer uid = uids.get(user);
         if (uid == null) return;
-        Files.writeString(retired(), uid + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Files.writeString(retiredFile(), uid + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         remove(user);
     }
 
-    private Path retired() {
+    private Path retiredFile() {
         return file.resolveSibling(file.getFileName() + ".retired");
     }
 
@@ -194,31 +199,33 @@ final class Uids {
             read();
             Map<Owner, Integer> next = new TreeMap<>(uids);
             if (next.remove(user) == null) return;
-            keep(next);
+            save(next);
             uids = next;
-            remember();
+            writeCopy();
         }
     }
 
-    private int added(Owner user) throws IOException {
-        int uid = free(user instanceof Visitor);
+    private int assign(Owner user) throws IOException {
+        int uid = findFreeUid(user instanceof Visitor);
         Map<Owner, Integer> next = new TreeMap<>(uids);
         next.put(user, uid);
-        keep(next);
+        save(next);
         uids = next;
-        remember();
+        writeCopy();
         return uid;
     }
 
-    /// @param visits whose uid is given to others later: so late that nothing can be left that somebody put elsewhere.
-    ///               From the upper half: whatever runs with it is ended then, and another Carrel of this
-    ///               machine that keeps a file of its own gives its users the lower ones
-    private int free(boolean visits) throws IOException {
+    /// Finds an unused uid.
+    /// @param isVisitor whether the uid is for a visitor. Visitors' uids are reused, and a random choice delays
+    ///     reuse until stray files are gone. They come from the upper half of the range, because releasing a uid
+    ///     kills its processes, and another Carrel instance with its own file assigns the lower uids
+    private int findFreeUid(boolean isVisitor) throws IOException {
         Set<Integer> taken = new HashSet<>(uids.values());
-        taken.addAll(ofTheMachine());
-        if (Files.exists(retired())) Files.readAllLines(retired()).forEach(uid -> taken.add(Integer.parseInt(uid)));
+        taken.addAll(localUids());
+        if (Files.exists(retiredFile()))
+            Files.readAllLines(retiredFile()).forEach(uid -> taken.add(Integer.parseInt(uid)));
         int all = LAST - FIRST + 1;
-        int first = visits ? all / 2 + ThreadLocalRandom.current().nextInt(all / 2) : 0;
+        int first = isVisitor ? all / 2 + ThreadLocalRandom.current().nextInt(all / 2) : 0;
         for (int i = 0; i < all; i++) {
             int uid = FIRST + (first + i) % all;
             if (!taken.contains(uid) && SystemAccounts.of(uid).isEmpty()) return uid;
@@ -226,9 +233,9 @@ final class Uids {
         throw new IOException("all uids from " + FIRST + " to " + LAST + " are in use");
     }
 
-    /// Uids of that range which belong to somebody already. Directory services are asked for single ones only: listing
-    /// theirs may take minutes.
-    private static Set<Integer> ofTheMachine() throws IOException {
+    /// Returns the uids in `/etc/passwd`. Directory services are queried only for individual uids, because listing
+    /// their accounts can take minutes.
+    private static Set<Integer> localUids() throws IOException {
         Set<Integer> uids = new HashSet<>();
         for (String line : Files.readAllLines(Path.of("/etc/passwd"), StandardCharsets.ISO_8859_1)) {
             String[] fields = line.split(":");
@@ -237,7 +244,7 @@ final class Uids {
         return uids;
     }
 
-    private void keep(Map<Owner, Integer> next) throws IOException {
+    private void save(Map<Owner, Integer> next) throws IOException {
         AtomicFile.replace(file, text(next), "rw-r--r--");
     }
 

@@ -19,21 +19,21 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The kernel's list of unix sockets that have a name, with who is at the other end, which `/proc/net/unix` doesn't
-/// tell. Needs no rights. Sources: sock_diag(7), netlink(7); `linux/unix_diag.h`.
+/// Lists the named Unix sockets with their peers, which `/proc/net/unix` does not show. No privileges are required.
+/// Sources: sock_diag(7), netlink(7) and `linux/unix_diag.h`.
 ///
 /// ```
-/// asked: nlmsghdr (16 bytes) and unix_diag_req (24): family, protocol, 2 unused, states, inode, what to show, cookie
-/// (8)
-/// told:  nlmsghdr and unix_diag_msg (16): family, type, state, 1 unused, inode, cookie (8); then attributes, each
-///        length (2) and type (2) before its bytes, and padded to 4
+/// request:  nlmsghdr (16 bytes), then unix_diag_req (24):
+///           family, protocol, padding (2), states, inode, show flags, cookie (8)
+/// response: nlmsghdr, then unix_diag_msg (16): family, type, state, padding (1), inode, cookie (8),
+///           then attributes, each with length (2), type (2) and data, padded to 4 bytes
 /// ```
 @SuppressWarnings("restricted")
 final class UnixSockets {
-    /// @param path   it is bound to; of an accepted connection, its listener's
-    /// @param inode  by which `/proc/<pid>/fd` names it, too
-    /// @param peer   the same of the other end; 0: that is closed
-    record Named(String path, boolean listens, long inode, long peer) {}
+    /// @param path the bound path, which for an accepted connection is its listener's path
+    /// @param inode the socket's inode, as shown in `/proc/<pid>/fd`
+    /// @param peer the inode of the other end, or 0 if that end is closed
+    record NamedSocket(String path, boolean listens, long inode, long peer) {}
 
     private static final int AF_UNIX = 1;
     private static final int AF_NETLINK = 16;
@@ -55,8 +55,8 @@ final class UnixSockets {
     private static final int HEADER = 16;
     private static final int REQUEST = HEADER + 24;
     private static final int MESSAGE = HEADER + 16;
-    private static final int ANSWER_MOST = 64 << 10;
-    private static final int SOCKETS_MOST = 200_000;
+    private static final int MAX_RESPONSE_BYTES = 64 << 10;
+    private static final int MAX_SOCKETS = 200_000;
 
     private static final MemoryLayout STATE = Linker.Option.captureStateLayout();
     private static final VarHandle ERRNO = STATE.varHandle(PathElement.groupElement("errno"));
@@ -76,9 +76,9 @@ final class UnixSockets {
                 linker.defaultLookup().findOrThrow(function), shape, Linker.Option.captureCallState("errno"));
     }
 
-    /// Those that listen, and connections that were accepted from them.
-    /// @throws IOException where the kernel doesn't tell: no module `unix_diag`, or a sandbox forbids it
-    static List<Named> all() throws IOException {
+    /// Returns the listening sockets and their accepted connections.
+    /// @throws IOException if the `unix_diag` kernel module is missing or a sandbox blocks the request
+    static List<NamedSocket> all() throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(STATE);
             int socket = (int) SOCKET.invokeExact(state, AF_NETLINK, SOCK_RAW_CLOEXEC, SOCK_DIAG);
@@ -87,14 +87,15 @@ final class UnixSockets {
                 MemorySegment request = arena.allocate(REQUEST, 4);
                 write(request.asByteBuffer().order(ByteOrder.nativeOrder()));
                 if ((long) SEND.invokeExact(state, socket, request, (long) REQUEST, 0) < 0) throw failed("send", state);
-                MemorySegment answer = arena.allocate(ANSWER_MOST, 4);
-                List<Named> all = new ArrayList<>();
+                MemorySegment response = arena.allocate(MAX_RESPONSE_BYTES, 4);
+                List<NamedSocket> all = new ArrayList<>();
                 boolean more = true;
                 while (more) {
-                    // the kernel writes each part of its answer when it is asked for: nothing to wait for
-                    long got = (long) RECV.invokeExact(state, socket, answer, (long) ANSWER_MOST, MSG_DONTWAIT);
+                    // The kernel generates each part of the response on demand, so the call never has to block.
+                    long got =
+                            (long) RECV.invokeExact(state, socket, response, (long) MAX_RESPONSE_BYTES, MSG_DONTWAIT);
                     if (got < 0) throw failed("recv", state);
-                    more = read(answer.asSlice(0, got).asByteBuffer().order(ByteOrder.nativeOrder()), all);
+                    more = read(response.asSlice(0, got).asByteBuffer().order(ByteOrder.nativeOrder()), all);
                 }
                 return all;
             } finally {
@@ -119,8 +120,8 @@ final class UnixSockets {
         out.putInt(-1).putInt(-1);
     }
 
-    /// @return whether more will come
-    private static boolean read(ByteBuffer in, List<Named> all) throws IOException {
+    /// Parses one part of the response and returns whether more parts follow.
+    private static boolean read(ByteBuffer in, List<NamedSocket> all) throws IOException {
         while (in.remaining() >= HEADER) {
             int start = in.position();
             int length = in.getInt(start);
@@ -129,7 +130,7 @@ final class UnixSockets {
             if (type == ERROR)
                 throw new IOException("could not get the list of Unix sockets from the kernel: errno "
                         + -in.getInt(start + HEADER) + "; load the kernel module unix_diag");
-            if (length < MESSAGE || length > in.remaining() || all.size() >= SOCKETS_MOST)
+            if (length < MESSAGE || length > in.remaining() || all.size() >= MAX_SOCKETS)
                 throw new IOException("could not parse the kernel's list of Unix sockets");
             socket(in.slice(start, length).order(in.order()), all);
             in.position(Math.min(in.limit(), start + padded(length)));
@@ -137,7 +138,7 @@ final class UnixSockets {
         return true;
     }
 
-    private static void socket(ByteBuffer in, List<Named> all) {
+    private static void socket(ByteBuffer in, List<NamedSocket> all) {
         boolean listens = in.get(HEADER + 2) == LISTEN;
         long inode = Integer.toUnsignedLong(in.getInt(HEADER + 4));
         String path = "";
@@ -155,10 +156,10 @@ final class UnixSockets {
             }
             at += padded(length);
         }
-        // one that waits to be accepted has no inode yet
+        // A connection that has not been accepted yet has no inode.
         int end = path.indexOf('\0');
         if (end > 0) path = path.substring(0, end);
-        if (path.startsWith("/") && inode != 0) all.add(new Named(path, listens, inode, peer));
+        if (path.startsWith("/") && inode != 0) all.add(new NamedSocket(path, listens, inode, peer));
     }
 
     private static int padded(int length) {

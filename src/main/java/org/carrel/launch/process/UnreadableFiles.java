@@ -26,7 +26,7 @@ final class UnreadableFiles implements Consumer<String> {
         else named.add(shortened(line.replaceFirst("^(/bin/)?tar: (\\./)?", "").replace(": Warning: ", ": ")));
     }
 
-    /// Keeps the end, which has the file's name and the cause.
+    /// Truncates a long message at the start, because its end contains the file name and the cause.
     private static String shortened(String message) {
         return message.length() <= MAX_MESSAGE_LENGTH
                 ? message

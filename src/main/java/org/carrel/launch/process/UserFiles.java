@@ -7,13 +7,12 @@ import org.carrel.launch.storage.HomeFiles;
 import org.carrel.launch.storage.ReplicaFiles;
 import org.carrel.launch.storage.StoredCopies;
 
-/// Users' homes on this machine, and replicas of homes elsewhere: touched by this program (`LocalUserFiles`), or
-/// through
-/// the privileged starter (`StarterUserFiles`).
+/// The homes on this machine and the replicas of other nodes' homes. They are accessed either directly
+/// (`LocalUserFiles`) or through the privileged starter (`StarterUserFiles`).
 interface UserFiles extends HomeFiles, ReplicaFiles, StoredCopies {
-    /// As `Launcher.awaitHome`.
+    /// Waits until the user's home is accessible; see `Launcher.awaitHome`.
     void awaitHome(HomeRequest request) throws LaunchException, InterruptedException;
 
-    /// As `Launcher.hungFiles`.
+    /// Returns the paths of users' files whose disk or file server is not responding.
     List<String> hungFiles() throws IOException;
 }

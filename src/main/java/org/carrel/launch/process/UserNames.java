@@ -12,20 +12,20 @@ import java.lang.invoke.MethodHandle;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// The name of a uid, as this machine's name services know it (files, LDAP, …); the number where they know none.
-/// Remembered for a minute, at most `MOST` of them. Not for several threads at once.
-/// Source: getpwuid_r(3); the name is the first field of `struct passwd`.
+/// Resolves uids to user names through the machine's name services, such as files or LDAP. An unknown uid resolves to
+/// its number. Up to `MAX_CACHE_SIZE` results are cached for a minute. This class is not thread-safe. Source:
+/// getpwuid_r(3), where the name is the first field of `struct passwd`.
 final class UserNames {
-    private static final int MOST = 1_000;
-    private static final long KEPT_NANOS = 60_000_000_000L;
+    private static final int MAX_CACHE_SIZE = 1_000;
+    private static final long CACHE_TTL_NANOS = 60_000_000_000L;
     private static final int BUFFER_BYTES = 16 << 10;
-    /// more than `struct passwd` takes on any Linux
+    /// A size that exceeds `struct passwd` on every Linux system.
     private static final int ENTRY_BYTES = 128;
 
-    private record Known(String name, long sinceNanos) {}
+    private record CacheEntry(String name, long sinceNanos) {}
 
     private final MethodHandle getpwuid;
-    private final Map<Integer, Known> known = new LinkedHashMap<>();
+    private final Map<Integer, CacheEntry> cache = new LinkedHashMap<>();
 
     @SuppressWarnings("restricted")
     UserNames() {
@@ -37,16 +37,16 @@ final class UserNames {
 
     String of(int uid) {
         long now = System.nanoTime();
-        Known before = known.get(uid);
-        if (before != null && now - before.sinceNanos() < KEPT_NANOS) return before.name();
-        if (known.size() >= MOST) known.clear();
-        String name = asked(uid);
-        known.put(uid, new Known(name, now));
+        CacheEntry before = cache.get(uid);
+        if (before != null && now - before.sinceNanos() < CACHE_TTL_NANOS) return before.name();
+        if (cache.size() >= MAX_CACHE_SIZE) cache.clear();
+        String name = lookUp(uid);
+        cache.put(uid, new CacheEntry(name, now));
         return name;
     }
 
     @SuppressWarnings("restricted")
-    private String asked(int uid) {
+    private String lookUp(int uid) {
         String number = Integer.toUnsignedString(uid);
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment entry = arena.allocate(ENTRY_BYTES, 8);

@@ -18,30 +18,31 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
-/// A program that touches a user's files with that user's rights: what lies there was made by them, and might be a
-/// trap for root. It gives way to sessions. Of what it complains about, the first `SAID_MOST` bytes are kept.
+/// A program that accesses a user's files with that user's privileges, because the user could have crafted the files to
+/// attack root. The program runs at a lower priority than sessions. The first `MAX_ERROR_BYTES` bytes of its standard
+/// error are kept.
 final class UserProgram implements AutoCloseable {
-    private static final int SAID_MOST = 2000;
-    /// Enough for a message about the longest path.
+    private static final int MAX_ERROR_BYTES = 2000;
+    /// The maximum line length, which is enough for a message that contains the longest possible path.
     private static final int MAX_LINE_BYTES = 20_000;
 
-    private static final Duration END_PATIENCE = Duration.ofSeconds(60);
-    /// longer only where its disk hangs
-    private static final Duration KILL_PATIENCE = Duration.ofSeconds(1);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
+    /// How long to wait for a killed program to exit. It takes longer only if its disk hangs.
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(1);
 
     private final String name;
     private final Process process;
-    private final CompletableFuture<String> said = new CompletableFuture<>();
+    private final CompletableFuture<String> errorOutput = new CompletableFuture<>();
 
     private UserProgram(String name, Process process, Consumer<String> errorLines) {
         this.name = name;
         this.process = process;
-        // a platform thread: a pipe that is read may hold up all virtual ones
-        Thread.ofPlatform().daemon().name("program-said").start(() -> listen(errorLines));
+        // Use a platform thread, because reading from a pipe can block all virtual threads.
+        Thread.ofPlatform().daemon().name("program-said").start(() -> readErrors(errorLines));
     }
 
-    /// @param uid         of the user; empty: this program's own
-    /// @param environment beside `PATH` and the language
+    /// @param uid the user's uid, or empty to use this process's uid
+    /// @param environment the variables to set in addition to `PATH` and the locale
     static UserProgram start(OptionalInt uid, List<String> program, Map<String, String> environment)
             throws IOException {
         return start(uid, program, environment, _ -> {});
@@ -63,59 +64,61 @@ final class UserProgram implements AutoCloseable {
         return new UserProgram(Path.of(program.getFirst()).getFileName().toString(), builder.start(), errorLines);
     }
 
-    private void listen(Consumer<String> errorLines) {
+    private void readErrors(Consumer<String> errorLines) {
         try (InputStream errors = new BufferedInputStream(process.getErrorStream())) {
             ByteArrayOutputStream first = new ByteArrayOutputStream();
             ByteArrayOutputStream line = new ByteArrayOutputStream();
             for (int next = errors.read(); next >= 0; next = errors.read()) {
-                if (first.size() < SAID_MOST) first.write(next);
+                if (first.size() < MAX_ERROR_BYTES) first.write(next);
                 if (next == '\n') {
                     errorLines.accept(line.toString(StandardCharsets.UTF_8));
                     line.reset();
                 } else if (line.size() < MAX_LINE_BYTES) line.write(next);
             }
-            said.complete(first.toString(StandardCharsets.UTF_8).strip());
+            errorOutput.complete(first.toString(StandardCharsets.UTF_8).strip());
         } catch (IOException gone) {
-            said.complete("");
+            errorOutput.complete("");
         }
     }
 
-    /// What it reads.
+    /// Returns the stream to the program's standard input.
     OutputStream input() {
         return process.getOutputStream();
     }
 
-    /// What it writes.
+    /// Returns the stream from the program's standard output.
     InputStream output() {
         return process.getInputStream();
     }
 
-    /// @param otherwise what has gone wrong when it fails
-    void end(String otherwise) throws IOException, InterruptedException {
-        int status = status(otherwise);
-        if (status != 0) throw failure(otherwise, status);
+    /// Waits for the program to exit successfully.
+    /// @param errorMessage the start of the exception's message if the program fails
+    void awaitSuccess(String errorMessage) throws IOException, InterruptedException {
+        int status = awaitExit(errorMessage);
+        if (status != 0) throw failure(errorMessage, status);
     }
 
-    /// As it ended.
-    int status(String otherwise) throws IOException, InterruptedException {
-        if (!process.waitFor(END_PATIENCE.toSeconds(), TimeUnit.SECONDS))
-            throw new IOException(otherwise + ": " + name + " timed out");
+    /// Waits for the program to exit and returns its exit status.
+    int awaitExit(String errorMessage) throws IOException, InterruptedException {
+        if (!process.waitFor(EXIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+            throw new IOException(errorMessage + ": " + name + " timed out");
         return process.exitValue();
     }
 
-    IOException failure(String otherwise, int status) throws IOException {
-        return new IOException(otherwise + ": " + (said().isEmpty() ? name + " exited with status " + status : said()));
+    IOException failure(String errorMessage, int status) throws IOException {
+        return new IOException(errorMessage + ": "
+                + (errorOutput().isEmpty() ? name + " exited with status " + status : errorOutput()));
     }
 
-    /// Asks it to end, when it doesn't by itself.
-    void endWithin(Duration patience) throws InterruptedException {
-        if (!process.waitFor(patience)) process.destroy();
+    /// Sends SIGTERM if the program does not exit within the timeout.
+    void terminateAfter(Duration timeout) throws InterruptedException {
+        if (!process.waitFor(timeout)) process.destroy();
     }
 
     /// Waits until every line of the ended program's standard error has been passed on.
     void awaitErrorLines() throws IOException, InterruptedException {
         try {
-            said.get(END_PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            errorOutput.get(EXIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException unread) {
             throw new IOException("could not read the error output of " + name, unread);
         }
@@ -125,15 +128,16 @@ final class UserProgram implements AutoCloseable {
         process.destroyForcibly();
     }
 
-    /// Its first complaints, in one line.
-    String said() throws IOException {
+    /// Returns the first lines of the program's standard error, joined into one line.
+    String errorOutput() throws IOException {
         try {
-            return said.get(5, TimeUnit.SECONDS)
+            return errorOutput
+                    .get(5, TimeUnit.SECONDS)
                     .lines()
                     .limit(3)
                     .reduce((one, two) -> one + "; " + two)
                     .orElse("");
-        } catch (ExecutionException | TimeoutException silent) {
+        } catch (ExecutionException | TimeoutException unavailable) {
             return "";
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
@@ -141,13 +145,14 @@ final class UserProgram implements AutoCloseable {
         }
     }
 
-    /// Ends it, if it hasn't ended, and waits until it touches nothing any more.
+    /// Kills the program if it is still running, and waits briefly for it to exit, so that it no longer accesses
+    /// any files.
     @Override
     public void close() {
         kill();
         try {
-            process.waitFor(KILL_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException hurry) {
+            process.waitFor(KILL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
     }

@@ -19,11 +19,11 @@ import org.carrel.session.WrittenFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Saves what an ended session wrote to its working copy, before the copy is deleted. The files are read with the
-/// session's own rights, so a link among them reveals nothing.
-/// @param apart   every user has a separate uid
-/// @param gateway reads the result
-record WrittenFileCollector(boolean apart, SessionDirectory.FileOwner gateway) {
+/// Saves the files that an ended session wrote to its working copy, before the copy is deleted. The files are read with
+/// the session's own privileges, so a symbolic link cannot expose other files.
+/// @param separateUids whether each user has a separate uid
+/// @param gateway the system user who must be able to read the result
+record WrittenFileCollector(boolean separateUids, SessionDirectory.FileOwner gateway) {
     private static final Logger log = LoggerFactory.getLogger(WrittenFileCollector.class);
     private static final int TIMEOUT_SECONDS = 20;
     private static final int MAX_NAMES = 50;
@@ -41,7 +41,7 @@ record WrittenFileCollector(boolean apart, SessionDirectory.FileOwner gateway) {
     /// Saves the files, and empties the session's directory in any case. If the disk is full or too slow, only the
     /// names
     /// are saved. They are written last, when the working copy no longer takes up space.
-    void collectAndEmpty(SessionDirectory session, int uid, UserRemoval removal) throws IOException {
+    void collectAndEmpty(SessionDirectory session, int uid, UserFileDeleter deleter) throws IOException {
         ByteArrayOutputStream names = new ByteArrayOutputStream();
         if (Files.exists(session.directory().resolve(Launcher.WORKING_COPY_SCRIPT))
                 && !Files.exists(session.written())) {
@@ -50,7 +50,7 @@ record WrittenFileCollector(boolean apart, SessionDirectory.FileOwner gateway) {
                 attempt(session, () -> run(command(session, MAX_NAMES, NO_CONTENT), uid, names));
         }
         try {
-            session.empty(uid, removal);
+            session.deleteAllButLog(uid, deleter);
         } finally {
             if (names.size() > 0) attempt(session, () -> save(session, names::writeTo));
         }
@@ -58,20 +58,20 @@ record WrittenFileCollector(boolean apart, SessionDirectory.FileOwner gateway) {
 
     private void run(List<String> command, int uid, OutputStream to) throws IOException, InterruptedException {
         try (UserProgram collector =
-                UserProgram.start(apart ? OptionalInt.of(uid) : OptionalInt.empty(), command, Map.of())) {
+                UserProgram.start(separateUids ? OptionalInt.of(uid) : OptionalInt.empty(), command, Map.of())) {
             CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS).execute(collector::kill);
             collector.output().transferTo(to);
-            collector.end("could not read the working copy");
+            collector.awaitSuccess("could not read the working copy");
         }
     }
 
     private void save(SessionDirectory session, Content content) throws IOException, InterruptedException {
         Path unfinished = session.directory().resolve(".written");
         SessionDirectory.deleteFile(unfinished);
-        try (OutputStream file = Files.newOutputStream(SessionDirectory.create(unfinished, 0600, ""))) {
+        try (OutputStream file = Files.newOutputStream(SessionDirectory.createFile(unfinished, 0600, ""))) {
             content.writeTo(file);
         }
-        gateway.take(unfinished);
+        gateway.chown(unfinished);
         Files.move(unfinished, session.written(), StandardCopyOption.ATOMIC_MOVE);
     }
 

@@ -6,26 +6,26 @@ import java.io.OutputStream;
 import java.util.List;
 import org.carrel.domain.user.Owner;
 
-/// Users' home directories on this machine, taken up and put down as a whole. All of it may take as long as a disk
-/// does.
+/// Packs and unpacks whole home directories on this node. Every method may block for as long as the disk does.
 public interface HomeFiles {
-    /// The home as a tar archive, read with its user's own rights. Nothing is written when there is none.
-    /// @throws IOException when not everything could be read; what was written is of no use then
+    /// Writes the home as a tar archive, reading it with its user's permissions. Writes nothing if the user has no
+    /// home.
+    /// @throws IOException if any file could not be read, in which case the output is unusable
     void pack(Owner user, OutputStream to) throws IOException, InterruptedException;
 
-    /// The same for a backup, while the user may be working. A file that changes meanwhile is included as it was read,
-    /// and is named in the log. A file that cannot be read is left out.
-    /// @return a message for each file that was left out; the list is shortened if there are many
-    /// @throws IOException also if the home is a symbolic link, or if it existed and is missing now
+    /// Packs the home for a backup, while the user may be working. A file that changes meanwhile is included as it
+    /// was read, and is named in the log. An unreadable file is omitted.
+    /// @return a message for each omitted file; the list is shortened if there are many
+    /// @throws IOException if packing fails, the home is a symbolic link, or the home existed and is now missing
     List<String> packInUse(Owner user, OutputStream to) throws IOException, InterruptedException;
 
-    /// Who has a home here.
+    /// Returns the users who have a home on this node.
     List<Owner> present() throws IOException;
 
-    /// Makes the home anew from a tar archive: whole or not at all. What was there before is set aside.
-    /// @param from when reading it throws, nothing is changed
+    /// Atomically replaces the home with the content of a tar archive. The previous directory is set aside.
+    /// @param from the archive; if reading it fails, nothing is changed
     void unpack(Owner user, InputStream from) throws IOException, InterruptedException;
 
-    /// Keeps the home beside the others, under a name no session is led to. Nothing when there is none.
+    /// Renames the home, so that it is kept but no session uses it. Does nothing if the user has no home.
     void setAside(Owner user) throws IOException;
 }

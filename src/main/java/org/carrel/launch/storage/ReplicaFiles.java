@@ -14,24 +14,25 @@ import org.carrel.domain.user.Owner;
 ///
 /// The caller must not run two of the methods that write for the same user at the same time.
 public interface ReplicaFiles {
-    /// Why this node cannot take part in transfers, as a sentence.
-    Optional<String> obstacle();
+    /// Returns the reason why this node cannot take part in transfers, if any.
+    Optional<String> transferProblem();
 
-    /// The sending end. Lets the other end read a home or a held copy, and then closes `to`.
-    /// @param user with whose rights the files are read. A held copy is given to this user
+    /// Runs the sending end of a transfer for a home or a held copy, and then closes `to`.
+    /// @param user the user with whose permissions the files are read, and who becomes the owner of a held copy
     /// @throws IOException if the copy does not exist
     void serve(StoredCopy copy, Owner user, InputStream from, OutputStream to) throws IOException, InterruptedException;
 
-    /// The receiving end. Replaces the replica as a whole, and keeps the previous replica as a snapshot. A transfer
-    /// that fails leaves the replica unchanged and uses no space afterwards.
-    /// @param label of the new replica. If its transfer's `verified` equals `at`, the contents of all files are
-    ///              compared. Otherwise, files with the same size and time count as unchanged
+    /// Runs the receiving end of a transfer. The replica is replaced atomically, and the previous replica is kept
+    /// as a snapshot. A failed transfer leaves the replica unchanged and uses no space afterward.
+    /// @param label the label of the new replica. If its transfer's `verified` equals `at`, the contents of all
+    ///     files are compared. Otherwise, files with the same size and time count as unchanged
     void receive(Owner user, HomeLabel label, long bytesPerSecond, InputStream from, OutputStream to)
             throws IOException, InterruptedException;
 
     /// Receives the files that the user's home on this node lacks, or has in another version, into a new folder there.
     /// @return the name of the folder, which starts with `folder`; empty if no file differed
-    Optional<String> receiveBeside(Owner user, String folder, long bytesPerSecond, InputStream from, OutputStream to)
+    Optional<String> receiveIntoFolder(
+            Owner user, String folder, long bytesPerSecond, InputStream from, OutputStream to)
             throws IOException, InterruptedException;
 
     /// Makes the replica the home, in one step. The previous home on this node is set aside.

@@ -33,6 +33,6 @@ public interface StoredCopies {
     /// Gives a held copy to a user on this node. It becomes the user's home if the user has none here, and a folder in
     /// the home otherwise.
     /// @return the name of the folder, if the copy became one
-    Optional<String> bringBack(StoredCopy held, Owner user, AccountId account, String folder)
+    Optional<String> returnToUser(StoredCopy held, Owner user, AccountId account, String folder)
             throws IOException, InterruptedException;
 }

@@ -10,8 +10,8 @@ import org.carrel.cli.CommandEnvironment;
 import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.config.Settings;
-import org.carrel.launch.process.HomeHandover;
-import org.carrel.launch.process.HomeHandover.Change;
+import org.carrel.launch.process.HomeOwnershipTransfer;
+import org.carrel.launch.process.HomeOwnershipTransfer.Change;
 import org.carrel.server.KindRegistry;
 import org.carrel.server.Launchers;
 import org.carrel.server.Privileges;
@@ -47,37 +47,39 @@ public final class AccountsCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         if (!Privileges.isRoot())
             throw new IOException("only root can change the owner of files; run: sudo carrel accounts");
-        if (!(Configuration.here(file, Map.of(), KindRegistry.ofThisMachine().traits())
+        if (!(Configuration.forThisProcess(
+                                file, Map.of(), KindRegistry.ofThisMachine().traits())
                         .load()
                 instanceof Loaded.Usable usable))
             throw new IOException("the settings file has errors; run `carrel check` to list them");
         Settings settings = usable.settings();
-        HomeHandover handover = new HomeHandover(Launchers.directories(settings), Launchers.uids(settings));
-        List<Change> due = handover.due();
-        if (due.isEmpty()) {
+        HomeOwnershipTransfer handover =
+                new HomeOwnershipTransfer(Launchers.directories(settings), Launchers.uids(settings));
+        List<Change> pending = handover.pending();
+        if (pending.isEmpty()) {
             System.out.println("No files need to be transferred to another account.");
             return 0;
         }
-        for (Change change : due)
-            System.out.println(change.home() + ": uid " + change.before() + " -> " + change.account() + " (uid "
+        for (Change change : pending)
+            System.out.println(change.home() + ": uid " + change.oldUid() + " -> " + change.account() + " (uid "
                     + change.uid() + ")");
         if (!adopt) {
             System.out.println(
                     "Next: run `carrel accounts --adopt` to transfer these files to the accounts listed above.");
             return 0;
         }
-        if (!yes && !isYes(CommandEnvironment.ofThisProcess(List::of)))
+        if (!yes && !confirm(CommandEnvironment.ofThisProcess(List::of)))
             throw new IOException("nothing was changed because the transfer was not"
                     + " confirmed; use --yes to skip the confirmation");
-        for (Change change : due) handover.make(change);
+        for (Change change : pending) handover.apply(change);
         System.out.println("Files transferred. New sessions of these users will run under their Linux accounts.");
         return 0;
     }
 
-    private static boolean isYes(CommandEnvironment environment) {
+    private static boolean confirm(CommandEnvironment environment) {
         return environment.terminal()
                 && environment
-                        .ask()
+                        .prompt()
                         .apply("Transfer these files to the accounts listed above? [y/N] ")
                         .map(String::strip)
                         .filter(answer -> answer.equalsIgnoreCase("y") || answer.equalsIgnoreCase("yes"))

@@ -11,29 +11,29 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiWords;
-import org.carrel.base.json.Json;
-import org.carrel.base.http.client.ServerAddress;
-import org.carrel.web.api.TroubleInfo;
 import org.carrel.auth.ProviderCheck;
-import org.carrel.auth.file.UserLines;
 import org.carrel.auth.file.UsersFile;
+import org.carrel.auth.file.UsersFileContent;
+import org.carrel.base.file.FileAccessProbe;
+import org.carrel.base.http.client.ServerAddress;
+import org.carrel.base.json.Json;
+import org.carrel.base.yaml.SettingsReport;
 import org.carrel.cluster.membership.PeersFile;
-import org.carrel.config.Check;
 import org.carrel.config.Configuration;
 import org.carrel.config.ProviderSettings;
 import org.carrel.config.Settings;
-import org.carrel.base.yaml.SettingsReport;
-import org.carrel.domain.app.App;
-import org.carrel.domain.user.AccountRule;
-import org.carrel.launch.EngineGate;
-import org.carrel.launch.process.ProcessLauncher;
+import org.carrel.config.SettingsCheck;
 import org.carrel.config.catalog.ShinyFiles;
-import org.carrel.server.health.DifferingUsers;
+import org.carrel.domain.app.App;
+import org.carrel.domain.user.SystemAccountMapping;
+import org.carrel.launch.ContainerEngineProxy;
+import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.server.KindRegistry;
 import org.carrel.server.Launchers;
-import org.carrel.base.file.Reader;
+import org.carrel.server.health.UsersFileMismatchAlerts;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiProtocol;
+import org.carrel.web.api.TroubleInfo;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -64,46 +64,47 @@ public final class CheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        KindRegistry plugIns = KindRegistry.ofThisMachine();
-        Configuration configuration = Configuration.here(Optional.ofNullable(file), Map.of(), plugIns.traits());
+        KindRegistry kinds = KindRegistry.ofThisMachine();
+        Configuration configuration = Configuration.forThisProcess(Optional.ofNullable(file), Map.of(), kinds.traits());
         Optional<Settings> settings = configuration.load() instanceof Configuration.Loaded.Usable usable
                 ? Optional.of(usable.settings())
                 : Optional.empty();
         if (user != null && settings.isPresent())
-            return tell(new UserCheck(settings.get(), Check.apps(settings.get(), configuration)), user);
-        Optional<String> silence =
-                settings.flatMap(it -> silence(it.node().docker().socket()));
+            return printUserReport(
+                    new UserCheck(settings.get(), SettingsCheck.apps(settings.get(), configuration)), user);
+        Optional<String> dockerProblem =
+                settings.flatMap(it -> dockerProblem(it.node().docker().socket()));
         Optional<Path> running = settings.map(Launchers::localSocket).filter(Files::isWritable);
-        Reader later = Launchers.reader();
-        Optional<String> unlimited = ProcessLauncher.unlimited();
-        Check.Outcome outcome = Check.run(configuration, new Check.Looks() {
+        FileAccessProbe reader = Launchers.reader();
+        Optional<String> unlimited = ProcessLauncher.memoryLimitProblem();
+        SettingsCheck.Outcome outcome = SettingsCheck.run(configuration, new SettingsCheck.MachineChecks() {
             @Override
-            public Optional<String> obstacle(App app) {
-                return plugIns.trial(app)
-                        .or(() -> app.isContained() ? silence : Optional.empty())
-                        .or(() -> CheckCommand.closed(app));
+            public Optional<String> startProblem(App app) {
+                return kinds.runTrial(app)
+                        .or(() -> app.runsInContainer() ? dockerProblem : Optional.empty())
+                        .or(() -> CheckCommand.accessProblem(app));
             }
 
             @Override
-            public Check.People users(Path file) {
-                UserLines lines = UsersFile.linesOf(file);
-                return new Check.People(
+            public SettingsCheck.UsersFileContents users(Path file) {
+                UsersFileContent lines = UsersFile.linesOf(file);
+                return new SettingsCheck.UsersFileContents(
                         lines.entries().values().stream()
                                 .map(entry -> entry.account().principal())
                                 .toList(),
                         lines.faults().stream()
-                                .map(fault -> new Check.Fault(fault.line(), fault.what()))
+                                .map(fault -> new SettingsCheck.Fault(fault.line(), fault.what()))
                                 .toList());
             }
 
             @Override
-            public Check.Contents peers(Path file) {
+            public SettingsCheck.PeersFileContents peers(Path file) {
                 return CheckCommand.peers(file);
             }
 
             @Override
-            public Optional<Reader.Obstacle> closed(Path file) {
-                return later.obstacle(file);
+            public Optional<FileAccessProbe.AccessProblem> readProblem(Path file) {
+                return reader.findProblem(file);
             }
 
             @Override
@@ -117,30 +118,30 @@ public final class CheckCommand implements Callable<Integer> {
             }
 
             @Override
-            public Optional<String> unlimited() {
+            public Optional<String> memoryLimitProblem() {
                 return unlimited;
             }
 
             @Override
-            public Optional<String> noReplicas() {
-                return ProcessLauncher.noReplicas();
+            public Optional<String> replicationProblem() {
+                return ProcessLauncher.replicationProblem();
             }
 
             @Override
-            public List<String> withoutAccounts(AccountRule accounts) {
-                return ProcessLauncher.withoutAccounts(accounts);
+            public List<String> accountProblems(SystemAccountMapping accounts) {
+                return ProcessLauncher.accountProblems(accounts);
             }
 
             @Override
-            public Optional<String> withoutPam(String service) {
-                return ProcessLauncher.withoutPam(service);
+            public Optional<String> pamProblem(String service) {
+                return ProcessLauncher.pamProblem(service);
             }
         });
-        System.out.print(json ? Json.pretty(found(outcome.report())) + "\n" : outcome.text());
+        System.out.print(json ? Json.pretty(toJson(outcome.report())) + "\n" : outcome.text());
         return outcome.exit();
     }
 
-    private static int tell(UserCheck check, String user) throws IOException, InterruptedException {
+    private static int printUserReport(UserCheck check, String user) throws IOException, InterruptedException {
         UserCheck.Finding found = check.find(user);
         System.out.print(found.text());
         return found.isKnown() ? 0 : 1;
@@ -149,7 +150,7 @@ public final class CheckCommand implements Callable<Integer> {
     private static List<String> faults(Settings settings, ProviderSettings provider) {
         try (ProviderChecks checks = ProviderChecks.open(settings, provider)) {
             List<String> faults = new ArrayList<>();
-            for (ProviderCheck asked : checks.all()) faults.addAll(asked.faults());
+            for (ProviderCheck check : checks.all()) faults.addAll(check.findProblems());
             return faults;
         } catch (IOException missing) {
             return List.of(String.valueOf(missing.getMessage()));
@@ -159,76 +160,81 @@ public final class CheckCommand implements Callable<Integer> {
         }
     }
 
-    private static Map<String, Object> found(SettingsReport report) {
+    private static Map<String, Object> toJson(SettingsReport report) {
         return Map.of(
-                "items", report.findings().stream().map(CheckCommand::found).toList());
+                "items", report.findings().stream().map(CheckCommand::toJson).toList());
     }
 
-    private static Map<String, Object> found(SettingsReport.Finding finding) {
+    private static Map<String, Object> toJson(SettingsReport.Finding finding) {
         Map<String, Object> found = new LinkedHashMap<>();
         found.put("severity", finding.severity().name().toLowerCase(Locale.ROOT));
-        found.put("source", finding.where().source());
-        if (finding.where().hasLine()) {
-            found.put("line", finding.where().line());
-            found.put("column", finding.where().column());
+        found.put("source", finding.position().source());
+        if (finding.position().hasLine()) {
+            found.put("line", finding.position().line());
+            found.put("column", finding.position().column());
         }
-        found.put("message", finding.what());
+        found.put("message", finding.message());
         return found;
     }
 
-    private static Check.Contents peers(Path file) {
+    private static SettingsCheck.PeersFileContents peers(Path file) {
         try {
             PeersFile.Lines lines = PeersFile.read(file);
-            return new Check.Contents(
+            return new SettingsCheck.PeersFileContents(
                     lines.candidates().size(),
                     lines.faults().stream()
-                            .map(fault -> new Check.Fault(fault.line(), fault.what()))
+                            .map(fault -> new SettingsCheck.Fault(fault.line(), fault.message()))
                             .toList());
         } catch (IOException unreadable) {
-            return new Check.Contents(0, List.of(new Check.Fault(0, "could not be read: " + unreadable.getMessage())));
+            return new SettingsCheck.PeersFileContents(
+                    0, List.of(new SettingsCheck.Fault(0, "could not be read: " + unreadable.getMessage())));
         }
     }
 
-    /// Only the nodes together know it; without one that answers nothing is said.
+    /// Asks the running node for alerts about users that differ between nodes, which only the running cluster can
+    /// detect. Returns an empty list if the node does not respond.
     private static List<String> differingUsers(Path socket) {
         try {
             return ApiClient.anonymous(new ServerAddress.Local(socket))
-                    .list(ApiWords.TROUBLES, TroubleInfo.class)
+                    .list(ApiProtocol.ALERTS, TroubleInfo.class)
                     .stream()
-                    .filter(it -> it.about().equals(DifferingUsers.ABOUT))
+                    .filter(it -> it.about().equals(UsersFileMismatchAlerts.TOPIC))
                     .map(it -> it.what() + "; " + it.next())
                     .toList();
-        } catch (IOException silent) {
+        } catch (IOException unreachable) {
             return List.of();
         }
     }
 
-    private static Optional<String> silence(Path engine) {
-        try (SocketChannel _ = EngineGate.open(engine)) {
+    private static Optional<String> dockerProblem(Path engine) {
+        try (SocketChannel _ = ContainerEngineProxy.open(engine)) {
             return Optional.empty();
-        } catch (IOException silent) {
-            return Optional.of(EngineGate.silence(silent));
+        } catch (IOException unreachable) {
+            return Optional.of(ContainerEngineProxy.unreachableMessage(unreachable));
         }
     }
 
-    /// Where root starts Carrel, it gives that up, and sessions have users of their own: what root reads they may not.
-    private static Optional<String> closed(App app) {
+    /// Returns a message if sessions cannot read the app's files. When Carrel is started as root, it drops its
+    /// privileges and runs sessions under separate accounts, which may be unable to read files that root can read.
+    private static Optional<String> accessProblem(App app) {
         if (app.directory().isEmpty() || !System.getProperty("user.name").equals("root")) return Optional.empty();
         Path directory = Path.of(app.directory().get()).toAbsolutePath();
-        for (Path above = directory.getParent(); above != null; above = above.getParent())
-            if (!isOpen(above, 01)) return closed(above, "x");
-        if (!isOpen(directory, 05)) return closed(directory, "rX");
-        for (Path file : ShinyFiles.in(directory).files()) if (!isOpen(file, 04)) return closed(file, "r");
+        for (Path parent = directory.getParent(); parent != null; parent = parent.getParent())
+            if (!hasPermissions(parent, 01)) return accessProblem(parent, "x");
+        if (!hasPermissions(directory, 05)) return accessProblem(directory, "rX");
+        for (Path file : ShinyFiles.in(directory).files())
+            if (!hasPermissions(file, 04)) return accessProblem(file, "r");
         return Optional.empty();
     }
 
-    private static Optional<String> closed(Path path, String lacks) {
+    private static Optional<String> accessProblem(Path path, String missingPermissions) {
         return Optional.of(path + " is not accessible to the Linux accounts that run the sessions; run: chmod o+"
-                + lacks + " " + path);
+                + missingPermissions + " " + path);
     }
 
-    /// What isn't there is no matter of rights.
-    private static boolean isOpen(Path path, int bits) {
+    /// Returns whether the path has all the given permission bits. A missing file is not a permission problem, so
+    /// the result is true in that case.
+    private static boolean hasPermissions(Path path, int bits) {
         try {
             return ((int) Files.getAttribute(path, "unix:mode") & bits) == bits;
         } catch (IOException absent) {

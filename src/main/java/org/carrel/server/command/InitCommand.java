@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.carrel.config.DefaultPaths;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
+import org.carrel.config.DefaultPaths;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,9 +36,9 @@ public final class InitCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Path directory = Optional.ofNullable(key)
-                .orElseGet(() -> DefaultPaths.here().settings().resolve("key"))
+                .orElseGet(() -> DefaultPaths.forCurrentUser().settings().resolve("key"))
                 .toAbsolutePath();
-        ClusterKey.make(directory, new ClusterName(name), Instant.now());
+        ClusterKey.create(directory, new ClusterName(name), Instant.now());
         System.out.println("Created the key for cluster " + name + " in " + directory + " (fingerprint "
                 + ClusterKey.open(directory).fingerprint() + ").");
         System.out.println("Next: copy the key to each node, preserving the key's"

@@ -12,17 +12,17 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.base.file.TextFile;
+import org.carrel.cluster.transport.JoinClient;
+import org.carrel.cluster.trust.ClusterName;
+import org.carrel.cluster.trust.JoinToken;
+import org.carrel.cluster.trust.JoiningNode;
+import org.carrel.cluster.trust.Role;
 import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.config.Settings;
-import org.carrel.cluster.transport.JoinCall;
 import org.carrel.server.KindRegistry;
 import org.carrel.server.Launchers;
 import org.carrel.server.Privileges;
-import org.carrel.cluster.trust.ClusterName;
-import org.carrel.cluster.trust.JoinToken;
-import org.carrel.cluster.trust.Newcomer;
-import org.carrel.cluster.trust.Role;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"", "Example:", "  sudo carrel join", "  sudo carrel up"})
 public final class JoinCommand implements Callable<Integer> {
-    private static final int ROOT = 0;
+    private static final int ROOT_UID = 0;
 
     @Parameters(
             index = "0",
@@ -57,8 +57,9 @@ public final class JoinCommand implements Callable<Integer> {
         if (!Privileges.isRoot())
             throw new IOException("a cluster node must be started as root. Otherwise, sessions would run under"
                     + " Carrel's own account and could read the node's keys. Run: sudo carrel join");
-        KindRegistry plugIns = KindRegistry.ofThisMachine();
-        Configuration configuration = Configuration.here(Optional.ofNullable(config), Map.of(), plugIns.traits());
+        KindRegistry kinds = KindRegistry.ofThisMachine();
+        Configuration configuration =
+                Configuration.forThisProcess(Optional.ofNullable(config), Map.of(), kinds.traits());
         return switch (configuration.loadToJoin()) {
             case Loaded.Unusable(var report) -> {
                 System.err.print(report.pretty());
@@ -73,31 +74,31 @@ public final class JoinCommand implements Callable<Integer> {
         if (Files.exists(key, LinkOption.NOFOLLOW_LINKS))
             throw new IOException("this machine already has a cluster key in " + key
                     + "; to join another cluster, stop Carrel and move that directory elsewhere");
-        JoinToken invited = invited();
+        JoinToken joinToken = parseToken();
         Path node = Launchers.nodeDirectory(settings);
-        own(node);
-        Newcomer newcomer = new Newcomer(invited, node, InstantSource.system());
-        ClusterName cluster = JoinCall.join(newcomer, key);
+        chownToRoot(node);
+        JoiningNode newcomer = new JoiningNode(joinToken, node, InstantSource.system());
+        ClusterName cluster = JoinClient.join(newcomer, key);
         System.out.println("This machine is now node " + newcomer.node() + " of cluster " + cluster
                 + ". The node's key is in " + key + ".");
-        String only = newcomer.roles().equals(Role.ALL)
+        String rolesOption = newcomer.roles().equals(Role.ALL)
                 ? ""
                 : " --roles "
                         + newcomer.roles().stream().map(Role::word).sorted().collect(Collectors.joining(","));
-        System.out.println("Next: run `carrel up" + only
+        System.out.println("Next: run `carrel up" + rolesOption
                 + "`. Carrel finds the other nodes through the addresses in the token and through mDNS.");
         return 0;
     }
 
-    private JoinToken invited() throws IOException {
+    private JoinToken parseToken() throws IOException {
         try {
-            return JoinToken.of(token != null ? token : asked());
+            return JoinToken.of(token != null ? token : promptForToken());
         } catch (IllegalArgumentException wrong) {
             throw new IOException(String.valueOf(wrong.getMessage()));
         }
     }
 
-    private static String asked() throws IOException {
+    private static String promptForToken() throws IOException {
         Console console = System.console();
         if (console != null && console.isTerminal()) {
             char[] typed = console.readPassword("Token: ");
@@ -106,12 +107,13 @@ public final class JoinCommand implements Callable<Integer> {
         return TextFile.line(System.in).orElse("");
     }
 
-    /// What lies there belongs to the user a Carrel of before ran as; at the next start it is given to him again.
-    private static void own(Path directory) throws IOException {
+    /// Makes root the owner of the directory and its contents, which may belong to the account that Carrel
+    /// previously ran as. The next start returns them to that account.
+    private static void chownToRoot(Path directory) throws IOException {
         if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) return;
         try (Stream<Path> all = Files.walk(directory)) {
             for (Path path : (Iterable<Path>) all::iterator)
-                Files.setAttribute(path, "unix:uid", ROOT, LinkOption.NOFOLLOW_LINKS);
+                Files.setAttribute(path, "unix:uid", ROOT_UID, LinkOption.NOFOLLOW_LINKS);
         }
     }
 }

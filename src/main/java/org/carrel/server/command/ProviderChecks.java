@@ -10,20 +10,21 @@ import org.carrel.config.ProviderSettings;
 import org.carrel.config.Settings;
 import org.carrel.server.PasswordProviders;
 
-/// A provider of the settings, asked by a command instead of a running Carrel.
-/// @param all none for a way to sign in that nobody can be asked about
-record ProviderChecks(PasswordProviders byPassword, List<ProviderCheck> all) implements AutoCloseable {
-    /// @throws IOException when this program was installed without a library that it needs
+/// Opens a configured identity provider, so that a command can query it without a running Carrel server.
+/// @param all the available checks; empty if the sign-in method cannot be queried
+record ProviderChecks(PasswordProviders passwordProviders, List<ProviderCheck> all) implements AutoCloseable {
+    /// Opens the checks for one provider.
+    /// @throws IOException if a library that the provider needs is not installed
     static ProviderChecks open(Settings settings, ProviderSettings provider) throws IOException {
         InstantSource time = InstantSource.system();
         List<ProviderCheck> all = new ArrayList<>(OidcProviders.open(List.of(provider), settings.portal(), time));
-        PasswordProviders byPassword = PasswordProviders.begin(List.of(provider));
-        all.addAll(byPassword.open(time));
-        return new ProviderChecks(byPassword, all);
+        PasswordProviders passwordProviders = PasswordProviders.start(List.of(provider));
+        all.addAll(passwordProviders.open(time));
+        return new ProviderChecks(passwordProviders, all);
     }
 
     @Override
     public void close() throws IOException {
-        byPassword.close();
+        passwordProviders.close();
     }
 }

@@ -32,8 +32,8 @@ public final class ServiceCommand implements Runnable {
         lsb
     }
 
-    /// where the file lies, and whether it is really touched
-    static final class Place {
+    /// The options that select the service file's location and control whether the file may be changed.
+    static final class TargetOptions {
         @Option(
                 names = "--root",
                 paramLabel = "DIR",
@@ -52,14 +52,15 @@ public final class ServiceCommand implements Runnable {
         @Option(names = "--dry-run", description = "Show what would be done without changing anything.")
         private boolean dryRun;
 
-        /// Here it counts what runs; of a system that doesn't run, what it has.
+        /// Returns the init system. Unless one is specified, this is the running init system, or the installed
+        /// one if `--root` names another file system.
         Init init() {
             if (init != null) return init;
-            Path sign = root.resolve(isHere() ? "run/systemd/system" : "usr/lib/systemd/systemd");
-            return Files.exists(sign) ? Init.systemd : Init.lsb;
+            Path marker = root.resolve(isRunningSystem() ? "run/systemd/system" : "usr/lib/systemd/systemd");
+            return Files.exists(marker) ? Init.systemd : Init.lsb;
         }
 
-        private boolean isHere() {
+        private boolean isRunningSystem() {
             return root.equals(Path.of("/"));
         }
 
@@ -70,17 +71,17 @@ public final class ServiceCommand implements Runnable {
             };
         }
 
-        /// which `systemctl enable` made
-        Path wanted() {
+        /// Returns the symbolic link that `systemctl enable` creates.
+        Path enablementLink() {
             return root.resolve("etc/systemd/system/multi-user.target.wants/carrel.service");
         }
 
-        void say(String done, String would) {
+        void report(String done, String would) {
             System.out.println("carrel: " + (dryRun ? "would " + would : done) + " " + file().path());
         }
 
-        void needRoot() throws IOException {
-            if (!dryRun && isHere() && !Privileges.isRoot())
+        void requireRoot() throws IOException {
+            if (!dryRun && isRunningSystem() && !Privileges.isRoot())
                 throw new IOException(
                         "only root can change the service; run the command with sudo, or preview it with --dry-run");
         }
@@ -106,34 +107,34 @@ public final class ServiceCommand implements Runnable {
         private boolean print;
 
         @Mixin
-        private Place place = new Place();
+        private TargetOptions target = new TargetOptions();
 
         @Override
         public Integer call() throws IOException {
             ServiceUnit unit = unit();
-            String text = place.init() == Init.systemd ? unit.systemd() : unit.initScript();
+            String text = target.init() == Init.systemd ? unit.systemd() : unit.initScript();
             if (print) {
                 System.out.print(text);
                 return 0;
             }
-            place.needRoot();
-            switch (place.file().write(text, place.force, !place.dryRun)) {
-                case WRITTEN -> place.say("wrote", "write");
-                case REPLACED -> place.say("replaced", "replace");
-                case AS_IT_WAS, REMOVED, NOT_THERE ->
-                    place.say("nothing to do, already installed:", "keep the existing");
+            target.requireRoot();
+            switch (target.file().write(text, target.force, !target.dryRun)) {
+                case WRITTEN -> target.report("wrote", "write");
+                case REPLACED -> target.report("replaced", "replace");
+                case UNCHANGED, REMOVED, NOT_FOUND ->
+                    target.report("nothing to do, already installed:", "keep the existing");
             }
-            System.out.println("Next: " + next());
+            System.out.println("Next: " + nextStep());
             return 0;
         }
 
-        private String next() {
-            boolean here = place.isHere();
-            return switch (place.init()) {
+        private String nextStep() {
+            boolean here = target.isRunningSystem();
+            return switch (target.init()) {
                 case systemd ->
                     here
                             ? "systemctl daemon-reload && systemctl enable --now carrel"
-                            : "systemctl --root=" + place.root + " enable carrel";
+                            : "systemctl --root=" + target.root + " enable carrel";
                 case lsb ->
                     "update-rc.d carrel defaults"
                             + (here ? " && service carrel start" : " (run this inside the target system)");
@@ -163,20 +164,20 @@ public final class ServiceCommand implements Runnable {
             footer = {"", "Example:", "  sudo carrel service uninstall"})
     static final class Uninstall implements Callable<Integer> {
         @Mixin
-        private Place place = new Place();
+        private TargetOptions target = new TargetOptions();
 
         @Override
         public Integer call() throws IOException {
-            place.needRoot();
-            switch (place.file().remove(place.force, !place.dryRun)) {
-                case REMOVED -> place.say("removed", "remove");
-                case NOT_THERE, AS_IT_WAS, WRITTEN, REPLACED ->
-                    place.say("nothing to do, file not found:", "do nothing, file not found:");
+            target.requireRoot();
+            switch (target.file().remove(target.force, !target.dryRun)) {
+                case REMOVED -> target.report("removed", "remove");
+                case NOT_FOUND, UNCHANGED, WRITTEN, REPLACED ->
+                    target.report("nothing to do, file not found:", "do nothing, file not found:");
             }
-            boolean linked = Files.isSymbolicLink(place.wanted());
-            if (place.init() == Init.systemd && linked && !place.dryRun) Files.delete(place.wanted());
+            boolean linked = Files.isSymbolicLink(target.enablementLink());
+            if (target.init() == Init.systemd && linked && !target.dryRun) Files.delete(target.enablementLink());
             System.out.println(
-                    switch (place.init()) {
+                    switch (target.init()) {
                         case systemd ->
                             "Next: run `systemctl daemon-reload`. To stop Carrel as well,"
                                     + " run `systemctl stop carrel`; sessions keep running.";

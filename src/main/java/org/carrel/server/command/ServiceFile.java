@@ -7,42 +7,45 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import org.carrel.base.file.AtomicFile;
 
-/// One file that starts Carrel with the machine. One that somebody else wrote stays unless it is forced away.
-/// @param path  where it lies
-/// @param modes as `rwxr-xr-x`
-record ServiceFile(Path path, String modes) {
-    private static final long LONGEST = 64 * 1024;
+/// The systemd unit or init script that starts Carrel at boot. A file that Carrel did not create is replaced or removed
+/// only when forced.
+/// @param path the location of the file
+/// @param permissions the file's permissions, such as `rwxr-xr-x`
+record ServiceFile(Path path, String permissions) {
+    private static final long MAX_BYTES = 64 * 1024;
 
     enum Outcome {
         WRITTEN,
         REPLACED,
-        AS_IT_WAS,
+        UNCHANGED,
         REMOVED,
-        NOT_THERE
+        NOT_FOUND
     }
 
-    /// @param really else it is only said what would be done
-    /// @throws IOException with the next step, when somebody else's is there
-    Outcome write(String text, boolean force, boolean really) throws IOException {
-        boolean there = Files.exists(path, LinkOption.NOFOLLOW_LINKS);
-        if (there && !force && !isOurs()) throw foreign("overwrite");
-        if (there && isOurs() && read().equals(text)) return Outcome.AS_IT_WAS;
-        if (really) put(text);
-        return there ? Outcome.REPLACED : Outcome.WRITTEN;
+    /// Creates or replaces the file.
+    /// @param apply false for a dry run, which only returns what the outcome would be
+    /// @throws IOException if a file that Carrel did not create is in the way. The message explains how to proceed
+    Outcome write(String text, boolean force, boolean apply) throws IOException {
+        boolean exists = Files.exists(path, LinkOption.NOFOLLOW_LINKS);
+        if (exists && !force && !isCreatedByCarrel()) throw foreignFileError("overwrite");
+        if (exists && isCreatedByCarrel() && read().equals(text)) return Outcome.UNCHANGED;
+        if (apply) put(text);
+        return exists ? Outcome.REPLACED : Outcome.WRITTEN;
     }
 
-    Outcome remove(boolean force, boolean really) throws IOException {
-        if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) return Outcome.NOT_THERE;
-        if (!force && !isOurs()) throw foreign("remove");
-        if (really) Files.delete(path);
+    Outcome remove(boolean force, boolean apply) throws IOException {
+        if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) return Outcome.NOT_FOUND;
+        if (!force && !isCreatedByCarrel()) throw foreignFileError("remove");
+        if (apply) Files.delete(path);
         return Outcome.REMOVED;
     }
 
-    /// A link is not: a masked unit is a link to /dev/null.
-    private boolean isOurs() throws IOException {
+    /// Returns whether Carrel created the file. Symbolic links never qualify, because a masked systemd unit is a
+    /// link to /dev/null.
+    private boolean isCreatedByCarrel() throws IOException {
         return Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
-                && Files.size(path) <= LONGEST
-                && read().contains(ServiceUnit.MARK);
+                && Files.size(path) <= MAX_BYTES
+                && read().contains(ServiceUnit.MARKER);
     }
 
     private String read() throws IOException {
@@ -51,11 +54,11 @@ record ServiceFile(Path path, String modes) {
 
     private void put(String text) throws IOException {
         Files.createDirectories(path.getParent());
-        AtomicFile.replace(path, text.getBytes(StandardCharsets.US_ASCII), modes);
+        AtomicFile.replace(path, text.getBytes(StandardCharsets.US_ASCII), permissions);
     }
 
-    private IOException foreign(String what) {
+    private IOException foreignFileError(String action) {
         return new IOException(path + " was not created by `carrel service install` and was left"
-                + " unchanged; review the file, then use --force to " + what + " it");
+                + " unchanged; review the file, then use --force to " + action + " it");
     }
 }

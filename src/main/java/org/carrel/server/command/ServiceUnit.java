@@ -4,27 +4,29 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// What makes Carrel start with its machine and come back when it dies: a unit of systemd, or an init script where
-/// there is none. Either says in its first lines who wrote it. Sources: systemd.service(5), systemd.kill(5),
-/// systemd.exec(5), systemd.resource-control(5); LSB 5.0, "Comment Conventions for Init Scripts".
-/// @param program  the `carrel` script
-/// @param settings empty: the usual place
-/// @param javaHome empty: the script looks for a JDK at each start
+/// Generates the systemd unit that starts Carrel at boot and restarts it after a crash, or an init script for machines
+/// without systemd. Both have a marker near the top that identifies Carrel as their author.
+///
+/// Sources: systemd.service(5), systemd.kill(5), systemd.exec(5), systemd.resource-control(5); LSB 5.0, "Comment
+/// Conventions for Init Scripts".
+/// @param program the path of the `carrel` script
+/// @param settings the settings file, or empty for the default location
+/// @param javaHome the JDK to use, or empty to let the script find a JDK at each start
 record ServiceUnit(Path program, Optional<Path> settings, Optional<Path> javaHome) {
-    static final String MARK = "# Written by `carrel service install`";
+    static final String MARKER = "# Written by `carrel service install`";
 
-    /// No character that systemd or a shell reads as anything but itself.
-    private static final Pattern PLAIN = Pattern.compile("/[A-Za-z0-9._/+@-]*");
+    /// Matches absolute paths that need no quoting in a systemd unit or a shell script.
+    private static final Pattern SAFE_PATH = Pattern.compile("/[A-Za-z0-9._/+@-]*");
 
-    /// Sessions can't have these either, and nothing here needs them.
+    /// The Linux capabilities that the unit drops, because Carrel does not need them. Sessions lose them too.
     private static final String UNUSED_CAPABILITIES = "CAP_SYS_MODULE CAP_SYS_BOOT CAP_SYS_TIME CAP_SYS_RAWIO"
             + " CAP_SYSLOG CAP_MAC_ADMIN CAP_MAC_OVERRIDE CAP_AUDIT_CONTROL CAP_LINUX_IMMUTABLE";
 
-    /// @throws IllegalArgumentException when a path holds a character that would have to be quoted
+    /// @throws IllegalArgumentException if a path contains a character that would need quoting
     ServiceUnit {
-        plain(program, "the program");
-        settings.ifPresent(path -> plain(path, "the settings file"));
-        javaHome.ifPresent(path -> plain(path, "CARREL_JAVA_HOME"));
+        requireSafePath(program, "the program");
+        settings.ifPresent(path -> requireSafePath(path, "the settings file"));
+        javaHome.ifPresent(path -> requireSafePath(path, "CARREL_JAVA_HOME"));
     }
 
     String systemd() {
@@ -74,18 +76,18 @@ record ServiceUnit(Path program, Optional<Path> settings, Optional<Path> javaHom
                 [Install]
                 WantedBy=multi-user.target
                 """.formatted(
-                        MARK,
+                        MARKER,
                         program.getParent(),
                         program,
-                        words(),
+                        configArgument(),
                         program,
-                        words(),
+                        configArgument(),
                         javaHome.map(home -> "Environment=CARREL_JAVA_HOME=" + home + "\n")
                                 .orElse(""),
                         UNUSED_CAPABILITIES);
     }
 
-    /// Nothing here starts Carrel again when it dies: init scripts can't.
+    /// Returns the LSB init script. Unlike systemd, an init script cannot restart Carrel after a crash.
     String initScript() {
         return """
                 #!/bin/sh
@@ -166,21 +168,22 @@ record ServiceUnit(Path program, Optional<Path> settings, Optional<Path> javaHom
                     ;;
                 esac
                 """.formatted(
-                MARK,
+                MARKER,
                 program,
                 javaHome.map(home -> "export CARREL_JAVA_HOME=" + home + "\n").orElse(""),
-                words(),
-                words());
+                configArgument(),
+                configArgument());
     }
 
-    private String words() {
+    private String configArgument() {
         return settings.map(path -> " --config " + path).orElse("");
     }
 
-    private static void plain(Path path, String what) {
-        if (!PLAIN.matcher(path.toString()).matches())
-            throw new IllegalArgumentException("cannot install the service because the path of " + what + " (\"" + path
-                    + "\") contains unsupported characters. Only letters, digits and `. _ / +"
-                    + " @ -` are allowed. Move the file, for example to /opt/carrel");
+    private static void requireSafePath(Path path, String description) {
+        if (!SAFE_PATH.matcher(path.toString()).matches())
+            throw new IllegalArgumentException(
+                    "cannot install the service because the path of " + description + " (\"" + path
+                            + "\") contains unsupported characters. Only letters, digits and `. _ / +"
+                            + " @ -` are allowed. Move the file, for example to /opt/carrel");
     }
 }

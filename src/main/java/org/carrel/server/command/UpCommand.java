@@ -12,7 +12,7 @@ import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.config.Settings.LogFormat;
 import org.carrel.server.KindRegistry;
-import org.carrel.server.RootAhead;
+import org.carrel.server.RootPreloader;
 import org.carrel.server.ServerProcess;
 import org.carrel.server.StartException;
 import org.carrel.server.StartupChecks;
@@ -60,12 +60,13 @@ public final class UpCommand implements Callable<Integer> {
     private boolean endSessions;
 
     @Mixin
-    private TakeOver.Wish wanted = new TakeOver.Wish();
+    private TakeOver.Options takeOverOptions = new TakeOver.Options();
 
-    private final Optional<RootAhead> ahead;
+    private final Optional<RootPreloader> ahead;
 
-    /// @param ahead what was begun before the words were read; empty without root
-    public UpCommand(Optional<RootAhead> ahead) {
+    /// @param ahead the startup work that was launched before the arguments were parsed; empty if Carrel is not
+    ///     running as root
+    public UpCommand(Optional<RootPreloader> ahead) {
         this.ahead = ahead;
     }
 
@@ -78,11 +79,12 @@ public final class UpCommand implements Callable<Integer> {
         }
     }
 
-    /// A flag or a variable is named as what it is.
-    private static boolean isOfFile(SettingsReport settingsReport) {
+    /// Returns whether any error is in the settings file, as opposed to a command-line option or an environment
+    /// variable.
+    private static boolean hasErrorInFile(SettingsReport settingsReport) {
         return settingsReport.findings().stream()
                 .filter(finding -> finding.severity() == SettingsReport.Severity.ERROR)
-                .map(finding -> finding.where().source())
+                .map(finding -> finding.position().source())
                 .anyMatch(source -> !source.startsWith("--") && !source.startsWith("CARREL_"));
     }
 
@@ -91,13 +93,13 @@ public final class UpCommand implements Callable<Integer> {
         if (name != null) flags.put("node.name", name);
         if (roles != null) flags.put("node.roles", roles);
         if (listen != null) flags.put("listen", listen);
-        KindRegistry plugIns = KindRegistry.ofThisMachine();
-        Configuration configuration = Configuration.here(Optional.ofNullable(config), flags, plugIns.traits());
+        KindRegistry kinds = KindRegistry.ofThisMachine();
+        Configuration configuration = Configuration.forThisProcess(Optional.ofNullable(config), flags, kinds.traits());
         return switch (configuration.load()) {
             case Loaded.Unusable(var settingsReport) -> {
                 System.err.print(settingsReport.pretty());
                 System.err.println("carrel: not started; fix "
-                        + (isOfFile(settingsReport)
+                        + (hasErrorInFile(settingsReport)
                                 ? configuration.path() + " and verify it with `carrel check`"
                                 : "the command-line option or environment variable named above"));
                 yield 1;
@@ -105,17 +107,17 @@ public final class UpCommand implements Callable<Integer> {
             case Loaded.Usable(var settings, var settingsReport) -> {
                 if (!settingsReport.findings().isEmpty()) System.err.print(settingsReport.pretty());
                 Logging.use(settings.log() == LogFormat.JSON ? Logging.Format.JSON : Logging.Format.PLAIN);
-                TakeOver from = wanted.ask(settings);
-                StartupChecks.look(
+                TakeOver takeOver = takeOverOptions.request(settings);
+                StartupChecks.run(
                         settings,
-                        new StartupChecks.Words(
+                        new StartupChecks.OptionHints(
                                 "`state-directory` in " + configuration.path(), "--listen ADDRESS:PORT"),
-                        from.listeners());
-                StartupChecks.users(settings.usersFile());
-                ServerProcess.Manner manner =
-                        endSessions ? ServerProcess.endingSessions(settings.drain()) : ServerProcess.LEAVING_SESSIONS;
-                yield new ServerProcess(ahead, settings, configuration, plugIns, manner)
-                        .until(wanted.me(), from, WarmCommand::rehearse);
+                        takeOver.listeners());
+                StartupChecks.checkUsersFile(settings.usersFile());
+                ServerProcess.Lifecycle lifecycle =
+                        endSessions ? ServerProcess.endingSessions(settings.drain()) : ServerProcess.KEEPING_SESSIONS;
+                yield new ServerProcess(ahead, settings, configuration, kinds, lifecycle)
+                        .run(takeOverOptions.describeProcess(), takeOver, WarmCommand::warmUp);
             }
         };
     }

@@ -17,11 +17,11 @@ import org.carrel.base.ProgramVersion;
 import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.config.DefaultPaths;
-import org.carrel.gateway.restart.Message.Me;
+import org.carrel.gateway.restart.HandoverMessage.Me;
 import org.carrel.gateway.restart.Predecessor;
+import org.carrel.server.CarrelInstallation;
 import org.carrel.server.KindRegistry;
 import org.carrel.server.Privileges;
-import org.carrel.server.Program;
 import org.carrel.server.StartException;
 import org.carrel.server.TakeOver;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
         },
         footer = {"", "Example:", "  carrel upgrade --config /etc/carrel/carrel.yaml"})
 public final class UpgradeCommand implements Callable<Integer> {
-    private static final int LAST_LINES = 40;
+    private static final int MAX_TAIL_LINES = 40;
     private static final Path SETSID = Path.of("/usr/bin/setsid");
 
     @Option(names = "--config", paramLabel = "FILE", description = "Settings file of the running Carrel server.")
@@ -52,54 +52,57 @@ public final class UpgradeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws StartException, InterruptedException {
         try {
-            for (Path socket : sockets()) {
-                Optional<Me> running = Predecessor.who(socket);
+            for (Path socket : controlSockets()) {
+                Optional<Me> running = Predecessor.describe(socket);
                 if (running.isPresent()) return upgrade(running.get());
             }
         } catch (IOException | RuntimeException failed) {
             throw StartException.of(failed);
         }
-        throw new StartException("no running Carrel was found (checked " + looked()
+        throw new StartException("no running Carrel was found (checked " + describeSockets()
                 + "). Specify its location with --config FILE or --state DIR, or start Carrel with `carrel up`");
     }
 
-    private List<Path> sockets() {
-        return states().stream()
+    private List<Path> controlSockets() {
+        return stateDirectories().stream()
                 .map(one -> one.resolve("agent").resolve("control.sock"))
                 .toList();
     }
 
-    private List<Path> states() {
+    private List<Path> stateDirectories() {
         List<Path> states = new ArrayList<>();
         if (state != null) {
             Path given = state.toAbsolutePath().normalize();
             states.add(given);
             states.add(new DefaultPaths(given, given, given).demo("n1").state());
         } else {
-            states.add(ofSettings());
-            if (config == null) states.add(DefaultPaths.here().demo("n1").state());
+            states.add(configuredStateDirectory());
+            if (config == null)
+                states.add(DefaultPaths.forCurrentUser().demo("n1").state());
         }
         return states;
     }
 
-    /// Where the running Carrel of this machine may be asked without a token: by its settings, or a demo.
+    /// Returns the local sockets on which a running Carrel may accept requests without a token: the configured
+    /// server's socket and the demo's socket.
     public static List<Path> localSockets() {
         return new UpgradeCommand()
-                .states().stream()
+                .stateDirectories().stream()
                         .map(one -> one.resolve("agent").resolve("local.sock"))
                         .toList();
     }
 
-    private String looked() {
-        return String.join(", ", sockets().stream().map(Path::toString).toList());
+    private String describeSockets() {
+        return String.join(", ", controlSockets().stream().map(Path::toString).toList());
     }
 
-    private Path ofSettings() {
-        KindRegistry plugIns = new KindRegistry(false);
-        Configuration configuration = Configuration.here(Optional.ofNullable(config), Map.of(), plugIns.traits());
+    private Path configuredStateDirectory() {
+        KindRegistry kinds = new KindRegistry(false);
+        Configuration configuration =
+                Configuration.forThisProcess(Optional.ofNullable(config), Map.of(), kinds.traits());
         return configuration.load() instanceof Loaded.Usable(var settings, var _)
                 ? settings.stateDirectory()
-                : DefaultPaths.here().state();
+                : DefaultPaths.forCurrentUser().state();
     }
 
     private static int upgrade(Me running) throws IOException, StartException, InterruptedException {
@@ -107,7 +110,7 @@ public final class UpgradeCommand implements Callable<Integer> {
         if (uid != running.uid())
             throw new StartException("Carrel (process " + running.pid() + ") was started by uid " + running.uid()
                     + "; run the upgrade as that user, not as uid " + uid);
-        TakeOver.say("process " + running.pid() + " is running version " + running.version() + "; starting version "
+        TakeOver.print("process " + running.pid() + " is running version " + running.version() + "; starting version "
                 + ProgramVersion.current());
         Process started = start(running);
         Deque<String> last = new ArrayDeque<>();
@@ -116,7 +119,7 @@ public final class UpgradeCommand implements Callable<Integer> {
                 if (line.startsWith("carrel: ")) System.out.println(line);
                 if (line.contains(" took over from ")) return 0;
                 last.addLast(line);
-                if (last.size() > LAST_LINES) last.removeFirst();
+                if (last.size() > MAX_TAIL_LINES) last.removeFirst();
             }
         }
         int status = started.waitFor();
@@ -128,24 +131,25 @@ public final class UpgradeCommand implements Callable<Integer> {
                                 + String.join(" ", running.words())));
     }
 
-    /// Detached: in a session of its own, so that the end of this terminal isn't its end.
+    /// Starts the new process in its own Unix session, so that it keeps running after this terminal closes.
     private static Process start(Me running) throws IOException {
         List<String> command = new ArrayList<>();
         if (Files.isExecutable(SETSID)) command.add(SETSID.toString());
-        command.addAll(Program.command());
+        command.addAll(CarrelInstallation.command());
         command.addAll(running.words());
         command.add("--take-over");
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(new File(running.directory()))
                 .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true);
-        builder.environment().keySet().removeIf(name -> name.startsWith("CARREL_") && !isOfTheScript(name));
+        builder.environment().keySet().removeIf(name -> name.startsWith("CARREL_") && !isLauncherVariable(name));
         builder.environment().putAll(running.environment());
         return builder.start();
     }
 
-    /// which JDK the new program runs on is its own matter
-    private static boolean isOfTheScript(String name) {
+    /// Returns whether the variable configures the launcher script. Such variables are kept, because the new
+    /// version selects its own JDK.
+    private static boolean isLauncherVariable(String name) {
         return name.startsWith("CARREL_JAVA") || name.startsWith("CARREL_MAVEN");
     }
 }

@@ -8,29 +8,30 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiWords;
-import org.carrel.web.api.MachineAccountInfo;
-import org.carrel.base.http.client.ServerAddress;
 import org.carrel.auth.Account;
 import org.carrel.auth.Authenticator.Credentials;
 import org.carrel.auth.ProviderCheck;
-import org.carrel.auth.ProviderCheck.Told;
-import org.carrel.auth.file.UserLines;
+import org.carrel.auth.ProviderCheck.UserLookup;
 import org.carrel.auth.file.UsersFile;
-import org.carrel.config.Check;
+import org.carrel.auth.file.UsersFileContent;
+import org.carrel.base.http.client.ServerAddress;
+import org.carrel.cluster.legacy.StoredUsers;
 import org.carrel.config.ProviderSettings;
 import org.carrel.config.Settings;
+import org.carrel.config.SettingsCheck;
 import org.carrel.domain.app.App;
 import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.Transliteration;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.process.ProcessLauncher;
-import org.carrel.cluster.legacy.StoredUsers;
 import org.carrel.server.Launchers;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiProtocol;
+import org.carrel.web.api.MachineAccountInfo;
 
-/// What somebody would have who signed in now: who knows them, which of their groups count, and what follows.
+/// Implements `carrel check --user`. It reports where a user is defined, and which groups, apps and limits would apply
+/// if the user signed in now.
 final class UserCheck {
     private final Settings settings;
     private final List<App> apps;
@@ -40,50 +41,53 @@ final class UserCheck {
         this.apps = apps;
     }
 
-    /// @param text    for people
-    /// @param isKnown whether anybody knows the name
+    /// The result of looking up a user.
+    /// @param text the human-readable report
+    /// @param isKnown whether the user was found
     record Finding(String text, boolean isKnown) {}
 
-    /// In the order of a sign-in: the users file, who was added here, the providers. Of somebody whose provider can't
-    /// be asked, the register has what it said last.
-    /// @param typed a name, as at the sign-in
-    Finding find(String typed) throws IOException, InterruptedException {
-        Optional<UserId> name = new Credentials(typed, "").user();
-        Optional<Account> own =
-                name.map(UsersFile.linesOf(settings.usersFile()).entries()::get).map(UserLines.Entry::account);
-        if (own.isPresent())
-            return known(own.get().user() + " is in the users file, which takes precedence over identity providers\n"
-                    + outlook(own.get().user(), own.get().groups()));
+    /// Looks up a user in the same order as sign-in does: the users file, users added by an administrator, and then
+    /// the identity providers. If the user's provider cannot be queried, the report uses the last known details
+    /// from the user registry.
+    /// @param enteredName the user name as it would be entered at sign-in
+    Finding find(String enteredName) throws IOException, InterruptedException {
+        Optional<UserId> name = new Credentials(enteredName, "").user();
+        Optional<Account> fileAccount =
+                name.map(UsersFile.linesOf(settings.usersFile()).entries()::get).map(UsersFileContent.Entry::account);
+        if (fileAccount.isPresent())
+            return known(fileAccount.get().user()
+                    + " is in the users file, which takes precedence over identity providers\n"
+                    + describeAccess(fileAccount.get().user(), fileAccount.get().groups()));
         StringBuilder text = new StringBuilder();
-        List<RegisteredUser> registered = registered(text);
+        List<RegisteredUser> registered = readRegistry(text);
         Optional<RegisteredUser> named = registered.stream()
                 .filter(it -> name.equals(Optional.of(it.user())))
                 .findFirst();
-        if (named.isPresent() && named.get().subject().isEmpty()) return known(remembered(named.get()));
+        if (named.isPresent() && named.get().subject().isEmpty()) return known(describeRegisteredUser(named.get()));
         for (ProviderSettings provider : settings.providers())
             try (ProviderChecks checks = ProviderChecks.open(settings, provider)) {
-                for (ProviderCheck asked : checks.all()) {
-                    switch (asked.tell(typed)) {
-                        case Told.Somebody somebody -> {
-                            return known(text + told(provider, somebody, registered));
+                for (ProviderCheck check : checks.all()) {
+                    switch (check.lookUpUser(enteredName)) {
+                        case UserLookup.Found found -> {
+                            return known(text + describeProviderUser(provider, found, registered));
                         }
-                        case Told.Untold(var why) ->
-                            text.append(provider.id() + " could not look up the user: " + why + "\n");
-                        case Told.Nobody() -> text.append(provider.id() + " has no user with this name\n");
+                        case UserLookup.Unavailable(var reason) ->
+                            text.append(provider.id() + " could not look up the user: " + reason + "\n");
+                        case UserLookup.NotFound() -> text.append(provider.id() + " has no user with this name\n");
                     }
                 }
             }
-        if (named.isPresent()) return known(text + remembered(named.get()));
-        return new Finding(text.isEmpty() ? "user not found: " + typed + "\n" : text.toString(), false);
+        if (named.isPresent()) return known(text + describeRegisteredUser(named.get()));
+        return new Finding(text.isEmpty() ? "user not found: " + enteredName + "\n" : text.toString(), false);
     }
 
     private static Finding known(String text) {
         return new Finding(text, true);
     }
 
-    /// Nothing is written, so a Carrel may run meanwhile.
-    /// @param text gets a line when they are closed to who asks
-    private List<RegisteredUser> registered(StringBuilder text) throws IOException {
+    /// Reads the user registry without modifying it, which is safe while Carrel is running.
+    /// @param text receives an error line if the caller has no permission to read the registry
+    private List<RegisteredUser> readRegistry(StringBuilder text) throws IOException {
         Path directory = Launchers.authDirectory(settings);
         if (!Files.notExists(directory) && !Files.isReadable(directory)) {
             text.append("could not read the user registry in " + directory + "; run this command as root\n");
@@ -92,85 +96,91 @@ final class UserCheck {
         return StoredUsers.read(settings.stateDirectory(), Launchers.storeDirectory(settings));
     }
 
-    private String remembered(RegisteredUser user) throws InterruptedException {
+    private String describeRegisteredUser(RegisteredUser user) throws InterruptedException {
         String origin = user.subject()
                 .map(it -> " has signed in through " + it.provider() + " (" + it.id()
                         + "); last known details from that provider:\n")
                 .orElse(" was added by an administrator\n");
         return user.user()
                 + origin
-                + closed(user.provided().out())
-                + disabled(user)
-                + outlook(user.user(), user.groups());
+                + signInBlockedLine(user.provided().suspensionReason())
+                + disabledLine(user)
+                + describeAccess(user.user(), user.groups());
     }
 
-    private String told(ProviderSettings provider, Told.Somebody somebody, List<RegisteredUser> registered)
+    private String describeProviderUser(
+            ProviderSettings provider, UserLookup.Found found, List<RegisteredUser> registered)
             throws InterruptedException {
-        Claims claims = somebody.claims();
-        Set<String> theirs = new TreeSet<>(claims.groups().orElse(Set.of()));
-        Set<String> ours = provider.groups().ours(theirs);
+        Claims claims = found.claims();
+        Set<String> providerGroups = new TreeSet<>(claims.groups().orElse(Set.of()));
+        Set<String> acceptedGroups = provider.groups().toLocalGroups(providerGroups);
         String name = provider.id() + " has the user " + claims.username() + " ("
-                + claims.subject().id() + ")\n" + closed(somebody.closed()) + "  groups at the provider: "
-                + listed(theirs) + "\n  groups accepted by sign-in.providers." + provider.id() + ".groups: "
-                + listed(ours) + "\n";
+                + claims.subject().id() + ")\n" + signInBlockedLine(found.blockedReason())
+                + "  groups at the provider: "
+                + formatList(providerGroups) + "\n  groups accepted by sign-in.providers." + provider.id() + ".groups: "
+                + formatList(acceptedGroups) + "\n";
         for (RegisteredUser before : registered)
             if (before.subject().equals(Optional.of(claims.subject()))) {
                 RegisteredUser now = claims.groups().isEmpty()
                         ? before
-                        : before.with(before.provided().confirmed(ours, Optional.empty(), "check"));
-                return name + "  user name in Carrel: " + now.user() + "\n" + disabled(now)
-                        + outlook(now.user(), now.groups());
+                        : before.with(before.provided().confirmed(acceptedGroups, Optional.empty(), "check"));
+                return name + "  user name in Carrel: " + now.user() + "\n" + disabledLine(now)
+                        + describeAccess(now.user(), now.groups());
             }
         Optional<UserId> user = Transliteration.userId(claims.username(), claims.subject());
         return user.isPresent()
                 ? name + "  user name in Carrel after the first sign-in: " + user.get() + "\n"
-                        + outlook(user.get(), ours)
+                        + describeAccess(user.get(), acceptedGroups)
                 : name + "  this name cannot be used as a user name in Carrel\n";
     }
 
-    private static String disabled(RegisteredUser user) {
+    private static String disabledLine(RegisteredUser user) {
         return user.administered().state() == RegisteredUser.State.DISABLED
-                ? closed(Optional.of("disabled in Carrel; to enable the user, run: carrel user enable " + user.user()))
+                ? signInBlockedLine(
+                        Optional.of("disabled in Carrel; to enable the user, run: carrel user enable " + user.user()))
                 : "";
     }
 
-    private static String closed(Optional<String> why) {
-        return why.map(it -> "  cannot sign in: " + it + "\n").orElse("");
+    private static String signInBlockedLine(Optional<String> reason) {
+        return reason.map(it -> "  cannot sign in: " + it + "\n").orElse("");
     }
 
-    private String outlook(UserId user, Set<String> groups) throws InterruptedException {
+    private String describeAccess(UserId user, Set<String> groups) throws InterruptedException {
         Account account = new Account(user, groups, "check");
-        Set<String> open = apps.stream()
+        Set<String> accessibleApps = apps.stream()
                 .filter(app -> account.principal().isAdmin() || app.audience().includes(account.principal()))
                 .map(app -> app.id().value())
                 .collect(Collectors.toCollection(TreeSet::new));
         Set<String> rules = settings.groups().rules().entrySet().stream()
                 .filter(rule -> groups.contains(rule.getKey()))
-                .map(rule -> rule.getKey() + " (" + Check.words(rule.getValue()) + ")")
+                .map(rule -> rule.getKey() + " (" + SettingsCheck.formatRule(rule.getValue()) + ")")
                 .collect(Collectors.toCollection(TreeSet::new));
-        return "  groups: " + listed(groups) + "\n  apps: " + listed(open) + "\n  group limits: " + listed(rules)
-                + "\n  Linux account on this node: " + ProcessLauncher.account(Launchers.directories(settings), user)
-                + "\n" + accountsElsewhere(user);
+        return "  groups: " + formatList(groups) + "\n  apps: " + formatList(accessibleApps) + "\n  group limits: "
+                + formatList(rules)
+                + "\n  Linux account on this node: "
+                + ProcessLauncher.describeAccount(Launchers.directories(settings), user)
+                + "\n" + describeRemoteAccounts(user);
     }
 
-    /// Only a Carrel that runs here can ask the other machines.
-    private String accountsElsewhere(UserId user) {
+    /// Describes the user's Linux accounts on the other nodes. Querying those nodes requires a running Carrel on
+    /// this machine.
+    private String describeRemoteAccounts(UserId user) {
         Path socket = Launchers.localSocket(settings);
         if (!Files.isWritable(socket)) return "";
         try {
             return ApiClient.anonymous(new ServerAddress.Local(socket))
-                    .list(ApiWords.USERS + "/" + user + "/accounts", MachineAccountInfo.class)
+                    .list(ApiProtocol.USERS + "/" + user + "/accounts", MachineAccountInfo.class)
                     .stream()
                     .filter(it -> !it.node().equals(settings.node().name().value()))
                     .map(it ->
                             ("  Linux account on " + it.node() + ": " + it.account()).replaceAll("\\p{Cc}", "?") + "\n")
                     .collect(Collectors.joining());
-        } catch (IOException silent) {
+        } catch (IOException unreachable) {
             return "  Linux accounts on other nodes: unknown, because Carrel is not responding on this node\n";
         }
     }
 
-    private static String listed(Set<String> words) {
-        return words.isEmpty() ? "none" : String.join(", ", new TreeSet<>(words));
+    private static String formatList(Set<String> values) {
+        return values.isEmpty() ? "none" : String.join(", ", new TreeSet<>(values));
     }
 }

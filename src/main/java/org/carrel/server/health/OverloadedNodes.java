@@ -8,18 +8,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.carrel.domain.machine.NodeName;
+import org.carrel.base.AlertSource;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
-import org.carrel.base.Troubles;
 import org.carrel.cluster.view.View;
+import org.carrel.domain.machine.NodeName;
 
-/// Reports nodes whose CPU or memory has been exhausted for at least `LASTING`. A short peak, such as a class that
+/// Reports nodes whose CPU or memory has been exhausted for at least `MIN_DURATION`. A short peak, such as a class that
 /// starts its sessions, is normal.
-public final class OverloadedNodes implements Troubles {
-    static final Duration LASTING = Duration.ofMinutes(2);
+public final class OverloadedNodes implements AlertSource {
+    static final Duration MIN_DURATION = Duration.ofMinutes(2);
     private static final int START_PERCENT = 95;
-    /// Lower than `START_PERCENT`, so that a small dip does not restart the count.
+    /// An overload ends below this percentage. It is lower than `START_PERCENT`, so that a small dip does not reset
+    /// the timer.
     private static final int END_PERCENT = 85;
 
     private final InstantSource clock;
@@ -32,7 +33,7 @@ public final class OverloadedNodes implements Troubles {
         this.clock = clock;
     }
 
-    public void note(View view) {
+    public void update(View view) {
         Stream<NodeFacts> others = view.others().values().stream()
                 .filter(node -> node.state() != OtherNode.State.UNREACHABLE)
                 .flatMap(node -> node.hint().stream())
@@ -44,10 +45,10 @@ public final class OverloadedNodes implements Troubles {
                     new Resource(node.name(), "memory"),
                     100.0 * node.memoryUsedBytes() / Math.max(1, node.memoryTotalBytes()));
         });
-        note(used);
+        update(used);
     }
 
-    void note(Map<Resource, Double> percentUsed) {
+    void update(Map<Resource, Double> percentUsed) {
         Map<Resource, Instant> next = new LinkedHashMap<>();
         percentUsed.forEach((resource, percent) -> {
             if (percent >= (exhaustedSince.containsKey(resource) ? END_PERCENT : START_PERCENT))
@@ -57,13 +58,13 @@ public final class OverloadedNodes implements Troubles {
     }
 
     @Override
-    public List<Trouble> present() {
-        List<Trouble> problems = new ArrayList<>();
+    public List<Alert> activeAlerts() {
+        List<Alert> problems = new ArrayList<>();
         exhaustedSince.forEach((resource, since) -> {
             Duration length = Duration.between(since, clock.instant());
-            if (length.compareTo(LASTING) >= 0 && problems.size() < MOST)
+            if (length.compareTo(MIN_DURATION) >= 0 && problems.size() < MAX_ALERTS)
                 problems.add(
-                        new Trouble(
+                        new Alert(
                                 "overload",
                                 "node " + resource.node() + " has been using almost all of its " + resource.name()
                                         + " for " + length.toMinutes()

@@ -1,14 +1,14 @@
 package org.carrel.server.metrics;
 
 import org.carrel.base.http.RequestId;
-import org.carrel.cluster.view.Outlook;
+import org.carrel.cluster.view.StartOutlook;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.SessionKey;
-import org.carrel.session.Begun;
 import org.carrel.session.SessionRequest;
+import org.carrel.session.StartResult;
 import org.carrel.session.Starts;
 
-/// Counts what is answered to those who ask for sessions, and changes nothing.
+/// A decorator that counts the results of session start requests.
 public final class CountingStarts implements Starts {
     private final Starts starts;
     private final Metrics metrics;
@@ -19,14 +19,14 @@ public final class CountingStarts implements Starts {
     }
 
     @Override
-    public Begun start(SessionRequest start) throws InterruptedException {
-        Begun answer = starts.start(start);
-        metrics.begun(answer);
+    public StartResult start(SessionRequest start) throws InterruptedException {
+        StartResult answer = starts.start(start);
+        metrics.countStartResult(answer);
         return answer;
     }
 
     @Override
-    public Outlook outlook(SessionKey key, App app) {
+    public StartOutlook outlook(SessionKey key, App app) {
         return starts.outlook(key, app);
     }
 
@@ -36,8 +36,8 @@ public final class CountingStarts implements Starts {
     }
 
     @Override
-    public void callOff(SessionKey key, RequestId ticket) {
-        starts.callOff(key, ticket);
+    public void cancelStart(SessionKey key, RequestId ticket) {
+        starts.cancelStart(key, ticket);
     }
 
     @Override

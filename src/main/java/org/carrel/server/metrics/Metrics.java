@@ -24,28 +24,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.ToDoubleFunction;
-import org.carrel.domain.app.AppId;
-import org.carrel.domain.session.End;
-import org.carrel.domain.session.Session;
-import org.carrel.session.Begun;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
+import org.carrel.domain.app.AppId;
+import org.carrel.domain.session.End;
+import org.carrel.domain.session.Session;
+import org.carrel.session.StartResult;
 
-/// Numbers for Prometheus. Labels hold apps, states and fixed words only, never users or sentences: their count is
-/// bounded by the catalogue.
+/// The Prometheus metrics. Labels contain only app IDs, states and fixed values, never user names or messages, so the
+/// app catalog bounds their cardinality. This class is thread-safe.
 ///
-/// | name | labels | means |
+/// | Name | Labels | Meaning |
 /// |---|---|---|
-/// | `carrel_sessions` | state, app | sessions now |
-/// | `carrel_session_start_seconds` | app | from asking to ready |
-/// | `carrel_session_start_failures_total` | app, cause | starts that never were ready: failed, exited, lost, stopped,
-/// idle |
-/// | `carrel_session_ends_total` | app, reason | ready sessions that ended: stopped, idle, exited, failed, lost |
-/// | `carrel_begin_total` | answer | granted, existing, full, draining, impossible |
-/// | `carrel_node_…` | | what the node says of itself |
+/// | `carrel_sessions` | state, app | Current sessions |
+/// | `carrel_session_start_seconds` | app | Time from the request until the session is ready |
+/// | `carrel_session_start_failures_total` | app, cause | Sessions that ended before they were ready |
+/// | `carrel_session_ends_total` | app, reason | Sessions that ended after they were ready |
+/// | `carrel_begin_total` | answer | Start requests by result, such as granted, existing or full |
+/// | `carrel_node_…` | | The node's capacity and load |
 ///
-/// and the JVM's memory, threads, collections, descriptors, CPU and time of start. May be used from any thread.
+/// The causes and reasons are stopped, idle, exited, failed and lost. The JVM's memory, threads, garbage collection,
+/// file descriptors, CPU usage and start time are also reported.
 public final class Metrics implements AutoCloseable {
     private static final Duration[] START_BUCKETS = {
         Duration.ofMillis(250),
@@ -59,8 +59,8 @@ public final class Metrics implements AutoCloseable {
     };
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final List<Object> kept = new CopyOnWriteArrayList<>();
-    private final JvmGcMetrics collections = new JvmGcMetrics();
+    private final List<Object> strongReferences = new CopyOnWriteArrayList<>();
+    private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
     private final MultiGauge sessions;
     private final Views views;
 
@@ -74,7 +74,7 @@ public final class Metrics implements AutoCloseable {
         new FileDescriptorMetrics().bindTo(registry);
         new ProcessorMetrics().bindTo(registry);
         new UptimeMetrics().bindTo(registry);
-        collections.bindTo(registry);
+        gcMetrics.bindTo(registry);
         bindNode(
                 "carrel.node.committed.memory.bytes",
                 "Amount of memory reserved for sessions",
@@ -101,8 +101,8 @@ public final class Metrics implements AutoCloseable {
                 view -> sum(view, node -> node.draining() ? 1 : 0));
     }
 
-    /// A number that may rise and fall.
-    /// @param name words joined by dots, for example `carrel.gateway.connections`
+    /// Registers a gauge.
+    /// @param name a dot-separated name, such as `carrel.gateway.connections`
     public void gauge(String name, String help, Map<String, String> labels, DoubleSupplier value) {
         Gauge.builder(name, value::getAsDouble)
                 .description(help)
@@ -111,18 +111,18 @@ public final class Metrics implements AutoCloseable {
                 .register(registry);
     }
 
-    /// A number that only rises, counted elsewhere; `_total` is added to its name.
+    /// Registers a counter whose value is maintained by the caller. `_total` is appended to its name.
     public void counter(String name, String help, Map<String, String> labels, DoubleSupplier value) {
-        kept.add(value); // the registry itself holds it weakly
+        strongReferences.add(value); // The registry holds only a weak reference.
         FunctionCounter.builder(name, value, DoubleSupplier::getAsDouble)
                 .description(help)
                 .tags(tags(labels))
                 .register(registry);
     }
 
-    /// A histogram of times, in seconds.
-    /// @return gets each time, in nanoseconds; any thread
-    public LongConsumer times(String name, String help, Map<String, String> labels, Duration... buckets) {
+    /// Registers a histogram of durations, which is reported in seconds.
+    /// @return a thread-safe consumer of durations in nanoseconds
+    public LongConsumer histogram(String name, String help, Map<String, String> labels, Duration... buckets) {
         Timer timer = Timer.builder(name)
                 .description(help)
                 .tags(tags(labels))
@@ -144,7 +144,7 @@ public final class Metrics implements AutoCloseable {
         Counter.builder("carrel.session.start.failures")
                 .description("Number of sessions that ended before they became ready")
                 .tag("app", app.value())
-                .tag("cause", word(end))
+                .tag("cause", label(end))
                 .register(registry)
                 .increment();
     }
@@ -153,29 +153,29 @@ public final class Metrics implements AutoCloseable {
         Counter.builder("carrel.session.ends")
                 .description("Number of sessions that started successfully and later ended")
                 .tag("app", app.value())
-                .tag("reason", word(end))
+                .tag("reason", label(end))
                 .register(registry)
                 .increment();
     }
 
-    public void begun(Begun answer) {
-        String word = switch (answer) {
-            case Begun.Granted granted -> "granted";
-            case Begun.Existing existing -> "existing";
-            case Begun.Full full -> "full";
-            case Begun.Waiting waiting -> "waiting";
-            case Begun.Limited limited -> "limited";
-            case Begun.Draining draining -> "draining";
-            case Begun.Impossible impossible -> "impossible";
+    public void countStartResult(StartResult answer) {
+        String label = switch (answer) {
+            case StartResult.Granted granted -> "granted";
+            case StartResult.Existing existing -> "existing";
+            case StartResult.Full full -> "full";
+            case StartResult.Waiting waiting -> "waiting";
+            case StartResult.Limited limited -> "limited";
+            case StartResult.Draining draining -> "draining";
+            case StartResult.Impossible impossible -> "impossible";
         };
         Counter.builder("carrel.begin")
                 .description("Number of requests to start a session, by outcome")
-                .tag("answer", word)
+                .tag("answer", label)
                 .register(registry)
                 .increment();
     }
 
-    /// @return the text format of Prometheus, version 0.0.4
+    /// Returns all metrics in the Prometheus text format, version 0.0.4.
     public String scrape() {
         countSessions(views.current());
         return registry.scrape();
@@ -183,7 +183,7 @@ public final class Metrics implements AutoCloseable {
 
     @Override
     public void close() {
-        collections.close();
+        gcMetrics.close();
         registry.close();
     }
 
@@ -208,7 +208,7 @@ public final class Metrics implements AutoCloseable {
         return view.nodes().stream().mapToDouble(value).sum();
     }
 
-    private static String word(End end) {
+    private static String label(End end) {
         return switch (end) {
             case End.Stopped stopped -> "stopped";
             case End.Idle idle -> "idle";

@@ -17,13 +17,13 @@ import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.access.Denial;
 
-/// `/metrics`, `/health/live` and `/health/ready`, for machines.
+/// Serves `/metrics`, `/health/live` and `/health/ready` for monitoring systems.
 ///
-/// A problem makes the node unready only if it is this node's own, such as a full disk. A mistake in the settings is a
-/// warning: it usually reaches all nodes at once, and a load balancer would then have no node left.
+/// Only a local problem, such as a full disk, makes the node unready. An error in the settings is just a warning,
+/// because it usually affects all nodes at once and would leave a load balancer without any node.
 ///
-/// Anyone may read the status. Metrics and the details of problems require a request from this machine, or the
-/// scope `metrics` or `admin`.
+/// Anyone may read the status. Metrics and the details of problems require a request from this machine, or the scope
+/// `metrics` or `admin`.
 public final class OpsHandler implements RoutedHandler {
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -52,7 +52,7 @@ public final class OpsHandler implements RoutedHandler {
 
     @Override
     public Answer unrouted(Request request) {
-        return routes.knows(request.head().path())
+        return routes.hasRoute(request.head().path())
                 ? Answer.text(405, "method not allowed; use GET\n").with("Allow", Routes.READ)
                 : Answer.text(404, "page not found\n");
     }
@@ -72,16 +72,16 @@ public final class OpsHandler implements RoutedHandler {
     }
 
     private Answer.Whole ready(boolean detailed) {
-        Map<String, String> obstacles = new LinkedHashMap<>();
+        Map<String, String> failures = new LinkedHashMap<>();
         Map<String, String> warnings = new LinkedHashMap<>();
         for (Check check : checks)
-            problem(check).ifPresent(it -> (check.required() ? obstacles : warnings).put(check.name(), it));
+            problem(check).ifPresent(it -> (check.required() ? failures : warnings).put(check.name(), it));
         Map<String, Object> body = new LinkedHashMap<>();
-        body.put("ready", obstacles.isEmpty());
-        if (detailed && !obstacles.isEmpty()) body.put("notReady", obstacles);
+        body.put("ready", failures.isEmpty());
+        if (detailed && !failures.isEmpty()) body.put("notReady", failures);
         if (detailed && !warnings.isEmpty()) body.put("warnings", warnings);
-        Answer.Whole answer = Answer.json(obstacles.isEmpty() ? 200 : 503, Json.bytes(body));
-        return obstacles.isEmpty() ? answer : answer.with("Retry-After", "5");
+        Answer.Whole answer = Answer.json(failures.isEmpty() ? 200 : 503, Json.bytes(body));
+        return failures.isEmpty() ? answer : answer.with("Retry-After", "5");
     }
 
     private static Optional<String> problem(Check check) {

@@ -5,7 +5,7 @@ import java.util.Map;
 import org.carrel.gateway.CountingMetrics;
 import org.carrel.gateway.GatewayMetrics.Refusal;
 
-/// The gateway's counters under their names in `/metrics`.
+/// Registers the gateway's counters in `/metrics`.
 public final class TrafficGauges {
     private TrafficGauges() {}
 
@@ -16,7 +16,7 @@ public final class TrafficGauges {
                     "carrel_http_answers",
                     "Number of HTTP responses, by status class",
                     Map.of("class", of + "xx"),
-                    () -> traffic.answers(of));
+                    () -> traffic.responses(of));
         }
         metrics.counter("carrel_bytes_from_clients", "Bytes received", Map.of(), traffic::bytesFromClients);
         metrics.counter("carrel_bytes_to_clients", "Bytes sent", Map.of(), traffic::bytesToClients);

@@ -3,86 +3,90 @@ package org.carrel.session.access;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.auth.identity.Identities.Identity;
+import org.carrel.base.http.Header;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
-import org.carrel.base.http.Header;
-import org.carrel.auth.identity.Identities.Identity;
 
-/// The only gate to a session, kept by the agent that owns it; for local traffic too.
+/// Authorizes all traffic to a session, including local traffic. The agent that owns the session makes the decision.
 public interface Admission {
-    /// May wait for another node: call it on a virtual thread. The answer holds until the lease is closed or says
-    /// otherwise.
+    /// Decides whether to admit the request. The call may wait for another node, so it must run on a virtual
+    /// thread. An admission is valid until its lease is closed or revoked.
     Verdict admit(AccessRequest accessRequest) throws InterruptedException;
 
     sealed interface Verdict {
-        /// @param inject  headers to set on every request to the workload; secret, never shown to the browser
-        /// @param greeted of a session on this node that speaks first
-        /// @param fresh   how long what is injected holds for new requests
+        /// @param inject the secret headers to set on every request to the app, which the browser must never
+        ///     see
+        /// @param greeting present if the session is on this node and its server sends a greeting
+        /// @param validFor how long the injected headers stay valid for new requests
         record Open(
-                Carrier carrier,
+                SessionRoute carrier,
                 ProxyRules rules,
                 List<Header> inject,
                 Lease lease,
-                Optional<Greeted> greeted,
-                Optional<Duration> fresh)
+                Optional<ServerGreeting> greeting,
+                Optional<Duration> validFor)
                 implements Verdict {
             public Open {
                 inject = List.copyOf(inject);
             }
 
-            public Open(Carrier carrier, ProxyRules rules, List<Header> inject, Lease lease) {
+            public Open(SessionRoute carrier, ProxyRules rules, List<Header> inject, Lease lease) {
                 this(carrier, rules, inject, lease, Optional.empty(), Optional.empty());
             }
 
-            /// of a session on this node
+            /// Admits a request to a session on this node.
             public Open(Endpoint endpoint, ProxyRules rules, List<Header> inject, Lease lease) {
-                this(new Carrier.Near(endpoint), rules, inject, lease);
+                this(new SessionRoute.Local(endpoint), rules, inject, lease);
             }
         }
 
-        /// It can't be used now.
-        sealed interface Unavailable extends Verdict, Hindrance {}
+        /// The session cannot be used at the moment.
+        sealed interface Unavailable extends Verdict, ProxyFailure {}
 
-        /// reserved or starting
+        /// The session is reserved or starting.
         record NotYet(Session session) implements Unavailable {}
 
-        /// this user's rented machine, whose web server doesn't answer yet
+        /// The user's pool machine is booting, and its web server does not respond yet.
         record Booting() implements Unavailable {}
 
         record Gone(End end) implements Unavailable {}
 
-        /// no such session, or not this user's: the same answer for both
+        /// The session does not exist or is not available to this user. The two cases are deliberately
+        /// indistinguishable.
         record Absent() implements Unavailable {}
 
-        /// another node has it and doesn't answer
-        /// @param why a sentence
-        record Unreachable(String why) implements Unavailable {}
+        /// The session's node is not responding.
+        /// @param reason a sentence that explains the failure
+        record Unreachable(String reason) implements Unavailable {}
     }
 
-    /// Why a request can't be carried to its session: what admission said, or what went wrong around it. `Pages`
-    /// answers instead.
-    sealed interface Hindrance {
-        /// nobody, or a proof that doesn't hold: the hand-over begins here
-        record Unproved(Identity identity) implements Hindrance {}
+    /// The reason why a request cannot be forwarded to its session, which is either an admission verdict or a proxy
+    /// failure. `Pages` responds instead.
+    sealed interface ProxyFailure {
+        /// The request has no valid credential. This result starts the sign-in handover.
+        record Unauthenticated(Identity identity) implements ProxyFailure {}
 
-        /// The workload is there and doesn't answer in time.
-        /// @param busy it accepted the connection, so it is more likely computing than dead
-        record Silent(boolean busy, String detail) implements Hindrance {}
+        /// The app exists but did not respond in time.
+        /// @param busy whether the app accepted the connection, which suggests that it is computing and has not
+        ///     crashed
+        record NotResponding(boolean busy, String detail) implements ProxyFailure {}
 
-        /// The workload hung up before its answer: it may be ending, or be stopped just now.
-        /// @param how a sentence for people; names no address
-        record BrokeOff(String how) implements Hindrance {}
+        /// The app closed the connection before responding. It may be exiting or being stopped.
+        /// @param message a message for users, which must not contain an address
+        record ConnectionClosed(String message) implements ProxyFailure {}
 
-        /// What the workload sent is no answer.
-        /// @param how a sentence for people; names no address
-        record Unsound(String how) implements Hindrance {}
+        /// The app sent an invalid response.
+        /// @param message a message for users, which must not contain an address
+        record InvalidResponse(String message) implements ProxyFailure {}
 
-        /// The workload's own way to sign out was used, by somebody who would be signed on again at once.
-        record SigningOut() implements Hindrance {}
+        /// The user chose the app's own sign-out function, after which Carrel would immediately sign the user
+        /// in again.
+        record SigningOut() implements ProxyFailure {}
 
-        /// cross-site, wrong Origin, over a limit
-        record Refused(int status, String why) implements Hindrance {}
+        /// The request was refused because it is cross-site, has the wrong origin, or exceeds a limit.
+        record Refused(int status, String reason) implements ProxyFailure {}
     }
 }

@@ -2,9 +2,10 @@ package org.carrel.session.access;
 
 import java.io.IOException;
 
-/// Another user listens where a session should. The message is a sentence that names both.
+/// Thrown when an unexpected system user listens on a session's socket. The message names the actual and the expected
+/// user.
 public final class ForeignSocketException extends IOException {
-    public ForeignSocketException(String sentence) {
-        super(sentence);
+    public ForeignSocketException(String message) {
+        super(message);
     }
 }

@@ -4,19 +4,20 @@ import java.io.IOException;
 import java.util.Optional;
 import org.carrel.domain.session.SessionId;
 
-/// One-use codes by which a browser comes from the portal to a session's own origin. Kept by the node that owns the
-/// session: so one made through any gateway is used through any other, and once.
+/// Single-use codes that sign a portal user in to a session origin. The session's node stores the codes, so a code
+/// issued through one gateway can be redeemed exactly once through any gateway.
 public interface HandOverCodes {
-    /// @param challenge SHA-256 of a text that only the browser has, base64url
-    /// @param sealed    who is signed in, so that no node which keeps it can change it; at most 3,000 characters
-    /// @return holds for 60 s; empty when the session isn't there, or the challenge can't be one
-    /// @throws IOException when the session's node doesn't answer
-    Optional<String> promise(SessionId session, String challenge, String sealed)
-            throws IOException, InterruptedException;
+    /// Issues a code.
+    /// @param challenge the base64url SHA-256 of a secret that only the browser has
+    /// @param sealed the user's identity in a form that the storing node cannot alter, at most 3,000 characters
+    /// @return a code that is valid for 60 seconds, or empty if the session does not exist or the challenge is
+    ///     malformed
+    /// @throws IOException if the session's node does not respond
+    Optional<String> issue(SessionId session, String challenge, String sealed) throws IOException, InterruptedException;
 
-    /// Uses the code up, whatever comes of it.
-    /// @param challenge as the browser's own text makes it
-    /// @return what was sealed; empty when code, session and browser don't belong together
-    /// @throws IOException when the session's node doesn't answer
+    /// Redeems a code. The code is consumed even if the attempt fails.
+    /// @param challenge the challenge computed from the browser's secret
+    /// @return the sealed identity, or empty if the code does not match the session and the browser
+    /// @throws IOException if the session's node does not respond
     Optional<String> redeem(SessionId session, String code, String challenge) throws IOException, InterruptedException;
 }

@@ -1,14 +1,15 @@
 package org.carrel.session.access;
 
-/// Leave to carry one user's traffic to one session. Methods may be called from any thread and never block.
+/// A permission to forward one user's traffic to one session. All methods are thread-safe and never block.
 public interface Lease extends AutoCloseable {
-    /// Bytes that came *from the user*: bodies and data frames, not polls, pings or plain GETs of pages.
-    void sawInput(long bytes);
+    /// Records user activity. Request bodies and data frames count, but polls, pings and plain GET requests do not.
+    void recordInput(long bytes);
 
-    /// A page of the user opened (+1) or closed (-1) a long-lived connection.
+    /// Records that one of the user's pages opened (+1) or closed (-1) a long-lived connection.
     void connections(int change);
 
-    /// To be asked before each new connection, and on long ones whenever the view has changed.
+    /// Returns whether the lease is still valid. Check before each new connection, and for long-lived connections
+    /// whenever the view changes.
     boolean stillAllowed();
 
     @Override

@@ -3,11 +3,12 @@ package org.carrel.session.access;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
 
-/// Machines of pools, as gateways see them: each is a session of its user, under the id of its `MachinePath`.
+/// Checks who owns a pool machine. Gateways treat each machine as a session of its user, with the ID from its
+/// `MachinePath`.
 @FunctionalInterface
 public interface Machines {
     Machines NONE = (_, _) -> false;
 
-    /// May ask another node.
-    boolean isOf(SessionId machine, Owner user) throws InterruptedException;
+    /// Returns whether the machine is assigned to the user. The call may query another node.
+    boolean isAssignedTo(SessionId machine, Owner user) throws InterruptedException;
 }

@@ -1,24 +1,26 @@
 package org.carrel.session.access;
 
 import java.io.IOException;
-import org.carrel.domain.route.Destination;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request;
-import org.carrel.session.access.Admission.Hindrance;
+import org.carrel.domain.route.Destination;
+import org.carrel.session.access.Admission.ProxyFailure;
 
-/// Everything the gateway answers by itself instead of carrying it to a workload. Runs on virtual threads; may block.
+/// Serves all requests that the gateway does not forward to an app. The methods run on virtual threads and may block.
 public interface Pages {
-    /// pages and API on the portal's own host
+    /// Serves the pages and the API on the portal's host.
     Answer portal(Request request) throws IOException, InterruptedException;
 
-    /// our resources beside a session: `/.carrel/…` on its address
-    Answer beside(Request request, Destination.Beside place) throws IOException, InterruptedException;
+    /// Serves Carrel's own resources under `/.carrel/…` at a session's address.
+    Answer sessionResource(Request request, Destination.SessionResource destination)
+            throws IOException, InterruptedException;
 
-    /// our resources on a service's own host: `/.carrel/…`
-    Answer besideService(Request request, Destination.BesideService place) throws IOException, InterruptedException;
+    /// Serves Carrel's own resources under `/.carrel/…` on a service's host.
+    Answer serviceResource(Request request, Destination.ServiceResource destination)
+            throws IOException, InterruptedException;
 
-    /// A request that was meant for a session's workload and can't be carried there. Navigations get a page that
-    /// says why and what to do; fetches get problem+json; a WebSocket upgrade gets a status.
-    Answer instead(Request request, Destination.InSession place, Hindrance hindrance)
+    /// Responds to a request that cannot be forwarded to its session. A navigation gets a page that explains the
+    /// problem, a fetch gets problem+json, and a WebSocket upgrade gets only a status.
+    Answer proxyError(Request request, Destination.InSession destination, ProxyFailure failure)
             throws IOException, InterruptedException;
 }

@@ -3,7 +3,8 @@ package org.carrel.session.access;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.user.Owner;
 
-/// Whose pages may share the portal's origin (docs/adr/0004). Asked on event loops, so it never blocks.
+/// Decides whether an app may be served to a user from the portal's origin (docs/adr/0004). It is called on event
+/// loops, so it must not block.
 @FunctionalInterface
 public interface PathModeRule {
     PathModeRule ALL = (app, user) -> true;

@@ -11,29 +11,31 @@ import java.util.Optional;
 import jdk.net.ExtendedSocketOptions;
 import org.carrel.domain.machine.Endpoint;
 
-/// Who alone may listen behind a session's unix socket: the owner of the directory it is in. The session's user may put
-/// anything in that directory, a link to somebody else's socket too; but the directory itself is made by the launcher,
-/// in one where sessions can't write, and nobody but root can give it away. So what is compared is who listens, after
-/// connecting, however the way led there.
+/// The only system user who may listen on a session's Unix socket, which is normally the owner of the socket's
+/// directory.
 ///
-/// In a directory of root's where nobody else writes, a server of the system listens, as whoever root lets it be: then
-/// there is nothing to compare. Elsewhere a socket of root's can be there too, and then root listens: RStudio Server
-/// has one in a directory of its own account. Nobody else can make one; what could lead to one of another place, a link
-/// of either sort, doesn't count.
+/// A session's user can put anything in that directory, including a link to another user's socket. However, the
+/// launcher creates the directory in a place that sessions cannot write, and only root can change its owner. Carrel
+/// therefore connects first, and then compares the listening user with the directory's owner.
 ///
-/// Where all sessions have one uid this tells nothing more than that no other user of the machine listens.
-/// Source: unix(7), `SO_PEERCRED`: of a listening socket, the credentials at the time of `listen`.
+/// There are two exceptions. If only root can write to the directory, the socket belongs to a system service and is not
+/// checked. If the socket itself belongs to root and is neither a symbolic nor a hard link, root must be the listener.
+/// RStudio Server has such a socket in a directory of its own account.
 ///
-/// @param uid  as the kernel numbers it
-/// @param user the same, as the JDK names it
+/// If all sessions share one user ID, the check only shows that no other system user is listening. Source: unix(7),
+/// `SO_PEERCRED`, which returns the credentials at the time of `listen`.
+///
+/// @param uid the numeric user ID
+/// @param user the same user as a JDK principal
 public record SocketOwner(int uid, UserPrincipal user) {
-    /// of `st_mode`, inode(7)
+    /// The file type bits of `st_mode`. Source: inode(7).
     private static final int TYPE = 0170000;
 
     private static final int SOCKET = 0140000;
 
-    /// @return empty for a port: whose that is, a launcher tells; and for a socket that only root can have put there
-    /// @throws IOException when the directory is gone: then nobody may listen
+    /// Returns the expected owner. The result is empty for a TCP port, which the launcher checks, and for a socket
+    /// in a directory that only root can write.
+    /// @throws IOException if the directory no longer exists, in which case no listener is legitimate
     public static Optional<SocketOwner> of(Endpoint endpoint) throws IOException {
         return switch (endpoint) {
             case Endpoint.Tcp tcp -> Optional.empty();
@@ -44,7 +46,7 @@ public record SocketOwner(int uid, UserPrincipal user) {
     private static Optional<SocketOwner> of(Path socket) throws IOException {
         Path directory = socket.resolveSibling(".").normalize();
         if (attribute(directory, "uid") == 0 && (attribute(directory, "mode") & 022) == 0) return Optional.empty();
-        return Optional.of(isRootsOwn(socket) ? ownerOf(socket) : ownerOf(directory));
+        return Optional.of(isRootSocket(socket) ? ownerOf(socket) : ownerOf(directory));
     }
 
     private static SocketOwner ownerOf(Path path) throws IOException {
@@ -55,7 +57,7 @@ public record SocketOwner(int uid, UserPrincipal user) {
         return (int) Files.getAttribute(path, "unix:" + name, LinkOption.NOFOLLOW_LINKS);
     }
 
-    private static boolean isRootsOwn(Path socket) throws IOException {
+    private static boolean isRootSocket(Path socket) throws IOException {
         try {
             return attribute(socket, "uid") == 0
                     && (attribute(socket, "mode") & TYPE) == SOCKET
@@ -65,9 +67,9 @@ public record SocketOwner(int uid, UserPrincipal user) {
         }
     }
 
-    /// To be called before the first byte is sent.
-    /// @throws ForeignSocketException when somebody else listens there
-    /// @throws IOException            when it can't be told
+    /// Verifies who listens at the other end of a connection. Call this method before sending any data.
+    /// @throws ForeignSocketException if an unexpected user is listening
+    /// @throws IOException if the user cannot be determined
     public static void check(Endpoint endpoint, SocketChannel connected) throws IOException {
         Optional<SocketOwner> owner = of(endpoint);
         if (owner.isEmpty()) return;

@@ -17,6 +17,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.carrel.auth.identity.UserStatuses;
+import org.carrel.base.AlertSource;
+import org.carrel.base.file.FileTimeouts;
+import org.carrel.base.file.LockFile;
+import org.carrel.base.http.Feed;
+import org.carrel.base.http.RequestId;
+import org.carrel.cluster.MetadataStore;
+import org.carrel.cluster.view.NodeFacts;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.ViewPublisher;
+import org.carrel.cluster.view.Views;
+import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.kind.KindId;
@@ -31,66 +43,56 @@ import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
-import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.session.SessionObservation;
+import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.file.FileTimeouts;
-import org.carrel.base.file.LockFile;
-import org.carrel.base.http.Feed;
-import org.carrel.base.http.RequestId;
-import org.carrel.session.kind.KindDriver;
 import org.carrel.launch.Launcher;
-import org.carrel.session.access.AccessRequest;
-import org.carrel.session.access.Admission;
-import org.carrel.config.catalog.AppCatalog;
-import org.carrel.session.Begun;
-import org.carrel.session.access.FrontClient;
-import org.carrel.cluster.MetadataStore;
-import org.carrel.cluster.view.NodeFacts;
 import org.carrel.session.Progress;
 import org.carrel.session.ProgressFeed;
 import org.carrel.session.Reservations;
 import org.carrel.session.ServiceStatus;
 import org.carrel.session.SessionExtras;
 import org.carrel.session.Sessions;
+import org.carrel.session.StartResult;
+import org.carrel.session.WarmSessionTarget;
+import org.carrel.session.access.AccessRequest;
+import org.carrel.session.access.Admission;
+import org.carrel.session.access.FrontClient;
+import org.carrel.session.kind.KindDriver;
 import org.carrel.session.sharing.SharingAnswer;
-import org.carrel.base.Troubles;
-import org.carrel.auth.identity.UserStatuses;
-import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.ViewBoard;
-import org.carrel.cluster.view.Views;
-import org.carrel.session.WarmWanted;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The only authority over one node's sessions. Opening it adopts what runs; closing it leaves workloads running.
+/// Runs the sessions of one node and is the only component that makes decisions about them. Opening the agent adopts
+/// the running sessions. Closing the agent leaves their workloads running.
 public final class Agent implements Sessions, Reservations, Views, Admission, MetadataStore, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Agent.class);
 
     private final AppCatalog appCatalog;
-    private final AgentParts agentParts;
-    private final StartTimes usual;
+    private final AgentContext agentContext;
+    private final StartupDurations startTimes;
     private final MetadataFile metadata;
-    private final ViewBoard board;
-    private final Authority authority;
+    private final ViewPublisher viewPublisher;
+    private final AgentEventLoop eventLoop;
     private final EffectRunner effectRunner;
     private final SessionMonitor sessionMonitor;
     private final GuestMonitor guests;
     private final LogRotation rotation;
-    private final NewSessions newSessions;
+    private final SessionReserver newSessions;
     private final NodeDrain drain;
     private final SessionAccess sessionAccess;
     private final SessionSharing sessionSharing;
     private final OrphanWorkloads orphans;
-    private final ServiceKeeper services;
-    private final ParentKeeper parentKeeper;
-    private final WarmKeeper warm;
+    private final ServiceSupervisor services;
+    private final ForkParentSupervisor parentSupervisor;
+    private final WarmSessionSupervisor warmSupervisor;
     private final FileChannel lock;
     private final long epoch;
 
-    /// @param launchers the first one that takes an app starts its sessions; not closed with the agent
-    /// @throws IOException when the directories can't be used, or another agent uses them
+    /// @param launchers the launchers in order of preference; the first that supports an app starts its sessions.
+    ///     The agent does not close them.
+    /// @throws IOException if the directories are unusable or are in use by another agent
     public static Agent open(
             AgentSettings settings,
             AppCatalog appCatalog,
@@ -101,7 +103,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         return open(settings, appCatalog, launchers, kinds, time, SessionExtras.NONE, UserStatuses.NONE);
     }
 
-    /// @param outfit of new sessions
+    /// @param sessionExtras supplies the additions that new sessions are started with
     public static Agent open(
             AgentSettings settings,
             AppCatalog appCatalog,
@@ -111,7 +113,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
             SessionExtras sessionExtras,
             UserStatuses users)
             throws IOException {
-        return open(settings, appCatalog, launchers, kinds, time, sessionExtras, users, AgentParts.Failpoint.NONE);
+        return open(settings, appCatalog, launchers, kinds, time, sessionExtras, users, AgentContext.Failpoint.NONE);
     }
 
     static Agent open(
@@ -122,7 +124,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
             InstantSource time,
             SessionExtras sessionExtras,
             UserStatuses users,
-            AgentParts.Failpoint failpoint)
+            AgentContext.Failpoint failpoint)
             throws IOException {
         Files.createDirectories(settings.stateDirectory());
         Files.createDirectories(settings.runDirectory());
@@ -143,77 +145,81 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
             InstantSource time,
             SessionExtras sessionExtras,
             UserStatuses users,
-            AgentParts.Failpoint failpoint,
+            AgentContext.Failpoint failpoint,
             FileChannel lock)
             throws IOException {
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         this.appCatalog = appCatalog;
         this.lock = lock;
-        this.board = new ViewBoard();
-        this.usual = StartTimes.open(settings.stateDirectory().resolve("usual-starts"));
+        this.viewPublisher = new ViewPublisher();
+        this.startTimes = StartupDurations.open(settings.stateDirectory().resolve("usual-starts"));
         this.metadata = MetadataFile.open(settings.stateDirectory());
         Map<KindId, KindDriver> byId = new LinkedHashMap<>();
         kinds.forEach(kind -> byId.put(kind.id(), kind));
-        Journal journal = Journal.open(settings.stateDirectory());
+        SessionJournal journal = SessionJournal.open(settings.stateDirectory());
         List<Launcher> all = new ArrayList<>(launchers);
         all.add(new SeatLauncher(journal::directory));
-        this.agentParts = new AgentParts(
+        this.agentContext = new AgentContext(
                 settings,
                 time,
                 List.copyOf(all),
                 Map.copyOf(byId),
                 journal,
-                new DiskSpace(settings.node(), settings.stateDirectory(), settings.diskReserveBytes()),
+                new DiskSpaceCheck(settings.node(), settings.stateDirectory(), settings.diskReserveBytes()),
                 new FileTimeouts(),
                 new ConcurrentHashMap<>(),
-                this::tell,
+                this::sendEvent,
                 sessionExtras,
                 users,
                 failpoint);
         Instant now = time.instant();
-        this.epoch = agentParts.journal().raiseEpoch(agentParts.disk()::failed);
-        Adoption adoption = new Adoption(agentParts);
+        this.epoch = agentContext.journal().incrementEpoch(agentContext.disk()::recordFailure);
+        SessionAdoption adoption = new SessionAdoption(agentContext);
         NodeRules rules = settings.rules();
         NodeState.Step start =
-                NodeDrain.asBefore(agentParts, NodeState.adopting(rules, epoch, adoption.adopt(), now), now);
-        this.orphans = new OrphanWorkloads(agentParts, adoption.orphans());
-        this.parentKeeper = new ParentKeeper(agentParts, board, appCatalog);
-        this.warm = new WarmKeeper(agentParts, board, appCatalog, parentKeeper);
-        this.effectRunner =
-                new EffectRunner(agentParts, board, appCatalog, usual, parentKeeper, new GpuVariables(rules.gpus()));
-        this.authority = new Authority(start.next(), time, board, effectRunner::carryOut, state -> facts(state, now));
-        this.guests = new GuestMonitor(agentParts);
-        this.sessionSharing = new SessionSharing(agentParts, board, appCatalog, authority);
-        RightsMonitor rights = new RightsMonitor(users, board, appCatalog, authority, sessionSharing);
-        this.sessionMonitor = new SessionMonitor(agentParts, board, appCatalog, authority, guests, rights);
-        this.drain = new NodeDrain(agentParts, board, authority);
-        this.newSessions = new NewSessions(agentParts, board, appCatalog, authority, guests, sessionMonitor, warm);
-        this.sessionAccess = new SessionAccess(agentParts, board, appCatalog, rights);
-        authority.open(start.effects());
-        this.rotation = new LogRotation(agentParts, board);
+                NodeDrain.restore(agentContext, NodeState.adopting(rules, epoch, adoption.adopt(), now), now);
+        this.orphans = new OrphanWorkloads(agentContext, adoption.orphans());
+        this.parentSupervisor = new ForkParentSupervisor(agentContext, viewPublisher, appCatalog);
+        this.warmSupervisor = new WarmSessionSupervisor(agentContext, viewPublisher, appCatalog, parentSupervisor);
+        this.effectRunner = new EffectRunner(
+                agentContext, viewPublisher, appCatalog, startTimes, parentSupervisor, new GpuVariables(rules.gpus()));
+        this.eventLoop = new AgentEventLoop(
+                start.next(), time, viewPublisher, effectRunner::execute, state -> facts(state, now));
+        this.guests = new GuestMonitor(agentContext);
+        this.sessionSharing = new SessionSharing(agentContext, viewPublisher, appCatalog, eventLoop);
+        AccessRightsMonitor rights =
+                new AccessRightsMonitor(users, viewPublisher, appCatalog, eventLoop, sessionSharing);
+        this.sessionMonitor = new SessionMonitor(agentContext, viewPublisher, appCatalog, eventLoop, guests, rights);
+        this.drain = new NodeDrain(agentContext, viewPublisher, eventLoop);
+        this.newSessions = new SessionReserver(
+                agentContext, viewPublisher, appCatalog, eventLoop, guests, sessionMonitor, warmSupervisor);
+        this.sessionAccess = new SessionAccess(agentContext, viewPublisher, appCatalog, rights);
+        eventLoop.open(start.effects());
+        this.rotation = new LogRotation(agentContext, viewPublisher);
         sessionMonitor.open();
         rotation.open();
-        this.services = new ServiceKeeper(
+        this.services = new ServiceSupervisor(
                 this,
                 metadata,
                 appCatalog,
                 settings.labels(),
                 settings.stateDirectory().resolve("services"));
         services.open();
-        parentKeeper.open(new KeepersNode());
+        parentSupervisor.open(new SupervisorNode());
         log.info(
                 "agent started node={} epoch={} sessions={} took_ms={}",
                 settings.node(),
                 epoch,
                 start.next().live(),
-                (System.nanoTime() - began) / 1_000_000);
+                (System.nanoTime() - startNanos) / 1_000_000);
     }
 
-    /// Finds the live session of this key, or reserves one; the start then goes on by itself. For sessions of this node
-    /// only: those of users begin by a placement, which keeps their key unique in the cluster.
-    /// @param once asking again with the same id gives the same answer
-    public Begun begin(SessionKey key, RequestId once) throws InterruptedException {
-        return newSessions.begin(key, once);
+    /// Returns the live session with this key, or reserves a new session and starts it in the background. Use this
+    /// method only for sessions that belong to this node. Users' sessions go through placement, which keeps their
+    /// keys unique in the cluster.
+    /// @param requestId the idempotency key; repeating a request with the same ID returns the same result
+    public StartResult start(SessionKey key, RequestId requestId) throws InterruptedException {
+        return newSessions.start(key, requestId);
     }
 
     @Override
@@ -228,20 +234,20 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
 
     @Override
     public Feed<Progress> watch(SessionId id) {
-        return new ProgressFeed(board.follow(), id);
+        return new ProgressFeed(viewPublisher.follow(), id);
     }
 
     @Override
-    public Optional<Session> stop(SessionId id, End because) throws InterruptedException {
-        return now(authority.ask(new NodeEvent.Stop(id, because)));
+    public Optional<Session> stop(SessionId id, End reason) throws InterruptedException {
+        return sessionFrom(eventLoop.request(new NodeEvent.Stop(id, reason)));
     }
 
     @Override
     public Optional<Session> extend(SessionId id, Owner by) throws InterruptedException {
-        Optional<Session> session = now(authority.ask(new NodeEvent.Extend(id, by)));
+        Optional<Session> session = sessionFrom(eventLoop.request(new NodeEvent.Extend(id, by)));
         Optional<SessionRuntime> runtime = session.flatMap(
-                known -> Optional.ofNullable(agentParts.runtimes().get(known.id())));
-        runtime.ifPresent(known -> known.used(agentParts.time().instant()));
+                known -> Optional.ofNullable(agentContext.runtimes().get(known.id())));
+        runtime.ifPresent(known -> known.recordInput(agentContext.time().instant()));
         return session;
     }
 
@@ -251,83 +257,84 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
     }
 
     public WrittenFileStore writtenFiles() {
-        return WrittenFileStore.of(agentParts.settings());
+        return WrittenFileStore.of(agentContext.settings());
     }
 
     @Override
     public List<String> log(SessionId id, int lines) {
         if (current().session(id).isEmpty()) return List.of();
         try {
-            return agentParts.logOf(id).tail(lines);
+            return agentContext.logOf(id).tail(lines);
         } catch (IOException e) {
             log.warn("could not read session log session={} cause={}", id, e.toString());
             return List.of("(could not read the session log: " + e.getMessage() + ")");
         }
     }
 
-    LogFile logFile(SessionId id) {
-        return agentParts.logOf(id);
+    SessionLogFile logFile(SessionId id) {
+        return agentContext.logOf(id);
     }
 
     @Override
-    public Optional<Duration> usualStart(SessionKey key) {
-        return usual.of(key.app());
+    public Optional<Duration> typicalStartTime(SessionKey key) {
+        return startTimes.median(key.app());
     }
 
-    /// No new sessions, or again some; the present ones go on. Kept over restarts.
+    /// Drains or undrains this node. Existing sessions keep running. The drain state persists across restarts.
     public void drain(boolean on) throws InterruptedException {
         drain.set(on);
     }
 
     @Override
     public Metadata change(Metadata.Change change) throws IOException {
-        Metadata before = metadata.present();
+        Metadata before = metadata.current();
         Metadata now = metadata.change(change);
         if (now.equals(before)) return now;
         services.forgetUnwanted();
-        authority.refresh();
+        eventLoop.refresh();
         return now;
     }
 
-    /// See `Node.service`.
+    /// Returns the status of a service on this node. See `Node.service`.
     public ServiceStatus service(AppId app, long from) {
-        return services.look(app, from);
+        return services.check(app, from);
     }
 
-    /// See `Node.accessToken`.
-    public void accessToken(SessionId id, String token) throws IOException {
-        Optional<Launcher> launcher = Optional.ofNullable(agentParts.runtimes().get(id))
+    /// Replaces a session's access token file, if the session has such a file. See `Node.accessToken`.
+    public void updateAccessToken(SessionId id, String token) throws IOException {
+        Optional<Launcher> launcher = Optional.ofNullable(
+                        agentContext.runtimes().get(id))
                 .flatMap(runtime -> runtime.record().handle())
-                .flatMap(agentParts::launcher);
-        if (launcher.isPresent() && Files.exists(launcher.get().directory(id).resolve(SessionStart.ACCESS_TOKEN)))
-            launcher.get().replaceFile(id, SessionStart.ACCESS_TOKEN, token);
+                .flatMap(agentContext::launcher);
+        if (launcher.isPresent() && Files.exists(launcher.get().directory(id).resolve(SessionStartup.ACCESS_TOKEN)))
+            launcher.get().replaceFile(id, SessionStartup.ACCESS_TOKEN, token);
     }
 
     @Override
     public View current() {
-        return board.current();
+        return viewPublisher.current();
     }
 
     @Override
     public Feed<View> follow() {
-        return board.follow();
+        return viewPublisher.follow();
     }
 
     @Override
     public Feed<View> follow(Owner owner) {
-        return board.follow(owner);
+        return viewPublisher.follow(owner);
     }
 
-    /// What the ledger asks of a session. Never blocks.
-    public SessionObservation observed(SessionId id) {
-        return Optional.ofNullable(agentParts.runtimes().get(id))
-                .map(SessionRuntime::observed)
+    /// Returns the measurements of a session that the usage ledger needs. Never blocks.
+    public SessionObservation observation(SessionId id) {
+        return Optional.ofNullable(agentContext.runtimes().get(id))
+                .map(SessionRuntime::observation)
                 .orElse(SessionObservation.NOTHING);
     }
 
-    /// Those of apps in which sessions of this node were begun that haven't ended.
-    public Set<Path> directories() {
-        return agentParts.runtimes().values().stream()
+    /// Returns the app directories that this node's live sessions were started from.
+    public Set<Path> appDirectoriesInUse() {
+        return agentContext.runtimes().values().stream()
                 .map(SessionRuntime::record)
                 .filter(record -> record.endedAt().isEmpty())
                 .flatMap(record -> record.directory().stream())
@@ -340,84 +347,91 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         return sessionAccess.admit(accessRequest);
     }
 
-    /// Looks after the processes that workloads fork for single connections, until it is closed.
-    /// @param clients for whom they are, by the kernel's number of our end of the connection
-    public ChildKeeper keepChildren(Supplier<Map<Long, FrontClient>> clients) {
-        ChildKeeper keeper = new ChildKeeper(agentParts, board, appCatalog, clients);
+    /// Starts supervising the child processes that workloads fork for individual connections. Supervision continues
+    /// until the returned object is closed.
+    /// @param clients supplies the connected clients, keyed by the kernel's socket number for Carrel's end of each
+    ///     connection
+    public ChildProcessSupervisor superviseChildren(Supplier<Map<Long, FrontClient>> clients) {
+        ChildProcessSupervisor keeper = new ChildProcessSupervisor(agentContext, viewPublisher, appCatalog, clients);
         keeper.open();
         return keeper;
     }
 
-    /// Keeps warm sessions from now on.
-    public void keepWarm(WarmWanted wanted) {
-        warm.open(new KeepersNode(), wanted);
+    /// Starts maintaining warm sessions.
+    public void keepWarm(WarmSessionTarget wanted) {
+        warmSupervisor.open(new SupervisorNode(), wanted);
     }
 
-    /// Workloads that no record explains, apps that were to be forked or kept warm and can't be, files that hang, and a
-    /// disk that is full.
-    public Troubles troubles() {
-        return () -> Stream.of(orphans, parentKeeper, warm, new HungFiles(agentParts), agentParts.disk())
-                .flatMap(all -> all.present().stream())
+    /// Returns the source of this agent's alerts. The alerts cover workloads without a record, apps that cannot be
+    /// forked or kept warm, unresponsive file systems and a full disk.
+    public AlertSource alerts() {
+        return () -> Stream.of(
+                        orphans,
+                        parentSupervisor,
+                        warmSupervisor,
+                        new HungFileAlerts(agentContext),
+                        agentContext.disk())
+                .flatMap(all -> all.activeAlerts().stream())
                 .toList();
     }
 
-    /// Like a drain, but forgotten by the next start.
-    public void takeNoMore() throws InterruptedException {
-        drain.takeNoMore();
+    /// Stops accepting new sessions. Unlike a drain, this state does not persist across restarts.
+    public void stopAcceptingSessions() throws InterruptedException {
+        drain.stopAcceptingSessions();
     }
 
-    /// Takes no new sessions, stops those there are in the manner of their kinds, and waits for their ends: for a demo
-    /// that leaves nothing behind.
-    /// @return how many still run when the patience is over
-    public int stopAll(End because, Duration patience) throws InterruptedException {
-        return drain.stopAll(because, patience);
+    /// Stops accepting new sessions, stops each live session as its kind requires, and waits for the sessions to
+    /// end. The demo uses this method to leave no processes behind.
+    /// @return the number of sessions that are still running when the timeout expires
+    public int stopAll(End reason, Duration timeout) throws InterruptedException {
+        return drain.stopAll(reason, timeout);
     }
 
     @Override
     public void close() {
-        warm.close();
-        parentKeeper.close();
+        warmSupervisor.close();
+        parentSupervisor.close();
         services.close();
         sessionMonitor.close();
         rotation.close();
         effectRunner.close();
-        authority.close();
-        board.close();
+        eventLoop.close();
+        viewPublisher.close();
         try {
             lock.close();
         } catch (IOException e) {
             log.warn("could not release the lock on the state directory cause={}", e.toString());
         }
-        log.info("agent stopped node={} sessions_left_running={}", node(), drain.live());
+        log.info("agent stopped node={} sessions_left_running={}", node(), drain.liveSessionCount());
     }
 
-    /// For those who begin sessions that are nobody's.
-    private final class KeepersNode implements ParentKeeper.Node, WarmKeeper.Node {
+    /// Lets the supervisors of parent processes and warm sessions start and stop sessions that have no user.
+    private final class SupervisorNode implements ForkParentSupervisor.Node, WarmSessionSupervisor.Node {
         @Override
-        public Begun begin(SessionKey key, App app) throws InterruptedException {
-            Optional<String> full = agentParts.disk().obstacle();
-            if (full.isPresent()) return new Begun.Impossible(full.get());
-            return newSessions.begin(key, app, new RequestId("keeper-" + AgentParts.newId()), Optional.empty());
+        public StartResult start(SessionKey key, App app) throws InterruptedException {
+            Optional<String> full = agentContext.disk().findProblem();
+            if (full.isPresent()) return new StartResult.Impossible(full.get());
+            return newSessions.start(key, app, new RequestId("keeper-" + AgentContext.newId()), Optional.empty());
         }
 
         @Override
-        public void retire(SessionId id, End because) throws InterruptedException {
-            tell(new NodeEvent.Retire(id, because));
+        public void retire(SessionId id, End reason) throws InterruptedException {
+            sendEvent(new NodeEvent.Retire(id, reason));
         }
 
         @Override
-        public void stop(SessionId id, End because) throws InterruptedException {
-            Agent.this.stop(id, because);
+        public void stop(SessionId id, End reason) throws InterruptedException {
+            Agent.this.stop(id, reason);
         }
     }
 
-    private void tell(NodeEvent event) throws InterruptedException {
-        authority.tell(event);
+    private void sendEvent(NodeEvent event) throws InterruptedException {
+        eventLoop.send(event);
     }
 
     private NodeFacts facts(NodeState state, Instant since) {
         NodeGauge.Reading reading = sessionMonitor.reading();
-        AgentSettings settings = agentParts.settings();
+        AgentSettings settings = agentContext.settings();
         return new NodeFacts(
                 settings.node(),
                 settings.version(),
@@ -433,24 +447,24 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
                 reading.memoryTotalBytes(),
                 reading.load1(),
                 settings.isolation(),
-                metadata.present(),
-                guests.present());
+                metadata.current(),
+                guests.current());
     }
 
     NodeName name() {
-        return agentParts.settings().node();
+        return agentContext.settings().node();
     }
 
     private String node() {
         return name().value();
     }
 
-    private static Optional<Session> now(Optional<NodeAnswer> answer) {
-        return answer.flatMap(given -> given instanceof NodeAnswer.Now(var session) ? session : Optional.empty());
+    private static Optional<Session> sessionFrom(Optional<NodeAnswer> answer) {
+        return answer.flatMap(given -> given instanceof NodeAnswer.Current(var session) ? session : Optional.empty());
     }
 
     private static FileChannel lock(Path stateDirectory) throws IOException {
-        return LockFile.take(stateDirectory.resolve("lock"))
+        return LockFile.tryLock(stateDirectory.resolve("lock"))
                 .orElseThrow(() -> new IOException("another Carrel process is using " + stateDirectory
                         + "; stop that process first, or use a different state directory"));
     }

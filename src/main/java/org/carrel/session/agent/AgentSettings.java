@@ -11,50 +11,53 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.NodeRules;
 import org.carrel.domain.session.SessionId;
 
-/// What an agent is opened with.
-/// @param version          of the program, shown with the node
-/// @param stateDirectory   holds `journal/<id>/{record,record.bak,log.1…}` (0700: sessions must not write their own
-///                         records), `epoch`, `usual-starts`, `lock`; logs and files of sessions are the launcher's
-/// @param runDirectory     holds the sockets, `<id>/s`; short, because the path of a unix socket is at most 100 bytes
-/// @param reservationLife  how long a session may wait in the queue before its start
-/// @param endedKept        how long an ended session and its log are kept
-/// @param sampleInterval   between two looks at CPU, memory and idleness
-/// @param diskReserveBytes free space on the state directory's disk below which no new session is started
-/// @param logBytes         of a session's log before it is rotated (copied and truncated)
-/// @param logCopies        rotated logs kept, at least 0
-/// @param isolation        a sentence on what keeps users apart here
-/// @param labels           of this node, for services that need some
+/// The configuration of an agent.
+/// @param version the Carrel version that is displayed for the node
+/// @param stateDirectory contains `journal/<id>/{record,record.bak,log.1…}` and the files "epoch", "usual-starts" and
+///     "lock". The journal has mode 0700, because sessions must not write their own records. The launcher stores the
+///     sessions' current logs and files.
+/// @param runDirectory contains the sockets, as `<id>/s`. The path must be short, because a Unix socket path is limited
+///     to 100 bytes.
+/// @param reservationTimeout how long a session may wait in the queue before it starts
+/// @param endedRetention how long an ended session and its log are kept
+/// @param sampleInterval the interval between measurements of CPU, memory and idle time
+/// @param diskReserveBytes the minimum free space on the state directory's disk that is required to start a session
+/// @param logBytes the size above which a session's log is rotated (copied and truncated)
+/// @param logCopies the number of rotated logs to keep, which may be 0
+/// @param isolation a sentence that describes how this node isolates users from each other
+/// @param labels this node's labels, which services can require
 public record AgentSettings(
         NodeName node,
         String version,
         Path stateDirectory,
         Path runDirectory,
         Capacity capacity,
-        Duration reservationLife,
-        Duration endedKept,
+        Duration reservationTimeout,
+        Duration endedRetention,
         Duration sampleInterval,
         long diskReserveBytes,
         long logBytes,
         int logCopies,
         String isolation,
         Map<String, String> labels) {
-    private static final int SOCKET_PATH_MOST = 100;
+    private static final int MAX_SOCKET_PATH_LENGTH = 100;
 
     public AgentSettings {
         stateDirectory = stateDirectory.toAbsolutePath().normalize();
         runDirectory = runDirectory.toAbsolutePath().normalize();
         int longest = runDirectory.toString().length() + SessionId.LENGTH + "//s".length();
         require(
-                longest <= SOCKET_PATH_MOST,
-                "the path of the socket directory is " + (longest - SOCKET_PATH_MOST) + " characters too long: "
+                longest <= MAX_SOCKET_PATH_LENGTH,
+                "the path of the socket directory is " + (longest - MAX_SOCKET_PATH_LENGTH) + " characters too long: "
                         + runDirectory);
         require(!sampleInterval.isNegative() && !sampleInterval.isZero(), "the sample interval must be greater than 0");
         require(logBytes >= 1 << 16, "the log size limit must be at least 64 KiB");
         require(logCopies >= 0 && logCopies <= 20, "the number of rotated logs to keep must be between 0 and 20");
     }
 
-    /// The usual choice: 5 min in the queue, ended sessions shown for 10 min, samples every 10 s, 64 MiB of disk kept
-    /// free, logs of 10 MiB with 2 copies.
+    /// Returns the default settings. Sessions wait in the queue for up to 5 minutes, ended sessions are shown for
+    /// 10 minutes, and usage is sampled every 10 seconds. The disk reserve is 64 MiB. Logs are rotated at 10 MiB,
+    /// and 2 rotated logs are kept.
     public static AgentSettings of(
             NodeName node,
             String version,
@@ -82,10 +85,10 @@ public record AgentSettings(
         return new NodeRules(
                 node,
                 capacity,
-                reservationLife,
+                reservationTimeout,
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(60),
-                endedKept,
+                endedRetention,
                 500,
                 Duration.ofSeconds(30),
                 NvidiaGpus.ofThisMachine().names(capacity.total().gpus()));

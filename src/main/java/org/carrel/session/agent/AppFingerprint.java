@@ -28,30 +28,33 @@ import org.carrel.session.kind.KindDriver.Plan;
 import org.carrel.session.kind.KindDriver.Secret;
 import org.carrel.session.kind.KindDriver.Site;
 
-/// What a warm parent would load at this moment, as a few hex digits: the app's settings, the files of its directory by
-/// name, size and time (hidden ones aside, 5,000 at most), and how this program starts parents.
+/// Computes a short hexadecimal digest that identifies the version of an app that a parent process or warm session
+/// would load now. The digest covers the app's settings, the launch command, and the name, size and modification time
+/// of up to 5,000 non-hidden files in the app's directory.
 final class AppFingerprint {
-    private static final int MOST_FILES = 5_000;
+    private static final int MAX_FILES = 5_000;
     private static final int DIGITS = 16;
 
-    /// always the same, so that only what differs between two parents of an app is told apart
-    private static final Site ANYWHERE = new Site(
+    /// A constant placeholder that keeps session-specific values from affecting the fingerprint.
+    private static final Site PLACEHOLDER_SITE = new Site(
             new SessionId("a".repeat(SessionId.LENGTH)), "/", new Endpoint.Unix("/s"), "/", new Secret("0".repeat(32)));
 
     private AppFingerprint() {}
 
-    /// @param files what `files` said of the app
+    /// Returns the fingerprint for a parent process.
+    /// @param files the app's file listing, as produced by this class
     static String digest(NodeName node, App app, Forking forking, List<String> files) {
-        return digest(node, forking.parent(app, ANYWHERE), files, List.of());
+        return digest(node, forking.parent(app, PLACEHOLDER_SITE), files, List.of());
     }
 
-    /// For a warm session, which was begun with what the app's sessions are to have.
-    /// @param edition as in `Launcher`
-    /// @param files   what `files` said of the app
+    /// Returns the fingerprint for a warm session, which also covers the resources and limits that the session is
+    /// started with.
+    /// @param edition the edition that the `Launcher` reports for the app
+    /// @param files the app's file listing, as produced by this class
     static String digest(NodeName node, App app, KindDriver driver, Optional<String> edition, List<String> files) {
         return digest(
                 node,
-                driver.plan(app, ANYWHERE),
+                driver.plan(app, PLACEHOLDER_SITE),
                 files,
                 List.of(
                         app.demand().toString() + app.limits(),
@@ -60,12 +63,13 @@ final class AppFingerprint {
                         edition.orElse("")
                                 + app.launching()
                                         .published()
-                                        .map(AppFingerprint::secrets)
+                                        .map(AppFingerprint::secretsVersion)
                                         .orElse("")));
     }
 
-    /// Tells whether they have changed, and nothing of them: the digest is in a session's name.
-    private static String secrets(Published published) {
+    /// Returns a value that changes when the release or its secrets change. The value must not reveal the secrets,
+    /// because the fingerprint is part of a session's name.
+    private static String secretsVersion(Published published) {
         return published.release() + published.secrets().hashCode();
     }
 
@@ -82,53 +86,56 @@ final class AppFingerprint {
                     .formatHex(MessageDigest.getInstance("SHA-256").digest(bytes))
                     .substring(0, DIGITS);
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible); // every Java has SHA-256
+            throw new IllegalStateException(impossible); // Every Java runtime supports SHA-256.
         }
     }
 
-    /// Those near the top first: where there are too many, `app.R` counts and a library below doesn't. What can't
-    /// be read is left out: the parent will say so better.
-    static List<String> files(App app) {
-        return app.directory().map(directory -> files(Path.of(directory))).orElse(List.of());
+    /// Lists the app's files with their sizes and modification times. The traversal is breadth-first, so if there
+    /// are too many files, `app.R` is included and a nested library is not. Unreadable files are skipped, because
+    /// the parent process reports a more useful error.
+    static List<String> listFiles(App app) {
+        return app.directory().map(directory -> listFiles(Path.of(directory))).orElse(List.of());
     }
 
-    private static List<String> files(Path directory) {
+    private static List<String> listFiles(Path directory) {
         List<String> files = new ArrayList<>();
         Deque<Path> directories = new ArrayDeque<>();
         try {
-            Path root = directory.toRealPath(); // a link may lead to the newest of several
+            // The directory may be a symbolic link to the newest of several versions.
+            Path root = directory.toRealPath();
             files.add(root.toString());
             directories.add(root);
         } catch (IOException gone) {
             files.add("nothing");
         }
-        while (!directories.isEmpty() && files.size() < MOST_FILES)
+        while (!directories.isEmpty() && files.size() < MAX_FILES)
             try (DirectoryStream<Path> inside =
                     Files.newDirectoryStream(directories.remove(), path -> !isHidden(path))) {
                 for (Path path : inside) {
-                    if (files.size() + directories.size() >= MOST_FILES) break;
+                    if (files.size() + directories.size() >= MAX_FILES) break;
                     BasicFileAttributes own =
                             Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
                     if (own.isDirectory()) directories.add(path);
-                    else files.add(file(path, own.isSymbolicLink() ? behind(path, own) : own));
+                    else files.add(describeFile(path, own.isSymbolicLink() ? targetAttributes(path, own) : own));
                 }
             } catch (IOException | DirectoryIteratorException unreadable) {
-                // as said above
+                // Skip the unreadable directory. The parent process reports a more useful error.
             }
         files.sort(null);
         return files;
     }
 
-    private static String file(Path path, BasicFileAttributes attributes) {
+    private static String describeFile(Path path, BasicFileAttributes attributes) {
         return path + " " + attributes.size() + " " + attributes.lastModifiedTime();
     }
 
-    /// A linked file is the app's; a linked directory is where it writes.
-    private static BasicFileAttributes behind(Path link, BasicFileAttributes own) {
+    /// Returns the attributes of the link's target if the target is a regular file. Linked directories are not
+    /// followed, because apps use them for output.
+    private static BasicFileAttributes targetAttributes(Path link, BasicFileAttributes own) {
         try {
             BasicFileAttributes file = Files.readAttributes(link, BasicFileAttributes.class);
             return file.isRegularFile() ? file : own;
-        } catch (IOException leadsNowhere) {
+        } catch (IOException brokenLink) {
             return own;
         }
     }

@@ -6,20 +6,21 @@ import java.util.stream.Collectors;
 
 /// The environment variables that tell CUDA and NVIDIA's container runtime which GPUs a session may use. Sources: CUDA
 /// C Programming Guide, "CUDA Environment Variables"; NVIDIA Container Toolkit, "Specialized Configurations".
-/// @param ofNode the names of the GPUs that this node assigns, in the order of their PCI slots
-record GpuVariables(List<String> ofNode) {
-    void addTo(Map<String, String> environment, List<String> assigned, boolean isContained) {
-        if (ofNode.isEmpty()) return;
-        String variable = isContained ? "NVIDIA_VISIBLE_DEVICES" : "CUDA_VISIBLE_DEVICES";
+/// @param nodeGpus the names of the GPUs that this node assigns, in the order of their PCI slots
+record GpuVariables(List<String> nodeGpus) {
+    void addTo(Map<String, String> environment, List<String> assigned, boolean isInContainer) {
+        if (nodeGpus.isEmpty()) return;
+        String variable = isInContainer ? "NVIDIA_VISIBLE_DEVICES" : "CUDA_VISIBLE_DEVICES";
         // Without the variable a session would see all GPUs. An app may set it to share a GPU on purpose.
-        if (assigned.isEmpty()) environment.putIfAbsent(variable, isContained ? "void" : "");
-        else if (isContained) environment.put(variable, String.join(",", assigned));
+        if (assigned.isEmpty()) environment.putIfAbsent(variable, isInContainer ? "void" : "");
+        else if (isInContainer) environment.put(variable, String.join(",", assigned));
         else {
-            // Numbers, because vLLM fails on UUIDs. CUDA's default numbering is by speed.
+            // Use GPU indexes, because vLLM fails on UUIDs. Set the order explicitly, because CUDA numbers GPUs by
+            // speed by default.
             environment.put(
                     variable,
                     assigned.stream()
-                            .map(name -> Integer.toString(ofNode.indexOf(name)))
+                            .map(name -> Integer.toString(nodeGpus.indexOf(name)))
                             .collect(Collectors.joining(",")));
             environment.put("CUDA_DEVICE_ORDER", "PCI_BUS_ID");
         }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.carrel.cluster.view.Guest;
 import org.carrel.domain.app.App;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.Guests;
@@ -14,39 +15,38 @@ import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.Launcher.Activity;
-import org.carrel.cluster.view.Guest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Who works on this node beside its sessions, in a server that we attach to: measured with every sample, told to
-/// whoever decides about room, and otherwise left alone.
+/// Tracks guests, who are users that signed in directly to the server of an attached app. Their resource usage is
+/// measured with every sample and counts toward the node's capacity. Carrel never interferes with their processes.
 final class GuestMonitor {
     private static final Logger log = LoggerFactory.getLogger(GuestMonitor.class);
-    /// from the question for room until the session has its program
+    /// The time allowed between a user's capacity request and the new session taking over the guest's process.
     private static final long EXPECTED_NANOS = Duration.ofSeconds(30).toNanos();
-    /// of a core
-    private static final int MILLIS_A_PERCENT = 10;
+    /// The number of millicores in one percent of a core.
+    private static final int MILLICORES_PER_PERCENT = 10;
 
-    private final AgentParts agentParts;
-    /// by their keys; the observer's alone
+    private final AgentContext agentContext;
+    /// The usage history for each guest key. Only the session monitor's thread accesses this map.
     private Map<String, UsageHistory> histories = new HashMap<>();
-    /// accounts whose users ask for a session here, and when they did
+    /// The time of the latest request for each account whose user is requesting a session on this node.
     private final Map<String, Long> expected = new ConcurrentHashMap<>();
-    private volatile List<Guest> present = List.of();
+    private volatile List<Guest> current = List.of();
 
-    GuestMonitor(AgentParts agentParts) {
-        this.agentParts = agentParts;
+    GuestMonitor(AgentContext agentContext) {
+        this.agentContext = agentContext;
     }
 
-    List<Guest> present() {
-        return present;
+    List<Guest> current() {
+        return current;
     }
 
-    /// With every sample, by the observer.
-    void look() throws InterruptedException {
+    /// Measures all guests. The session monitor calls this method with every sample.
+    void sample() throws InterruptedException {
         List<Guest> found = new ArrayList<>();
         Map<String, UsageHistory> next = new HashMap<>();
-        for (Launcher launcher : agentParts.launchers())
+        for (Launcher launcher : agentContext.launchers())
             for (Launcher.Guest one : guests(launcher)) {
                 UsageHistory usageHistory = histories.getOrDefault(one.key(), new UsageHistory());
                 usageHistory.add(one.usage(), System.nanoTime());
@@ -61,41 +61,41 @@ final class GuestMonitor {
             }
         histories = next;
         expected.values().removeIf(since -> System.nanoTime() - since > EXPECTED_NANOS);
-        boolean news = !found.isEmpty() || !present.isEmpty();
-        present = List.copyOf(found);
-        if (news) tell();
+        boolean shouldReport = !found.isEmpty() || !current.isEmpty();
+        current = List.copyOf(found);
+        if (shouldReport) reportUsage();
     }
 
-    /// This user asks for a session here. Where their R runs already that one will be it, so it isn't counted beside
-    /// it.
+    /// Records that the user is requesting a session on this node. If the user already has an R process as a guest,
+    /// that process will become the session and must not be counted twice.
     void expect(Owner user, App app) throws InterruptedException {
         var account = app.attachment().flatMap(attached -> attached.accountOf(user));
         if (account.isEmpty()
-                || present.stream().noneMatch(guest -> guest.account().equals(account.get()))) return;
-        if (expected.put(account.get(), System.nanoTime()) == null) tell();
+                || current.stream().noneMatch(guest -> guest.account().equals(account.get()))) return;
+        if (expected.put(account.get(), System.nanoTime()) == null) reportUsage();
     }
 
-    private void tell() throws InterruptedException {
-        int number = 0;
-        Resources take = Resources.NONE;
-        for (Guest guest : present) {
+    private void reportUsage() throws InterruptedException {
+        int count = 0;
+        Resources used = Resources.NONE;
+        for (Guest guest : current) {
             if (expected.containsKey(guest.account())) continue;
-            number++;
-            take = take.plus(
-                    new Resources((int) Math.round(guest.cpuPercent() * MILLIS_A_PERCENT), guest.memoryBytes()));
+            count++;
+            used = used.plus(
+                    new Resources((int) Math.round(guest.cpuPercent() * MILLICORES_PER_PERCENT), guest.memoryBytes()));
         }
-        agentParts.reports().tell(new NodeEvent.Measured(new Guests(number, take)));
+        agentContext.events().send(new NodeEvent.GuestsMeasured(new Guests(count, used)));
     }
 
     private static List<Launcher.Guest> guests(Launcher launcher) {
         try {
             return launcher.guests();
-        } catch (IOException unseen) {
+        } catch (IOException failure) {
             log.warn(
                     "could not list the users who signed in to an app directly"
                             + " instead of through Carrel launcher={} cause={}",
                     launcher.name(),
-                    unseen.toString());
+                    failure.toString());
             return List.of();
         }
     }

@@ -10,20 +10,21 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// How long a session has not been used, noted beside its record: a restart of Carrel doesn't begin its idle time anew.
-/// While Carrel doesn't run the time stands still, since nobody can use a session then.
+/// A session's idle time, stored next to its record so that restarting Carrel does not reset the idle timer. The timer
+/// is paused while Carrel is down, because nobody can use the session during that time.
 ///
-/// A note is up to a minute old, and never forced to the disk: a machine that dies takes its sessions along.
-/// @param sinceInput of the user
-/// @param sinceBusy  since it worked or computed
+/// The file can be up to a minute out of date. It is never synced to disk, because a machine crash ends the sessions
+/// anyway.
+/// @param sinceInput the time since the user's last input
+/// @param sinceBusy the time since the session was last busy or computing
 record LastUseFile(Duration sinceInput, Duration sinceBusy) {
     private static final Logger log = LoggerFactory.getLogger(LastUseFile.class);
     private static final String NAME = "use";
     static final LastUseFile JUST_NOW = new LastUseFile(Duration.ZERO, Duration.ZERO);
-    private static final long MINUTES_MOST = Duration.ofDays(400).toMinutes();
+    private static final long MAX_MINUTES = Duration.ofDays(400).toMinutes();
 
-    /// @param directory of the session's record
-    /// @return as if it were used now, when nothing is known
+    /// @param directory the directory that contains the session's record
+    /// @return the stored idle times, or zero idle times if the file is missing or unreadable
     static LastUseFile read(Path directory) {
         try {
             String[] minutes = Files.readString(directory.resolve(NAME), StandardCharsets.US_ASCII)
@@ -42,15 +43,18 @@ record LastUseFile(Duration sinceInput, Duration sinceBusy) {
         return JUST_NOW;
     }
 
-    /// Writes when it says something else than the one before, which is once a minute at most.
+    /// Writes the file if its content has changed, which happens at most once a minute.
     void write(Path directory, LastUseFile before) {
         if (text().equals(before.text())) return;
-        Path fresh = directory.resolve(NAME + ".new");
+        Path temporary = directory.resolve(NAME + ".new");
         try {
-            Files.writeString(fresh, text(), StandardCharsets.US_ASCII);
-            Files.move(fresh, directory.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
+            Files.writeString(temporary, text(), StandardCharsets.US_ASCII);
+            Files.move(temporary, directory.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException full) {
-            log.debug("could not save the time when a session was last used file={} cause={}", fresh, full.toString());
+            log.debug(
+                    "could not save the time when a session was last used file={} cause={}",
+                    temporary,
+                    full.toString());
         }
     }
 
@@ -59,6 +63,6 @@ record LastUseFile(Duration sinceInput, Duration sinceBusy) {
     }
 
     private static Duration minutes(String number) {
-        return Duration.ofMinutes(Math.clamp(Long.parseLong(number), 0, MINUTES_MOST));
+        return Duration.ofMinutes(Math.clamp(Long.parseLong(number), 0, MAX_MINUTES));
     }
 }

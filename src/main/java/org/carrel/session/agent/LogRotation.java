@@ -3,34 +3,34 @@ package org.carrel.session.agent;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import org.carrel.domain.session.Session;
-import org.carrel.domain.session.SessionId;
-import org.carrel.base.http.Feed;
 import org.carrel.base.Cadence;
+import org.carrel.base.http.Feed;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the logs of live sessions short. One virtual thread of its own: a program may write a gigabyte in a second, so
-/// nothing else may keep it waiting. While one floods it looks more often; what a flood takes on disk is then what can
-/// be written within `SOON`, besides the copies kept.
+/// Rotates the logs of live sessions. Rotation has its own virtual thread, because a program can write a gigabyte per
+/// second and other work must not delay the checks. While a session floods its log, the checks run more often. The
+/// extra disk usage is then limited to the rotated logs plus the output of one `FLOOD_CHECK_INTERVAL`.
 final class LogRotation implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LogRotation.class);
-    /// a system call for each session
-    private static final Duration USUALLY = Duration.ofMillis(250);
+    /// The normal interval between checks. Each check costs one system call per session.
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
-    /// while nothing lives; a session that comes ends it
-    private static final Duration REST = Duration.ofSeconds(5);
+    /// How long to wait while there are no live sessions. A new session ends the wait early.
+    private static final Duration IDLE_INTERVAL = Duration.ofSeconds(5);
 
-    private static final Duration SOON = Duration.ofMillis(20);
+    private static final Duration FLOOD_CHECK_INTERVAL = Duration.ofMillis(20);
 
-    private final AgentParts agentParts;
+    private final AgentContext agentContext;
     private final Views views;
     private final Thread thread;
 
-    LogRotation(AgentParts agentParts, Views views) {
-        this.agentParts = agentParts;
+    LogRotation(AgentContext agentContext, Views views) {
+        this.agentContext = agentContext;
         this.views = views;
         this.thread = Thread.ofVirtual().name("agent logs").unstarted(this::run);
     }
@@ -41,16 +41,16 @@ final class LogRotation implements AutoCloseable {
 
     private void run() {
         Cadence cadence = new Cadence();
-        try (Feed<View> news = views.follow()) {
-            while (!news.ended()) {
+        try (Feed<View> updates = views.follow()) {
+            while (!updates.ended()) {
                 boolean flooded = false;
                 List<Session> live = views.current().sessions().values().stream()
                         .filter(session -> session.state().isLive())
                         .toList();
                 for (Session session : live)
-                    if (agentParts.runtimes().containsKey(session.id())) flooded |= rotate(session.id());
-                if (live.isEmpty()) news.next(cadence.pause(REST));
-                else Thread.sleep(flooded ? SOON : USUALLY);
+                    if (agentContext.runtimes().containsKey(session.id())) flooded |= rotate(session.id());
+                if (live.isEmpty()) updates.next(cadence.pause(IDLE_INTERVAL));
+                else Thread.sleep(flooded ? FLOOD_CHECK_INTERVAL : CHECK_INTERVAL);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -59,7 +59,7 @@ final class LogRotation implements AutoCloseable {
 
     private boolean rotate(SessionId id) {
         try {
-            boolean rotated = agentParts.logOf(id).rotate();
+            boolean rotated = agentContext.logOf(id).rotate();
             if (rotated) log.debug("log rotated session={}", id);
             return rotated;
         } catch (IOException | RuntimeException e) {

@@ -9,28 +9,28 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
+import org.carrel.base.file.AtomicFile;
 import org.carrel.base.json.Json;
 import org.carrel.domain.node.Metadata;
-import org.carrel.base.file.AtomicFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What this node was told to remember, on its disk, in two copies as a session's record is. Any thread.
+/// Stores this node's metadata on disk, in a primary file and a backup. This class is thread-safe. The file format is:
 /// ```
 /// carrel-metadata 1 <CRC32C of the next line, 8 hexadecimal digits>
-/// {"<key>":"<value>",…}                                               UTF-8
+/// {"entries":{"<key>":"<value>",…}}    UTF-8
 /// ```
-/// Where no copy can be read, both are laid aside and the node begins with nothing.
+/// If neither file can be read, both are renamed and the node starts with empty metadata.
 final class MetadataFile {
     private static final Logger log = LoggerFactory.getLogger(MetadataFile.class);
-    private static final String HEAD = "carrel-metadata 1 ";
-    private static final int BYTES_MOST = 1 << 20;
+    private static final String HEADER_PREFIX = "carrel-metadata 1 ";
+    private static final int MAX_BYTES = 1 << 20;
 
     private final Path directory;
     private final Path file;
-    private final Path copy;
+    private final Path backup;
     private final boolean wasLost;
-    private volatile Metadata present;
+    private volatile Metadata current;
 
     private record Entries(Map<String, String> entries) {}
 
@@ -41,61 +41,61 @@ final class MetadataFile {
     private MetadataFile(Path directory) {
         this.directory = directory;
         this.file = directory.resolve("metadata");
-        this.copy = directory.resolve("metadata.bak");
-        // the first is written before the second: where they differ, it is the newer one
-        Optional<Metadata> read = read(file).or(() -> read(copy));
-        wasLost = read.isEmpty() && (Files.exists(file) || Files.exists(copy));
+        this.backup = directory.resolve("metadata.bak");
+        // The primary file is written before the backup, so the primary is newer if they differ.
+        Optional<Metadata> read = read(file).or(() -> read(backup));
+        wasLost = read.isEmpty() && (Files.exists(file) || Files.exists(backup));
         if (wasLost) {
-            layAside(file);
-            layAside(copy);
+            renameDamaged(file);
+            renameDamaged(backup);
         }
-        present = read.orElse(Metadata.NONE);
+        current = read.orElse(Metadata.NONE);
     }
 
-    Metadata present() {
-        return present;
+    Metadata current() {
+        return current;
     }
 
-    /// Whether there was something that could not be read.
+    /// Returns whether stored metadata existed at startup but could not be read.
     boolean wasLost() {
         return wasLost;
     }
 
-    /// Returns when it would survive a power cut.
-    /// @throws IllegalArgumentException when there would be too many entries
+    /// Applies the change and syncs it to disk before returning.
+    /// @throws IllegalArgumentException if the result would have too many entries
     synchronized Metadata change(Metadata.Change change) throws IOException {
-        Metadata next = present.with(change);
-        if (next.equals(present)) return present;
-        byte[] bytes = bytes(next);
+        Metadata next = current.with(change);
+        if (next.equals(current)) return current;
+        byte[] bytes = encode(next);
         AtomicFile.replace(file, bytes);
-        present = next; // the first copy counts
-        AtomicFile.replace(copy, bytes);
+        current = next; // The change is committed once the primary file is written.
+        AtomicFile.replace(backup, bytes);
         return next;
     }
 
-    private static byte[] bytes(Metadata metadata) {
+    private static byte[] encode(Metadata metadata) {
         String line = Json.text(new Entries(new TreeMap<>(metadata.entries())));
-        return (HEAD + checksum(line) + "\n" + line + "\n").getBytes(StandardCharsets.UTF_8);
+        return (HEADER_PREFIX + checksum(line) + "\n" + line + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     private static Optional<Metadata> read(Path file) {
         if (!Files.exists(file)) return Optional.empty();
         try {
-            if (Files.size(file) > BYTES_MOST)
-                throw new IOException("the file is larger than " + BYTES_MOST + " bytes");
+            if (Files.size(file) > MAX_BYTES) throw new IOException("the file is larger than " + MAX_BYTES + " bytes");
             String[] lines = Files.readString(file).split("\n", -1);
             if (lines.length != 3 || !lines[2].isEmpty())
                 throw new IOException("the file does not have exactly two lines");
-            if (!lines[0].equals(HEAD + checksum(lines[1]))) throw new IOException("checksum mismatch");
+            if (!lines[0].equals(HEADER_PREFIX + checksum(lines[1]))) throw new IOException("checksum mismatch");
             byte[] body = lines[1].getBytes(StandardCharsets.UTF_8);
-            return Optional.of(new Metadata(Json.readAnswer(body, Entries.class).entries()));
+            return Optional.of(
+                    new Metadata(Json.readResponse(body, Entries.class).entries()));
         } catch (IOException | RuntimeException damaged) {
             log.warn("could not read node metadata file={} cause=\"{}\"", file, damaged.getMessage());
             return Optional.empty();
         }
     }
 
-    private static void layAside(Path file) {
+    private static void renameDamaged(Path file) {
         Path aside = file.resolveSibling(file.getFileName() + ".damaged");
         try {
             if (!Files.exists(file)) return;

@@ -12,13 +12,15 @@ import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads the machine from /proc, and the memory limit of our control group where it is lower. One reader thread.
+/// Reads the machine's CPU usage, memory usage and load from /proc. If Carrel's cgroup has a lower memory limit than
+/// the machine, that limit is used. This class is not thread-safe.
 final class NodeGauge {
     private static final Logger log = LoggerFactory.getLogger(NodeGauge.class);
-    /// Version 1 says "no limit" with a number near 2^63.
+    /// In cgroup v1, a number close to 2^63 means that there is no limit.
     private static final long NO_LIMIT = 1L << 60;
 
-    /// @param cpuPercent of the whole machine since the reading before, 0 to 100; 0 for the first
+    /// @param cpuPercent the CPU usage of the whole machine since the previous reading, from 0 to 100; 0 for the
+    ///     first reading
     record Reading(double cpuPercent, long memoryUsedBytes, long memoryTotalBytes, double load1) {
         static final Reading NONE = new Reading(0, 0, 0, 0);
     }
@@ -29,7 +31,7 @@ final class NodeGauge {
     private final Path cgroup;
     private long lastBusy;
     private long lastTotal;
-    private boolean complained;
+    private boolean hasLoggedFailure;
 
     NodeGauge() {
         this(Path.of("/proc"), Path.of("/sys/fs/cgroup"));
@@ -45,20 +47,20 @@ final class NodeGauge {
             Memory memory = memory();
             return new Reading(cpuPercent(), memory.used(), memory.total(), load1());
         } catch (IOException | RuntimeException e) {
-            if (!complained) log.warn("could not read the node's resource usage cause={}", e.toString());
-            complained = true;
+            if (!hasLoggedFailure) log.warn("could not read the node's resource usage cause={}", e.toString());
+            hasLoggedFailure = true;
             return Reading.NONE;
         }
     }
 
-    /// `cpu user nice system idle iowait irq softirq steal guest guest_nice` in ticks; guest is counted in user
-    /// already.
+    /// Calculates CPU usage from the first line of /proc/stat, which lists `cpu user nice system idle iowait irq
+    /// softirq steal guest guest_nice` in ticks. Guest time is already included in user time.
     private double cpuPercent() throws IOException {
-        String[] words =
+        String[] fields =
                 text(proc.resolve("stat")).lines().findFirst().orElse("").split("\\s+");
         long total = 0;
-        for (int i = 1; i < Math.min(words.length, 9); i++) total += Long.parseLong(words[i]);
-        long idle = Long.parseLong(words[4]) + Long.parseLong(words[5]);
+        for (int i = 1; i < Math.min(fields.length, 9); i++) total += Long.parseLong(fields[i]);
+        long idle = Long.parseLong(fields[4]) + Long.parseLong(fields[5]);
         long busy = total - idle;
         long spent = total - lastTotal;
         double percent = lastTotal == 0 || spent <= 0 ? 0 : 100.0 * (busy - lastBusy) / spent;
@@ -74,18 +76,18 @@ final class NodeGauge {
     private Memory memory() throws IOException {
         Map<String, Long> kib = new HashMap<>();
         for (String line : text(proc.resolve("meminfo")).lines().toList()) {
-            String[] words = line.split("[:\\s]+");
-            if (words.length >= 2) kib.put(words[0], Long.parseLong(words[1]));
+            String[] fields = line.split("[:\\s]+");
+            if (fields.length >= 2) kib.put(fields[0], Long.parseLong(fields[1]));
         }
         long total = kib.getOrDefault("MemTotal", 0L) << 10;
         long available = kib.getOrDefault("MemAvailable", kib.getOrDefault("MemFree", 0L)) << 10;
         Memory machine = new Memory(total - available, total);
-        return limited(machine);
+        return applyCgroupLimit(machine);
     }
 
-    private Memory limited(Memory machine) throws IOException {
+    private Memory applyCgroupLimit(Memory machine) throws IOException {
         Memory lowest = machine;
-        for (Group group : groups()) {
+        for (Cgroup group : cgroups()) {
             OptionalLong limit = number(group.directory().resolve(group.limitFile()));
             OptionalLong used = number(group.directory().resolve(group.usedFile()));
             if (limit.isEmpty() || used.isEmpty() || limit.getAsLong() >= Math.min(NO_LIMIT, lowest.total())) continue;
@@ -95,32 +97,33 @@ final class NodeGauge {
         return lowest;
     }
 
-    private record Group(Path directory, String limitFile, String usedFile) {}
+    private record Cgroup(Path directory, String limitFile, String usedFile) {}
 
-    /// Our own group and its root, for both versions: inside a container the path names a place we can't see.
-    private List<Group> groups() throws IOException {
-        List<Group> groups = new ArrayList<>();
+    /// Returns Carrel's own cgroup and the root cgroup, for both cgroup v1 and v2. The root is included because the
+    /// path of Carrel's own cgroup is not visible inside a container.
+    private List<Cgroup> cgroups() throws IOException {
+        List<Cgroup> groups = new ArrayList<>();
         Path file = proc.resolve("self/cgroup");
         String lines = Files.exists(file) ? text(file) : "";
         for (String line : lines.lines().toList()) {
             String[] parts = line.split(":", 3);
             if (parts.length < 3 || parts[2].contains("..")) continue;
             String path = parts[2].substring(1);
-            if (parts[0].equals("0")) groups.add(second(cgroup.resolve(path)));
+            if (parts[0].equals("0")) groups.add(cgroupV2(cgroup.resolve(path)));
             else if (List.of(parts[1].split(",")).contains("memory"))
-                groups.add(first(cgroup.resolve("memory").resolve(path)));
+                groups.add(cgroupV1(cgroup.resolve("memory").resolve(path)));
         }
-        groups.add(second(cgroup));
-        groups.add(first(cgroup.resolve("memory")));
+        groups.add(cgroupV2(cgroup));
+        groups.add(cgroupV1(cgroup.resolve("memory")));
         return groups;
     }
 
-    private static Group first(Path directory) {
-        return new Group(directory, "memory.limit_in_bytes", "memory.usage_in_bytes");
+    private static Cgroup cgroupV1(Path directory) {
+        return new Cgroup(directory, "memory.limit_in_bytes", "memory.usage_in_bytes");
     }
 
-    private static Group second(Path directory) {
-        return new Group(directory, "memory.max", "memory.current");
+    private static Cgroup cgroupV2(Path directory) {
+        return new Cgroup(directory, "memory.max", "memory.current");
     }
 
     private static long inactiveFile(Path stat) throws IOException {

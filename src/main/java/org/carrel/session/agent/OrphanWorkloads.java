@@ -3,45 +3,45 @@ package org.carrel.session.agent;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import org.carrel.base.AlertSource;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
-import org.carrel.launch.Launcher.Life;
-import org.carrel.base.Troubles;
+import org.carrel.launch.Launcher.WorkloadStatus;
 
-/// Workloads with our marker that no record explains. Whose they are isn't known, so nobody is let in and nothing is
-/// stopped; they are told of while they live.
-final class OrphanWorkloads implements Troubles {
-    private final AgentParts agentParts;
+/// Reports an alert for each running workload that carries Carrel's marker but has no session record. The owner of such
+/// a workload is unknown, so Carrel neither allows access to the workload nor stops it.
+final class OrphanWorkloads implements AlertSource {
+    private final AgentContext agentContext;
     private final Map<SessionId, Handle> found;
 
-    /// @param found when the agent began
-    OrphanWorkloads(AgentParts agentParts, Map<SessionId, Handle> found) {
-        this.agentParts = agentParts;
+    /// @param found the orphaned workloads that were found when the agent started
+    OrphanWorkloads(AgentContext agentContext, Map<SessionId, Handle> found) {
+        this.agentContext = agentContext;
         this.found = Map.copyOf(found);
     }
 
     @Override
-    public List<Trouble> present() {
+    public List<Alert> activeAlerts() {
         return found.entrySet().stream()
-                .filter(one -> agentParts.look(one.getValue()) instanceof Life.Alive)
+                .filter(one -> agentContext.inspect(one.getValue()) instanceof WorkloadStatus.Alive)
                 .sorted(Map.Entry.comparingByKey())
-                .limit(MOST)
-                .map(one -> trouble(one.getKey(), one.getValue()))
+                .limit(MAX_ALERTS)
+                .map(one -> alertFor(one.getKey(), one.getValue()))
                 .toList();
     }
 
-    private Trouble trouble(SessionId id, Handle handle) {
-        OptionalLong pid = agentParts
+    private Alert alertFor(SessionId id, Handle handle) {
+        OptionalLong pid = agentContext
                 .launcher(handle)
                 .map(launcher -> launcher.pid(handle))
                 .orElseGet(OptionalLong::empty);
-        return new Trouble(
+        return new Alert(
                 "orphan",
                 "a process or container of session " + id + " is running but has no session record"
                         + (pid.isPresent() ? ", pid " + pid.getAsLong() : ""),
                 pid.isPresent()
                         ? "inspect the process (ps -fp " + pid.getAsLong() + "), then stop it manually (kill "
-                                + pid.getAsLong() + "); its log is " + agentParts.logPath(handle, id)
+                                + pid.getAsLong() + "); its log is " + agentContext.logPath(handle, id)
                         : "find the process or container by its identifier " + handle + ", then stop it manually");
     }
 }

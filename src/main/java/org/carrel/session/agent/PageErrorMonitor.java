@@ -5,13 +5,13 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.ViewFollower;
 import org.carrel.domain.session.PageError;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.session.kind.ShinyDriver;
 import org.carrel.session.kind.ShinyPageErrors;
-import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.ViewFollower;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +48,7 @@ public final class PageErrorMonitor implements AutoCloseable {
 
     private void check(SessionId session) {
         try {
-            LogFile file = agent.logFile(session);
+            SessionLogFile file = agent.logFile(session);
             Long size = file.size();
             if (size.equals(logSizes.put(session, size))) return;
             Optional<PageError> found = ShinyPageErrors.lastIn(file.tail(MAX_LINES), clock.instant());

@@ -10,26 +10,29 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.carrel.domain.machine.Endpoint;
 import org.carrel.base.http.Header;
-import org.carrel.session.kind.KindDriver;
+import org.carrel.domain.machine.Endpoint;
 import org.carrel.session.access.SocketOwner;
+import org.carrel.session.kind.KindDriver;
 
-/// Tells whether a workload answers: the smallest HTTP/1.1 client, of one request and one status line, or a listener
-/// for a greeting; then it hangs up. Blocks; interrupting its thread closes the connection and ends it.
+/// Checks whether a workload responds. The probe either sends one HTTP/1.1 request and reads the status line, or waits
+/// for the server's greeting, and then disconnects. The methods block. Interrupting the thread closes the connection
+/// and aborts the probe.
 final class ReadinessProbe {
-    private static final int STATUS_LINE_MOST = 512;
+    private static final int MAX_STATUS_LINE_BYTES = 512;
     private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.[01] ([1-5][0-9][0-9])( .*)?");
 
     private ReadinessProbe() {}
 
-    /// @param path   begins with `/`; from a kind's plan, never from a request
-    /// @param inject headers to send
-    /// @return the status it answered with
-    /// @throws IOException with what went wrong: nobody listens, another user does, hung up, not HTTP
-    static int ask(String method, Endpoint endpoint, String path, List<Header> inject) throws IOException {
+    /// Sends one request and returns the HTTP status code.
+    /// @param path a path that starts with `/`; it must come from a kind's launch plan and never from a user's
+    ///     request
+    /// @param headers the headers to send
+    /// @throws IOException if nothing is listening, the socket belongs to another user, the connection is closed,
+    ///     or the response is not HTTP
+    static int requestStatus(String method, Endpoint endpoint, String path, List<Header> headers) throws IOException {
         try (SocketChannel channel = connect(endpoint)) {
-            ByteBuffer request = ByteBuffer.wrap(request(method, path, inject).getBytes(StandardCharsets.ISO_8859_1));
+            ByteBuffer request = ByteBuffer.wrap(request(method, path, headers).getBytes(StandardCharsets.ISO_8859_1));
             while (request.hasRemaining()) channel.write(request);
             String line = statusLine(channel);
             Matcher matcher = STATUS_LINE.matcher(line);
@@ -38,16 +41,16 @@ final class ReadinessProbe {
         }
     }
 
-    /// @param bytes to wait for
-    /// @return what it said without being asked
-    /// @throws IOException with what went wrong: nobody listens, another user does, hung up
-    static String greeting(Endpoint endpoint, int bytes) throws IOException {
+    /// Returns the greeting that the server sends when a client connects.
+    /// @param bytes the number of bytes to read
+    /// @throws IOException if nothing is listening, the socket belongs to another user, or the connection is closed
+    static String readGreeting(Endpoint endpoint, int bytes) throws IOException {
         try (SocketChannel channel = connect(endpoint)) {
-            ByteBuffer said = ByteBuffer.allocate(bytes);
-            while (said.hasRemaining())
-                if (channel.read(said) < 0)
+            ByteBuffer received = ByteBuffer.allocate(bytes);
+            while (received.hasRemaining())
+                if (channel.read(received) < 0)
                     throw new IOException("the app closed the connection before sending its greeting message");
-            return new String(said.array(), StandardCharsets.ISO_8859_1);
+            return new String(received.array(), StandardCharsets.ISO_8859_1);
         }
     }
 
@@ -58,28 +61,28 @@ final class ReadinessProbe {
                     case Endpoint.Tcp(var port) -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
                 });
         try {
-            // what is injected proves the session's owner: it must not reach anybody else
+            // The injected headers authenticate the session's owner, so they must not be sent to another user's socket.
             SocketOwner.check(endpoint, channel);
             return channel;
-        } catch (IOException | RuntimeException stranger) {
+        } catch (IOException | RuntimeException failure) {
             channel.close();
-            throw stranger;
+            throw failure;
         }
     }
 
-    private static String request(String method, String path, List<Header> inject) {
+    private static String request(String method, String path, List<Header> headers) {
         StringBuilder text = new StringBuilder(256);
         text.append(method).append(' ').append(path).append(" HTTP/1.1\r\n");
         text.append("Host: localhost\r\nAccept: */*\r\nConnection: close\r\n");
         text.append("User-Agent: ").append(KindDriver.USER_AGENT).append("\r\n");
         if (!method.equals("GET")) text.append("Content-Length: 0\r\n");
-        for (Header header : inject)
+        for (Header header : headers)
             text.append(header.name()).append(": ").append(header.value()).append("\r\n");
         return text.append("\r\n").toString();
     }
 
     private static String statusLine(SocketChannel channel) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(STATUS_LINE_MOST);
+        ByteBuffer bytes = ByteBuffer.allocate(MAX_STATUS_LINE_BYTES);
         while (bytes.hasRemaining()) {
             if (channel.read(bytes) < 0) throw new IOException("the app closed the connection before responding");
             int end = indexOfCr(bytes);

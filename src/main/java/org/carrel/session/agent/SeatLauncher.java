@@ -10,17 +10,17 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
 
-/// The workloads of seats, by whose handles nothing can be done to the session they are in: they live until the node
-/// says that they have ended, use nothing of their own, and no signal goes anywhere.
-/// @param records where a session's record is
-record SeatLauncher(Function<SessionId, Path> records) implements Launcher {
+/// A no-op launcher for seats, which ensures that operations on a seat's handle cannot affect the shared session. A
+/// seat counts as alive until the node ends it, uses no resources of its own, and ignores signals.
+/// @param recordDirectory returns the directory that contains a session's record
+record SeatLauncher(Function<SessionId, Path> recordDirectory) implements Launcher {
     @Override
     public String name() {
         return Seats.LAUNCHER;
     }
 
     @Override
-    public boolean takes(App app) {
+    public boolean supports(App app) {
         return false;
     }
 
@@ -32,13 +32,14 @@ record SeatLauncher(Function<SessionId, Path> records) implements Launcher {
 
     @Override
     public Path directory(SessionId id) {
-        return records.apply(id);
+        return recordDirectory.apply(id);
     }
 
-    /// There is none: what the shared session says is about everybody in it.
+    /// Returns a path that does not exist. A seat has no log, because the shared session's log contains output of
+    /// all its users.
     @Override
     public Path log(SessionId id) {
-        return records.apply(id).resolve("log");
+        return recordDirectory.apply(id).resolve("log");
     }
 
     @Override
@@ -47,8 +48,8 @@ record SeatLauncher(Function<SessionId, Path> records) implements Launcher {
     }
 
     @Override
-    public Life look(Handle handle) {
-        return new Life.Alive();
+    public WorkloadStatus status(Handle handle) {
+        return new WorkloadStatus.Alive();
     }
 
     @Override

@@ -17,11 +17,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.carrel.base.http.Feed;
+import org.carrel.cluster.view.Sample;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
+import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.idle.ActivitySignals;
 import org.carrel.domain.idle.IdleDecision;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.idle.IdleVerdict;
-import org.carrel.domain.idle.UseSignals;
 import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
@@ -31,52 +36,48 @@ import org.carrel.domain.session.Workload;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
-import org.carrel.base.http.Feed;
-import org.carrel.session.kind.KindDriver;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.Launcher.Activity;
-import org.carrel.launch.Launcher.Life;
 import org.carrel.launch.Launcher.Usage;
-import org.carrel.config.catalog.AppCatalog;
-import org.carrel.cluster.view.Sample;
-import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.Views;
+import org.carrel.launch.Launcher.WorkloadStatus;
+import org.carrel.session.kind.KindDriver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Looks at the sessions that run: once a second whether they live, every sample interval
-/// what they use and whether they are idle. One virtual thread; the questions of one sample go out together.
+/// Monitors running sessions. It checks once a second whether they are alive, and measures their resource usage and
+/// idle time at each sample interval. The monitor runs on one virtual thread and queries the sessions in parallel for
+/// each sample.
 final class SessionMonitor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SessionMonitor.class);
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
-    private static final Duration SAMPLE_PATIENCE = Duration.ofSeconds(8);
-    private static final Duration GLANCE = Duration.ofMillis(500);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration SAMPLE_TIMEOUT = Duration.ofSeconds(8);
+    private static final Duration WARM_CHECK_TIMEOUT = Duration.ofMillis(500);
 
-    private final AgentParts agentParts;
+    private final AgentContext agentContext;
     private final Views views;
     private final AppCatalog appCatalog;
-    private final Authority authority;
+    private final AgentEventLoop eventLoop;
     private final GuestMonitor guests;
-    private final RightsMonitor rights;
+    private final AccessRightsMonitor rights;
     private final NodeGauge gauge = new NodeGauge();
     private final Map<SessionId, UsageHistory> histories = new HashMap<>();
-    private final ExecutorService questions = Executors.newVirtualThreadPerTaskExecutor();
+    private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
     private final Thread thread;
     private Map<SessionId, Sample> samples = Map.of();
     private volatile NodeGauge.Reading reading;
 
     SessionMonitor(
-            AgentParts agentParts,
+            AgentContext agentContext,
             Views views,
             AppCatalog appCatalog,
-            Authority authority,
+            AgentEventLoop eventLoop,
             GuestMonitor guests,
-            RightsMonitor rights) {
+            AccessRightsMonitor rights) {
         this.rights = rights;
-        this.agentParts = agentParts;
+        this.agentContext = agentContext;
         this.views = views;
         this.appCatalog = appCatalog;
-        this.authority = authority;
+        this.eventLoop = eventLoop;
         this.guests = guests;
         this.reading = gauge.read();
         this.thread = Thread.ofVirtual().name("agent observer").unstarted(this::run);
@@ -93,7 +94,7 @@ final class SessionMonitor implements AutoCloseable {
     @Override
     public void close() {
         thread.interrupt();
-        questions.shutdownNow();
+        executor.shutdownNow();
         try {
             thread.join(Duration.ofSeconds(5));
         } catch (InterruptedException e) {
@@ -102,200 +103,209 @@ final class SessionMonitor implements AutoCloseable {
     }
 
     private void run() {
-        Duration pause = agentParts.settings().sampleInterval().compareTo(LOOK_EVERY) < 0
-                ? agentParts.settings().sampleInterval()
-                : LOOK_EVERY;
+        Duration pause = agentContext.settings().sampleInterval().compareTo(CHECK_INTERVAL) < 0
+                ? agentContext.settings().sampleInterval()
+                : CHECK_INTERVAL;
         long nextSample = System.nanoTime();
-        try (Feed<View> news = views.follow()) {
-            while (!news.ended()) {
+        try (Feed<View> updates = views.follow()) {
+            while (!updates.ended()) {
                 try {
-                    look();
+                    checkSessions();
                     if (System.nanoTime() >= nextSample) {
                         nextSample = System.nanoTime()
-                                + agentParts.settings().sampleInterval().toNanos();
+                                + agentContext.settings().sampleInterval().toNanos();
                         sample();
-                        agentParts.writeAgain();
+                        agentContext.retryFailedWrites();
                     }
                 } catch (RuntimeException e) {
                     log.error("could not check running sessions", e);
                 }
                 Thread.sleep(pause);
-                if (isVacant()) news.next(Duration.ofNanos(nextSample - System.nanoTime()));
+                if (hasNoLiveSessions()) updates.next(Duration.ofNanos(nextSample - System.nanoTime()));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /// Then there is nothing to look at before the next view or sample.
-    private boolean isVacant() {
+    /// Returns true if no session is live, in which case there is nothing to check until the next view or sample.
+    private boolean hasNoLiveSessions() {
         return views.current().sessions().values().stream()
                 .noneMatch(session -> session.state().isLive());
     }
 
-    private void look() throws InterruptedException {
+    private void checkSessions() throws InterruptedException {
         rights.check();
         for (Session session : List.copyOf(views.current().sessions().values())) {
             if (!session.state().isLive()) continue;
-            if (session.state() instanceof Ready(var workload)) lookAt(session, workload);
-            lookForParticipants(session);
+            if (session.state() instanceof Ready(var workload)) checkAlive(session, workload);
+            updateParticipants(session);
         }
     }
 
-    private void lookForParticipants(Session session) throws InterruptedException {
-        SessionRuntime runtime = agentParts.runtimes().get(session.id());
+    private void updateParticipants(Session session) throws InterruptedException {
+        SessionRuntime runtime = agentContext.runtimes().get(session.id());
         if (runtime == null || session.sharing().participants().isEmpty()) return;
-        Set<UserId> present = Set.copyOf(runtime.present());
-        if (session.sharing().seen(present) != session.sharing())
-            authority.tell(new NodeEvent.Present(session.id(), present));
+        Set<UserId> present = Set.copyOf(runtime.connectedParticipants());
+        if (session.sharing().withPresent(present) != session.sharing())
+            eventLoop.send(new NodeEvent.Present(session.id(), present));
     }
 
-    /// Before a user may get one: what died since the last look would be a failed start to them. Whoever can't be seen
-    /// so quickly is taken to live.
-    void lookAtWarm(AppId app) throws InterruptedException {
-        List<Callable<Boolean>> looks = new ArrayList<>();
+    /// Checks that the app's warm sessions are alive before a user claims one, because claiming a dead session
+    /// would make the start fail. A session that cannot be checked in time is assumed to be alive.
+    void checkWarmSessions(AppId app) throws InterruptedException {
+        List<Callable<Boolean>> checks = new ArrayList<>();
         for (Session session : views.current().sessions().values())
             if (session.owner().is(Role.WARM)
                     && session.app().equals(app)
                     && session.state() instanceof Ready(var workload))
-                looks.add(() -> {
-                    lookAt(session, workload);
+                checks.add(() -> {
+                    checkAlive(session, workload);
                     return true;
                 });
         try {
-            questions.invokeAll(looks, GLANCE.toMillis(), TimeUnit.MILLISECONDS);
+            executor.invokeAll(checks, WARM_CHECK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closing) {
             log.debug("skipped checking warm sessions, because the agent is shutting down app={}", app);
         }
     }
 
-    private void lookAt(Session session, Workload workload) throws InterruptedException {
-        switch (agentParts.look(workload.handle())) {
-            case Life.Alive(), Life.Resting() -> {}
-            case Life.Exited(var status) ->
-                authority.tell(
-                        new NodeEvent.Gone(session.id(), new End.Exited(status, agentParts.lastLines(session.id()))));
-            case Life.Vanished vanished ->
-                authority.tell(new NodeEvent.Gone(
+    private void checkAlive(Session session, Workload workload) throws InterruptedException {
+        switch (agentContext.inspect(workload.handle())) {
+            case WorkloadStatus.Alive(), WorkloadStatus.Suspended() -> {}
+            case WorkloadStatus.Exited(var status) ->
+                eventLoop.send(
+                        new NodeEvent.Gone(session.id(), new End.Exited(status, agentContext.lastLines(session.id()))));
+            case WorkloadStatus.Vanished vanished ->
+                eventLoop.send(new NodeEvent.Gone(
                         session.id(), new End.Lost("the session's process disappeared unexpectedly")));
         }
     }
 
-    private record Asked(Session session, Workload workload, SessionRuntime runtime) {}
+    private record SampleTarget(Session session, Workload workload, SessionRuntime runtime) {}
 
-    private record Seen(Usage usage, boolean working, Optional<Activity> activity, long nanos) {}
+    private record Measurement(Usage usage, boolean working, Optional<Activity> activity, long nanos) {}
 
     private void sample() throws InterruptedException {
-        List<Asked> asked = new ArrayList<>();
+        List<SampleTarget> targets = new ArrayList<>();
         for (Session session : views.current().sessions().values()) {
-            SessionRuntime runtime = agentParts.runtimes().get(session.id());
+            SessionRuntime runtime = agentContext.runtimes().get(session.id());
             if (runtime != null && session.state() instanceof Ready(var workload))
-                asked.add(new Asked(session, workload, runtime));
+                targets.add(new SampleTarget(session, workload, runtime));
         }
-        List<Callable<Seen>> tasks = new ArrayList<>();
-        for (Asked one : asked) tasks.add(() -> see(one));
-        List<Future<Seen>> answers = questions.invokeAll(tasks, SAMPLE_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        List<Callable<Measurement>> tasks = new ArrayList<>();
+        for (SampleTarget target : targets) tasks.add(() -> measure(target));
+        List<Future<Measurement>> answers = executor.invokeAll(tasks, SAMPLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         Map<SessionId, Sample> next = new HashMap<>();
-        for (int i = 0; i < asked.size(); i++) {
-            SessionId id = asked.get(i).session().id();
-            Optional<Sample> sample = sample(asked.get(i), answers.get(i));
+        for (int i = 0; i < targets.size(); i++) {
+            SessionId id = targets.get(i).session().id();
+            Optional<Sample> sample = sample(targets.get(i), answers.get(i));
             sample.or(() -> Optional.ofNullable(samples.get(id))).ifPresent(known -> next.put(id, known));
         }
         histories.keySet().retainAll(next.keySet());
         samples = next;
         reading = gauge.read();
-        guests.look();
-        authority.observed(next);
+        guests.sample();
+        eventLoop.updateSamples(next);
     }
 
-    private Seen see(Asked one) throws IOException {
-        Optional<Launcher> launcher = agentParts.launcher(one.workload().handle());
+    private Measurement measure(SampleTarget target) throws IOException {
+        Optional<Launcher> launcher = agentContext.launcher(target.workload().handle());
         if (launcher.isEmpty()) throw new IOException("this node has no launcher that can monitor the session");
-        Usage usage = launcher.get().usage(one.workload().handle());
-        Optional<Activity> activity = launcher.get().activity(one.workload().handle());
-        boolean working = isWorking(one) || activity.filter(Activity::working).isPresent();
-        return new Seen(usage, working, activity, System.nanoTime());
+        Usage usage = launcher.get().usage(target.workload().handle());
+        Optional<Activity> activity = launcher.get().activity(target.workload().handle());
+        boolean working =
+                isWorking(target) || activity.filter(Activity::working).isPresent();
+        return new Measurement(usage, working, activity, System.nanoTime());
     }
 
-    private boolean isWorking(Asked one) {
-        KindDriver driver = agentParts.kinds().get(one.session().kind());
+    private boolean isWorking(SampleTarget target) {
+        KindDriver driver = agentContext.kinds().get(target.session().kind());
         if (driver == null) return false;
         try {
-            return driver.isWorking(one.runtime().record().served());
+            return driver.isWorking(target.runtime().record().served());
         } catch (IOException e) {
-            // it can't tell: its CPU decides
+            // The session did not report its activity, so CPU usage alone decides whether it is busy.
             log.debug(
                     "could not check whether a session is busy session={} cause={}",
-                    one.session().id(),
+                    target.session().id(),
                     e.toString());
             return false;
         }
     }
 
-    private Optional<Sample> sample(Asked one, Future<Seen> answer) throws InterruptedException {
+    private Optional<Sample> sample(SampleTarget target, Future<Measurement> answer) throws InterruptedException {
         try {
-            return Optional.of(sample(one, answer.get()));
+            return Optional.of(sample(target, answer.get()));
         } catch (ExecutionException | CancellationException e) {
-            log.debug("no sample session={} cause={}", one.session().id(), e.toString());
+            log.debug(
+                    "could not sample session usage session={} cause={}",
+                    target.session().id(),
+                    e.toString());
             return Optional.empty();
         }
     }
 
-    private Sample sample(Asked one, Seen seen) throws InterruptedException {
-        Session session = one.session();
+    private Sample sample(SampleTarget target, Measurement measurement) throws InterruptedException {
+        Session session = target.session();
         UsageHistory usageHistory = histories.computeIfAbsent(session.id(), any -> new UsageHistory());
-        usageHistory.add(seen.usage(), seen.nanos());
-        one.runtime().takes(seen.usage());
-        Instant now = agentParts.time().instant();
-        seen.activity()
+        usageHistory.add(measurement.usage(), measurement.nanos());
+        target.runtime().recordUsage(measurement.usage());
+        Instant now = agentContext.time().instant();
+        measurement
+                .activity()
                 .flatMap(Activity::lastUse)
-                .filter(use -> use.isAfter(one.runtime().lastInput()) && !use.isAfter(now))
-                .ifPresent(one.runtime()::used);
-        Instant lastInput = one.runtime().lastInput();
-        Instant ready = one.runtime().record().readyAt().orElse(session.since());
-        if (IdleDecision.isBusy(seen.working(), usageHistory.cpuPercent()))
-            one.runtime().busy(now);
-        UseSignals useSignals = new UseSignals(
-                positive(Duration.between(ready, now)),
-                positive(Duration.between(lastInput, now)),
-                one.runtime().connections(),
-                seen.working(),
+                .filter(use -> use.isAfter(target.runtime().lastInput()) && !use.isAfter(now))
+                .ifPresent(target.runtime()::recordInput);
+        Instant lastInput = target.runtime().lastInput();
+        Instant ready = target.runtime().record().readyAt().orElse(session.since());
+        if (IdleDecision.isBusy(measurement.working(), usageHistory.cpuPercent()))
+            target.runtime().recordBusy(now);
+        ActivitySignals useSignals = new ActivitySignals(
+                nonNegative(Duration.between(ready, now)),
+                nonNegative(Duration.between(lastInput, now)),
+                target.runtime().connections(),
+                measurement.working(),
                 usageHistory.cpuPercent(),
-                positive(Duration.between(one.runtime().lastBusy(), now)));
+                nonNegative(Duration.between(target.runtime().lastBusy(), now)));
         LastUseFile note = new LastUseFile(useSignals.sinceInput(), useSignals.sinceBusy());
-        note.write(agentParts.journal().directory(session.id()), one.runtime().noted(note));
-        if (useSignals.connections() > 0) one.runtime().page(now);
-        IdleVerdict verdict = leavesFor(one, useSignals)
-                .or(() -> left(one, useSignals, now))
-                .orElseGet(() -> IdleDecision.judge(rule(one), useSignals, now));
-        // without a rate of CPU nobody can say that it is idle; and it may have been used since
-        boolean sure = usageHistory.knowsCpu() && lastInput.equals(one.runtime().lastInput());
+        note.write(
+                agentContext.journal().directory(session.id()), target.runtime().swapSavedIdleTimes(note));
+        if (useSignals.connections() > 0) target.runtime().recordOpenPage(now);
+        IdleVerdict verdict = drainVerdict(target, useSignals)
+                .or(() -> visitorLeftVerdict(target, useSignals, now))
+                .orElseGet(() -> IdleDecision.decide(idlePolicy(target), useSignals, now));
+        // Stop the session only if its CPU usage is known and no input has arrived during this check.
+        boolean sure =
+                usageHistory.hasCpuRate() && lastInput.equals(target.runtime().lastInput());
         if (verdict instanceof IdleVerdict.Stop(var reason) && sure)
-            authority.tell(new NodeEvent.Stop(session.id(), new End.Idle(reason + comesBack(session))));
+            eventLoop.send(new NodeEvent.Stop(session.id(), new End.Idle(reason + restoreHint(session))));
         return new Sample(
                 usageHistory.cpuPercent(),
-                seen.usage().pssBytes(),
+                measurement.usage().pssBytes(),
                 usageHistory.cpuHistory(),
                 usageHistory.memoryHistory(),
-                one.runtime().connections(),
+                target.runtime().connections(),
                 lastInput,
                 verdict,
-                seen.activity().flatMap(Activity::project));
+                measurement.activity().flatMap(Activity::project));
     }
 
-    /// Whoever reads why it ended also reads whether their work is lost.
-    private String comesBack(Session session) {
-        KindDriver driver = agentParts.kinds().get(session.kind());
-        return driver == null ? "" : driver.comesBack().map(what -> "; " + what).orElse("");
+    /// Returns a suffix for the stop message that tells the user whether their work will be restored.
+    private String restoreHint(Session session) {
+        KindDriver driver = agentContext.kinds().get(session.kind());
+        return driver == null
+                ? ""
+                : driver.restoreNotice().map(what -> "; " + what).orElse("");
     }
 
-    /// What can be suspended doesn't stay on a machine that is being drained: it goes on elsewhere, as soon as it isn't
-    /// computing.
-    private Optional<IdleVerdict> leavesFor(Asked one, UseSignals useSignals) {
+    /// Returns a stop verdict if the node is being drained and the session can be suspended and is not busy. The
+    /// session can then resume on another node.
+    private Optional<IdleVerdict> drainVerdict(SampleTarget target, ActivitySignals useSignals) {
         boolean draining = views.current().nodes().stream()
-                .anyMatch(node -> node.name().equals(one.session().node()) && node.draining());
-        boolean suspends = agentParts
-                .launcher(one.workload().handle())
+                .anyMatch(node -> node.name().equals(target.session().node()) && node.draining());
+        boolean suspends = agentContext
+                .launcher(target.workload().handle())
                 .filter(Launcher::attaches)
                 .isPresent();
         if (!draining || !suspends || IdleDecision.isBusy(useSignals.working(), useSignals.cpuPercent()))
@@ -304,24 +314,29 @@ final class SessionMonitor implements AutoCloseable {
                 "the server is being drained: the session was suspended and will resume when you open it again"));
     }
 
-    private Optional<IdleVerdict> left(Asked one, UseSignals useSignals, Instant now) {
-        if (!(one.session().owner() instanceof Visitor)) return Optional.empty();
-        Optional<Duration> sincePage = one.runtime().lastPage().map(page -> positive(Duration.between(page, now)));
-        return IdleDecision.judgeLeft(one.runtime().wasVisited(), sincePage, rule(one), useSignals);
+    private Optional<IdleVerdict> visitorLeftVerdict(SampleTarget target, ActivitySignals useSignals, Instant now) {
+        if (!(target.session().owner() instanceof Visitor)) return Optional.empty();
+        Optional<Duration> sincePage =
+                target.runtime().lastPage().map(page -> nonNegative(Duration.between(page, now)));
+        return IdleDecision.decideForVisitor(target.runtime().wasVisited(), sincePage, idlePolicy(target), useSignals);
     }
 
-    /// What holds for its owner today; when the app left the catalogue, the one the session began with.
-    private IdlePolicy rule(Asked one) {
-        if (one.session().owner().is(Role.ITSELF)) return one.runtime().record().idle(); // the app's is its users'
-        if (one.session().owner().is(Role.WARM) || one.session().owner().is(Role.SHARED)) return IdlePolicy.NEVER;
+    /// Returns the idle policy that currently applies to the session's owner. If the app has been removed from the
+    /// catalog, returns the policy that the session started with.
+    private IdlePolicy idlePolicy(SampleTarget target) {
+        // The app's idle policy applies only to users' sessions.
+        if (target.session().owner().is(Role.ITSELF))
+            return target.runtime().record().idle();
+        if (target.session().owner().is(Role.WARM) || target.session().owner().is(Role.SHARED)) return IdlePolicy.NEVER;
         return appCatalog
-                .find(one.session().app())
-                .map(entry ->
-                        appCatalog.allowance(entry.app(), one.session().owner()).idle())
-                .orElse(one.runtime().record().idle());
+                .find(target.session().app())
+                .map(entry -> appCatalog
+                        .allowance(entry.app(), target.session().owner())
+                        .idle())
+                .orElse(target.runtime().record().idle());
     }
 
-    private static Duration positive(Duration duration) {
+    private static Duration nonNegative(Duration duration) {
         return duration.isNegative() ? Duration.ZERO : duration;
     }
 }

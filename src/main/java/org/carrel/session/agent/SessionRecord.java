@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.base.http.Header;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.kind.KindId;
@@ -18,24 +19,23 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SignOn;
 import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.user.AccountId;
-import org.carrel.base.http.Header;
 import org.carrel.session.kind.KindDriver.Probe;
+import org.carrel.session.kind.KindDriver.RunningSession;
 import org.carrel.session.kind.KindDriver.Secret;
-import org.carrel.session.kind.KindDriver.Served;
 
-/// What must be known of a session to find it, serve it and stop it after any restart. Whatever its app says later, it
-/// is served by what stands here.
-/// @param endpoint     where it listens, or will
-/// @param inject       headers the gateway sets on every request; may be secret
-/// @param signOn       where its server asks for proof of its user
-/// @param startTimeout from launch to the first true answer
-/// @param handle       from the moment it was launched
-/// @param readyAt      when it first answered
-/// @param end          why it is being stopped, or ended
-/// @param endedAt      when it was known to be gone
-/// @param warmSince    when it was begun, where it waited for its user and has one now; `since` is then when that was
-/// @param directory    its app's, as it was when it began
-/// @param chosen       as in `Session`, `gpus`, `account`, `publishedApp` and `release`
+/// The persistent data that is needed to find, serve and stop a session after a restart. The session is served
+/// according to this record, even if the app's settings change later.
+/// @param endpoint the address on which the session listens or will listen
+/// @param injectedHeaders the headers that the gateway adds to every request; they may contain secrets
+/// @param signOn the sign-on details, if the session's server requires its user to authenticate
+/// @param startTimeout the maximum time from launch until the readiness check succeeds
+/// @param handle the workload's handle, which is present once the workload has been launched
+/// @param readyAt the time at which the readiness check first succeeded
+/// @param end the reason why the session is being stopped or has ended
+/// @param endedAt the time at which the session was found to have ended
+/// @param warmSince the original start time of a claimed warm session, in which case `since` is the time of the claim
+/// @param directory the app's directory at the time the session started
+/// @param chosen the selected options; this and the following components have the same meaning as in `Session`
 record SessionRecord(
         SessionId id,
         SessionKey key,
@@ -45,7 +45,7 @@ record SessionRecord(
         Instant since,
         Endpoint endpoint,
         Secret secret,
-        List<Header> inject,
+        List<Header> injectedHeaders,
         Probe probe,
         Optional<SignOn> signOn,
         IdlePolicy idle,
@@ -63,7 +63,7 @@ record SessionRecord(
         Optional<String> release) {
     SessionRecord {
         gpus = List.copyOf(gpus);
-        inject = List.copyOf(inject);
+        injectedHeaders = List.copyOf(injectedHeaders);
     }
 
     SessionRecord launched(Handle launched) {
@@ -74,8 +74,8 @@ record SessionRecord(
         return with(handle, Optional.of(at), end, endedAt);
     }
 
-    SessionRecord stopping(End because) {
-        return with(handle, readyAt, Optional.of(because), endedAt);
+    SessionRecord stopping(End reason) {
+        return with(handle, readyAt, Optional.of(reason), endedAt);
     }
 
     SessionRecord ended(End how, Instant at) {
@@ -87,7 +87,7 @@ record SessionRecord(
         return account.isPresent() || owner.isEmpty() ? this : with(handle, readyAt, end, endedAt, owner);
     }
 
-    /// A warm one has its user.
+    /// Returns the record of this warm session after a user has claimed it.
     SessionRecord claimed(Session by) {
         return new SessionRecord(
                 id,
@@ -98,7 +98,7 @@ record SessionRecord(
                 by.since(),
                 endpoint,
                 secret,
-                inject,
+                injectedHeaders,
                 probe,
                 signOn,
                 idle,
@@ -116,24 +116,25 @@ record SessionRecord(
                 release);
     }
 
-    /// Of a seat in this one, from `claimed` on its user's.
-    /// @param as by which the seat is found
-    SessionRecord seat(SessionId seat, Resources share, Handle as) {
+    /// Returns the record for a new seat in this shared session. Call `claimed` on the result to assign the seat to
+    /// its user.
+    /// @param seatHandle the handle that identifies the seat
+    SessionRecord seat(SessionId seat, Resources share, Handle seatHandle) {
         return new SessionRecord(
                 seat,
                 key,
                 kind,
                 share,
                 node,
-                begun(),
+                startedAt(),
                 endpoint,
                 secret,
-                inject,
+                injectedHeaders,
                 probe,
                 signOn,
                 idle,
                 startTimeout,
-                Optional.of(as),
+                Optional.of(seatHandle),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -146,13 +147,13 @@ record SessionRecord(
                 release);
     }
 
-    /// When its workload was begun.
-    Instant begun() {
+    /// Returns the time at which the session's workload was started.
+    Instant startedAt() {
         return warmSince.orElse(since);
     }
 
-    Served served() {
-        return new Served(endpoint, secret, signOn);
+    RunningSession served() {
+        return new RunningSession(endpoint, secret, signOn);
     }
 
     private SessionRecord with(
@@ -175,7 +176,7 @@ record SessionRecord(
                 since,
                 endpoint,
                 secret,
-                inject,
+                injectedHeaders,
                 probe,
                 signOn,
                 idle,
@@ -193,7 +194,7 @@ record SessionRecord(
                 release);
     }
 
-    Session in(org.carrel.domain.session.SessionState state) {
+    Session toSession(org.carrel.domain.session.SessionState state) {
         return new Session(
                 id, key, kind, demand, node, since, state, Sharing.NONE, chosen, gpus, account, publishedApp, release);
     }

@@ -16,45 +16,46 @@ import org.carrel.domain.session.SessionObservation;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.Launcher.Usage;
 
-/// What the agent holds of one session besides its state: its record, and how it is being used. Any thread.
+/// Holds the agent's in-memory data about one session apart from its lifecycle state, namely the session's record and
+/// recent activity. This class is thread-safe.
 final class SessionRuntime {
-    private static final long AWAITED_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long STOP_WAIT_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final AtomicInteger connections = new AtomicInteger();
-    private final AtomicInteger ways = new AtomicInteger();
-    /// open connections of others than its owner
+    private final AtomicInteger openLeases = new AtomicInteger();
+    /// The number of open connections of each user other than the owner.
     private final Map<UserId, Integer> participants = new ConcurrentHashMap<>();
-    private final ReentrantLock writing = new ReentrantLock();
+    private final ReentrantLock writeLock = new ReentrantLock();
     private volatile SessionRecord record;
     private volatile boolean unwritten;
     private volatile Instant lastInput;
     private volatile Instant lastBusy;
-    private volatile LastUseFile noted;
+    private volatile LastUseFile savedIdleTimes;
     private volatile Optional<Usage> usage = Optional.empty();
     private volatile Optional<Instant> launched = Optional.empty();
     private volatile Optional<Instant> lastPage = Optional.empty();
     private volatile boolean visited = true;
-    /// as `System.nanoTime`: when somebody last waited for its end
-    private volatile OptionalLong awaited = OptionalLong.empty();
+    /// The last time that a thread was waiting for the session to stop, as a `System.nanoTime` value.
+    private volatile OptionalLong lastStopWaitNanos = OptionalLong.empty();
 
-    /// Of a session that begins, which counts as its use.
+    /// Creates the runtime for a new session. Starting the session counts as activity.
     SessionRuntime(SessionRecord record, Instant now) {
         this(record, now, new LastUseFile(Duration.ZERO, Duration.ZERO));
         visited = false;
     }
 
-    /// @param before how long it was not used
+    /// @param before how long the session has already been idle
     SessionRuntime(SessionRecord record, Instant now, LastUseFile before) {
         this.record = record;
         this.lastInput = now.minus(before.sinceInput());
         this.lastBusy = now.minus(before.sinceBusy());
-        this.noted = before;
+        this.savedIdleTimes = before;
     }
 
-    /// @return the one before
-    LastUseFile noted(LastUseFile next) {
-        LastUseFile before = noted;
-        noted = next;
+    /// Remembers the idle times that are being saved and returns the previously saved values.
+    LastUseFile swapSavedIdleTimes(LastUseFile next) {
+        LastUseFile before = savedIdleTimes;
+        savedIdleTimes = next;
         return before;
     }
 
@@ -62,28 +63,28 @@ final class SessionRuntime {
         return record;
     }
 
-    /// Makes it durable.
-    interface Write {
-        void of(SessionRecord record) throws IOException;
+    /// Writes a session record durably.
+    interface RecordWriter {
+        void write(SessionRecord record) throws IOException;
     }
 
-    /// One change after the other, whoever makes them: so a user who gets the session is never forgotten for something
-    /// that was under way. It counts also where writing fails.
-    void change(UnaryOperator<SessionRecord> change, Write write) throws IOException {
-        writing.lock();
+    /// Applies a change to the record and writes the result. Changes are serialized, so a concurrent update cannot
+    /// overwrite a user's claim. The in-memory record is updated even if the write fails.
+    void change(UnaryOperator<SessionRecord> change, RecordWriter writer) throws IOException {
+        writeLock.lock();
         try {
             record = change.apply(record);
-            write.of(record);
+            writer.write(record);
             unwritten = false;
         } catch (IOException refused) {
             unwritten = true;
             throw refused;
         } finally {
-            writing.unlock();
+            writeLock.unlock();
         }
     }
 
-    /// The disk didn't take the last change.
+    /// Returns true if the latest change could not be written to disk.
     boolean isUnwritten() {
         return unwritten;
     }
@@ -92,30 +93,31 @@ final class SessionRuntime {
         return lastInput;
     }
 
-    void used(Instant at) {
+    void recordInput(Instant at) {
         lastInput = at;
     }
 
-    /// when it was last seen to work or to compute
+    /// Returns the last time that the session was observed to be busy or computing.
     Instant lastBusy() {
         return lastBusy;
     }
 
-    void busy(Instant at) {
+    void recordBusy(Instant at) {
         lastBusy = at;
     }
 
-    /// Its launcher is asked now.
-    void launching(Instant at) {
+    /// Records the time at which the launcher is called.
+    void recordLaunch(Instant at) {
         launched = Optional.of(at);
     }
 
-    void takes(Usage measured) {
+    void recordUsage(Usage measured) {
         usage = Optional.of(measured);
     }
 
-    /// For the ledger. What it took of an earlier program's time is known with the first look.
-    SessionObservation observed() {
+    /// Returns the session's measurements for the usage ledger. After a restart of Carrel, earlier usage becomes
+    /// available with the first sample.
+    SessionObservation observation() {
         return new SessionObservation(
                 launched,
                 record.readyAt(),
@@ -125,12 +127,13 @@ final class SessionRuntime {
                 record.handle().map(Handle::launcher).orElse(""));
     }
 
-    /// when a page of it was last seen to be open, since this program looks
+    /// Returns the last time that a page of the session was observed to be open, or empty if this Carrel process
+    /// has seen none.
     Optional<Instant> lastPage() {
         return lastPage;
     }
 
-    void page(Instant at) {
+    void recordOpenPage(Instant at) {
         lastPage = Optional.of(at);
     }
 
@@ -149,33 +152,33 @@ final class SessionRuntime {
         });
     }
 
-    /// Participants with a page open.
-    Set<UserId> present() {
+    /// Returns the participants who have a page open.
+    Set<UserId> connectedParticipants() {
         return participants.keySet();
     }
 
-    /// leases by which requests may still be under way to it
-    int ways() {
-        return ways.get();
+    /// Returns the number of open leases, through which requests may still reach the session.
+    int openLeases() {
+        return openLeases.get();
     }
 
-    void ways(int change) {
+    void openLeases(int change) {
         if (change > 0) visited = true;
-        ways.addAndGet(change);
+        openLeases.addAndGet(change);
     }
 
-    /// Somebody has asked for something of it; or may have, before this program began.
+    /// Returns whether the session has received a request. An adopted session is assumed to have received one.
     boolean wasVisited() {
         return visited;
     }
 
-    /// It was asked to end, and somebody waits for that.
-    void awaitsEnd() {
-        awaited = OptionalLong.of(System.nanoTime());
+    /// Records that the session was asked to stop and that a thread is still waiting for it to do so.
+    void markAwaitingStop() {
+        lastStopWaitNanos = OptionalLong.of(System.nanoTime());
     }
 
-    boolean isEnding() {
-        OptionalLong last = awaited;
-        return last.isPresent() && System.nanoTime() - last.getAsLong() < AWAITED_NANOS;
+    boolean isAwaitingStop() {
+        OptionalLong last = lastStopWaitNanos;
+        return last.isPresent() && System.nanoTime() - last.getAsLong() < STOP_WAIT_NANOS;
     }
 }

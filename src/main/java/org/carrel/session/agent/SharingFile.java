@@ -4,29 +4,29 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import org.carrel.base.file.AtomicFile;
 import org.carrel.base.json.Json;
 import org.carrel.domain.sharing.Sharing;
-import org.carrel.base.file.AtomicFile;
-import org.carrel.session.sharing.SharingWords;
+import org.carrel.session.sharing.SharingJson;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Who may use a session beside its owner, noted beside its record. What can't be read lets nobody in.
+/// Stores a session's sharing settings next to its record. If the file cannot be read, only the owner has access.
 final class SharingFile {
     private static final Logger log = LoggerFactory.getLogger(SharingFile.class);
     private static final String NAME = "sharing";
-    private static final int BYTES_MOST = 1 << 18;
+    private static final int MAX_BYTES = 1 << 18;
 
     private SharingFile() {}
 
-    /// @param directory of the session's record
+    /// @param directory the directory that contains the session's record
     static Sharing read(Path directory) {
         Path file = directory.resolve(NAME);
         try {
-            if (Files.size(file) > BYTES_MOST)
-                throw new IOException("the file is larger than " + BYTES_MOST + " bytes");
-            return Json.readAnswer(Files.readAllBytes(file), SharingWords.class).sharing();
-        } catch (NoSuchFileException alone) {
+            if (Files.size(file) > MAX_BYTES) throw new IOException("the file is larger than " + MAX_BYTES + " bytes");
+            return Json.readResponse(Files.readAllBytes(file), SharingJson.class)
+                    .sharing();
+        } catch (NoSuchFileException notShared) {
             return Sharing.NONE;
         } catch (IOException | RuntimeException damaged) {
             log.warn(
@@ -38,12 +38,13 @@ final class SharingFile {
         }
     }
 
-    /// Returns when it would survive a power cut.
+    /// Writes the sharing settings and syncs them to disk before returning.
     static void write(Path directory, Sharing sharing) throws IOException {
         Path file = directory.resolve(NAME);
-        // a full disk may still take this away: whoever was sent away never comes back by an old file
+        // Delete the old file first, which can succeed even on a full disk. A stale file must never restore access that
+        // was revoked.
         Files.deleteIfExists(file);
         if (sharing.equals(Sharing.NONE)) AtomicFile.sync(directory);
-        else AtomicFile.replace(file, Json.bytes(SharingWords.of(sharing)));
+        else AtomicFile.replace(file, Json.bytes(SharingJson.of(sharing)));
     }
 }

@@ -30,46 +30,48 @@ import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner.Role;
-import org.carrel.launch.Errands;
-import org.carrel.launch.Errands.Errand;
+import org.carrel.launch.BackgroundWorkloads;
+import org.carrel.launch.BackgroundWorkloads.RunningWorkload;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
-import org.carrel.launch.Launcher.Life;
+import org.carrel.launch.Launcher.WorkloadStatus;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Fetches files of apps: each by a workload of its own, under the app's own user, never under this program's.
+/// Downloads the files of apps. Each download is a separate workload that runs as the app's own system user, never as
+/// Carrel's user.
 final class SourceFetcher {
-    static final Duration MOST = Duration.ofHours(1);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(250);
+    static final Duration TIMEOUT = Duration.ofHours(1);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final ResourceLimits LIMITS = new ResourceLimits(1000, 0, 2L << 30);
-    /// behind the name of a directory: the name of its mark
-    private static final String COMPLETE = ".complete";
+    /// The suffix that is appended to a directory's name to form the name of its completion marker file.
+    private static final String MARKER_SUFFIX = ".complete";
 
-    private static final int LAST_BYTES = 4000;
-    private static final int SAID_MOST = 240;
-    /// as the script says it
+    private static final int TAIL_BYTES = 4000;
+    private static final int MAX_MESSAGE_LENGTH = 240;
+    /// The prefix of the line that the download script prints when it starts the prepare command.
     private static final String PREPARING = "preparing: ";
 
-    private static final Pattern REASON = Pattern.compile("(?i)(fatal|error)\\b");
+    private static final Pattern ERROR_LINE = Pattern.compile("(?i)(fatal|error)\\b");
 
     private static final Logger log = LoggerFactory.getLogger(SourceFetcher.class);
 
     private final Launcher launcher;
-    private final Errands errands;
+    private final BackgroundWorkloads errands;
 
-    private SourceFetcher(Launcher launcher, Errands errands) {
+    private SourceFetcher(Launcher launcher, BackgroundWorkloads errands) {
         this.launcher = launcher;
         this.errands = errands;
     }
 
-    /// As `Errands.open`.
-    static SourceFetcher open(Launcher launcher, Path notes, Path run) throws IOException {
-        return new SourceFetcher(launcher, Errands.open(launcher, notes, run));
+    /// Opens the fetcher. See `BackgroundWorkloads.open` for the parameters.
+    static SourceFetcher open(Launcher launcher, Path stateDirectory, Path runDirectory) throws IOException {
+        return new SourceFetcher(launcher, BackgroundWorkloads.open(launcher, stateDirectory, runDirectory));
     }
 
-    /// Names the directory of what a source gives, by all that it depends on.
+    /// Returns the directory name for a source's files, which is a digest of the address, the revision and the
+    /// prepare command.
     static String digest(Source source) {
         List<String> all = new ArrayList<>(List.of(source.address(), source.revision()));
         all.addAll(source.prepare());
@@ -77,50 +79,52 @@ final class SourceFetcher {
             byte[] bytes = String.join("\0", all).getBytes(StandardCharsets.UTF_8);
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes), 0, 8);
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible); // every Java has SHA-256
+            throw new IllegalStateException(impossible); // Every Java runtime supports SHA-256.
         }
     }
 
-    /// Whether a directory holds all that its source gives, prepared. One that lacks something may be there before.
+    /// Returns whether the directory has been fully downloaded and prepared. The directory can exist before it is
+    /// complete.
     static boolean isComplete(Path target) {
-        return Files.exists(mark(target));
+        return Files.exists(markerFile(target));
     }
 
-    private static Path mark(Path target) {
-        return target.resolveSibling(target.getFileName() + COMPLETE);
+    private static Path markerFile(Path target) {
+        return target.resolveSibling(target.getFileName() + MARKER_SUFFIX);
     }
 
-    /// @param all where an app's directories are
-    /// @return those that are complete, the newest first
-    static List<Path> complete(Path all) {
+    /// Returns the directories of an app's complete revisions, newest first.
+    /// @param root the directory that contains the app's revisions
+    static List<Path> completeRevisions(Path root) {
         Map<Path, FileTime> since = new HashMap<>();
-        try (DirectoryStream<Path> marks = Files.newDirectoryStream(all, "*" + COMPLETE)) {
+        try (DirectoryStream<Path> marks = Files.newDirectoryStream(root, "*" + MARKER_SUFFIX)) {
             for (Path mark : marks) {
                 String name = mark.getFileName().toString();
                 since.put(
-                        all.resolve(name.substring(0, name.length() - COMPLETE.length())),
+                        root.resolve(name.substring(0, name.length() - MARKER_SUFFIX.length())),
                         Files.getLastModifiedTime(mark));
             }
         } catch (IOException | DirectoryIteratorException none) {
-            return List.of(); // before the first fetch
+            return List.of(); // Nothing has been downloaded yet.
         }
         return since.keySet().stream()
                 .sorted(Comparator.comparing(since::get).reversed())
                 .toList();
     }
 
-    /// Blocks until they are there, or it failed.
-    /// @param target   the directory that becomes complete
-    /// @param unneeded directories beside it that go then
-    /// @param told     hears how far it is, as part of a sentence
-    /// @return why it failed
-    Optional<String> fetch(App app, Source source, Path target, List<Path> unneeded, Consumer<String> told)
+    /// Downloads and prepares an app's files. Blocks until the download succeeds or fails.
+    /// @param target the destination directory
+    /// @param unneeded the directories of old revisions to delete afterwards
+    /// @param progress receives progress messages, each phrased as part of a sentence
+    /// @return the reason for the failure, or empty on success
+    Optional<String> fetch(App app, Source source, Path target, List<Path> unneeded, Consumer<String> progress)
             throws InterruptedException {
         log.info("downloading app files app={} from={} revision={}", app.id(), source.address(), source.revision());
-        told.accept("downloading the app's files");
+        progress.accept("downloading the app's files");
         Optional<String> failure;
-        try (Errand errand = errands.begin((id, endpoint) -> spec(id, endpoint, app, source, target, unneeded))) {
-            failure = follow(errand, told);
+        try (RunningWorkload errand =
+                errands.start((id, endpoint) -> spec(id, endpoint, app, source, target, unneeded))) {
+            failure = awaitCompletion(errand, progress);
         } catch (LaunchException | IOException broken) {
             failure = Optional.of(String.valueOf(broken.getMessage()));
         }
@@ -139,7 +143,7 @@ final class SourceFetcher {
                 source.revision()));
         command.addAll(source.prepare());
         Map<String, String> environment = new HashMap<>(app.environment());
-        Errands.proxies(System.getenv()).forEach(environment::putIfAbsent);
+        BackgroundWorkloads.proxies(System.getenv()).forEach(environment::putIfAbsent);
         return new LaunchSpec(
                 id,
                 Role.ITSELF.of(app.id().value()),
@@ -151,53 +155,55 @@ final class SourceFetcher {
                         "fetch",
                         SCRIPT,
                         "unneeded",
-                        unneeded.stream().map(old -> mark(old) + "\n").collect(Collectors.joining())),
+                        unneeded.stream().map(old -> markerFile(old) + "\n").collect(Collectors.joining())),
                 LIMITS);
     }
 
-    private Optional<String> follow(Errand errand, Consumer<String> told) throws IOException, InterruptedException {
-        long began = System.nanoTime();
-        while (errand.life() instanceof Life.Alive) {
-            if (System.nanoTime() - began > MOST.toNanos())
-                return Optional.of(
-                        "the download timed out after " + MOST.toMinutes() + " min; last output: " + said(errand));
-            told.accept("downloading the app's files: " + said(errand));
-            Thread.sleep(LOOK_EVERY);
+    private Optional<String> awaitCompletion(RunningWorkload errand, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        long startNanos = System.nanoTime();
+        while (errand.status() instanceof WorkloadStatus.Alive) {
+            if (System.nanoTime() - startNanos > TIMEOUT.toNanos())
+                return Optional.of("the download timed out after " + TIMEOUT.toMinutes() + " min; last output: "
+                        + lastOutputLine(errand));
+            progress.accept("downloading the app's files: " + lastOutputLine(errand));
+            Thread.sleep(POLL_INTERVAL);
         }
-        return errand.life() instanceof Life.Exited(var status) && status == 0
+        return errand.status() instanceof WorkloadStatus.Exited(var status) && status == 0
                 ? Optional.empty()
-                : Optional.of(shown(reason(lines(errand))));
+                : Optional.of(sanitize(reason(lines(errand))));
     }
 
-    /// Why it failed: git, R and pip say it first and then what follows from it.
+    /// Extracts the cause of a failure from the output. The first error is used, because git, R and pip print the
+    /// cause before its consequences.
     static String reason(List<String> all) {
-        // what was said before was overcome
+        // Errors that were printed before the prepare step were not fatal.
         int prepared =
                 all.stream().map(line -> line.startsWith(PREPARING)).toList().lastIndexOf(true);
         List<String> lines = all.subList(prepared + 1 < all.size() ? prepared + 1 : 0, all.size());
         for (int i = 0; i < lines.size(); i++)
-            if (REASON.matcher(lines.get(i)).lookingAt()) {
-                boolean goesOn = i + 1 < lines.size() && lines.get(i + 1).startsWith(" ");
-                return lines.get(i) + (goesOn ? " " + lines.get(i + 1).strip() : "");
+            if (ERROR_LINE.matcher(lines.get(i)).lookingAt()) {
+                boolean isContinued = i + 1 < lines.size() && lines.get(i + 1).startsWith(" ");
+                return lines.get(i) + (isContinued ? " " + lines.get(i + 1).strip() : "");
             }
         return lines.getLast();
     }
 
-    private static String said(Errand errand) throws IOException {
-        return shown(lines(errand).getLast());
+    private static String lastOutputLine(RunningWorkload errand) throws IOException {
+        return sanitize(lines(errand).getLast());
     }
 
-    private static String shown(String line) {
+    private static String sanitize(String line) {
         String clean = line.strip().replaceAll("\\p{Cntrl}", "?");
-        return clean.length() > SAID_MOST ? clean.substring(0, SAID_MOST) + "…" : clean;
+        return clean.length() > MAX_MESSAGE_LENGTH ? clean.substring(0, MAX_MESSAGE_LENGTH) + "…" : clean;
     }
 
-    /// The last ones of its output; where git and others write how far they are again and again, each time counts as
-    /// one.
-    private static List<String> lines(Errand errand) throws IOException {
-        ByteBuffer end = ByteBuffer.allocate(LAST_BYTES);
+    /// Returns the last lines of the output. Each progress update from a tool such as git counts as a separate
+    /// line.
+    private static List<String> lines(RunningWorkload errand) throws IOException {
+        ByteBuffer end = ByteBuffer.allocate(TAIL_BYTES);
         try (FileChannel log = FileChannel.open(errand.log())) {
-            log.read(end, Math.max(0, log.size() - LAST_BYTES));
+            log.read(end, Math.max(0, log.size() - TAIL_BYTES));
         }
         List<String> lines = new String(end.array(), 0, end.position(), StandardCharsets.UTF_8)
                 .lines()

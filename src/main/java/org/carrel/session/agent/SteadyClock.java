@@ -3,8 +3,8 @@ package org.carrel.session.agent;
 import java.time.Instant;
 import java.time.InstantSource;
 
-/// Wall time as it was at the start, carried on by the monotonic clock: when somebody sets the machine's clock, no
-/// reservation expires and no session becomes idle by that.
+/// A clock that starts at the wall-clock time and then advances with the monotonic clock. Changing the system clock
+/// therefore cannot expire reservations or make sessions idle.
 public final class SteadyClock implements InstantSource {
     private final Instant start;
     private final long startNanos;

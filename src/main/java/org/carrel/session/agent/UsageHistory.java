@@ -5,16 +5,16 @@ import java.util.Deque;
 import java.util.List;
 import org.carrel.launch.Launcher.Usage;
 
-/// CPU and memory of one session over its last samples. One thread.
+/// Holds the recent CPU and memory samples of one session. This class is not thread-safe.
 final class UsageHistory {
-    static final int LENGTH = 60;
+    static final int MAX_SAMPLES = 60;
 
     private final Deque<Double> cpu = new ArrayDeque<>();
     private final Deque<Long> memory = new ArrayDeque<>();
     private long lastNanos;
     private long lastCpuNanos = -1;
 
-    /// @param nanos of a clock that only goes forward
+    /// @param nanos the time of the sample, from a monotonic clock
     void add(Usage usage, long nanos) {
         if (lastCpuNanos >= 0 && nanos > lastNanos) {
             double percent = 100.0 * Math.max(0, usage.cpuNanos() - lastCpuNanos) / (nanos - lastNanos);
@@ -25,8 +25,8 @@ final class UsageHistory {
         lastNanos = nanos;
     }
 
-    /// false until there are two samples: one says nothing of a rate
-    boolean knowsCpu() {
+    /// Returns whether CPU usage is known. Calculating it requires at least two samples.
+    boolean hasCpuRate() {
         return !cpu.isEmpty();
     }
 
@@ -44,6 +44,6 @@ final class UsageHistory {
 
     private static <T> void push(Deque<T> deque, T value) {
         deque.addLast(value);
-        if (deque.size() > LENGTH) deque.removeFirst();
+        if (deque.size() > MAX_SAMPLES) deque.removeFirst();
     }
 }

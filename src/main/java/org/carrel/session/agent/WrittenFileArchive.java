@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.carrel.web.api.WrittenFilesInfo;
 import org.carrel.session.WrittenFiles;
+import org.carrel.web.api.WrittenFilesInfo;
 
-/// Converts the output of `collect.pl` to a ZIP archive. The session chose the names, so they are made safe to unpack.
-/// @param listed the files that were not kept come first, because the archive does not show them
+/// Converts the output of `collect.pl` to a ZIP archive. The session chose the file names, so they are sanitized to be
+/// safe to unpack.
+/// @param listed the files to show in the report; files that were not kept come first, because the archive does not
+///     show them
 record WrittenFileArchive(List<WrittenFilesInfo.WrittenFile> listed, int count, int kept) {
     private static final int MAX_LISTED = 50;
     private static final int MAX_PATH_CHARACTERS = 400;
@@ -25,8 +27,9 @@ record WrittenFileArchive(List<WrittenFilesInfo.WrittenFile> listed, int count, 
         Set<String> names = new HashSet<>();
         long bytesLeft = WrittenFiles.MAX_BYTES;
         for (int number = 0; number < Math.min(count, WrittenFiles.MAX_FILES); number++) {
-            if (from.available() == 0) break; // A listing without content has only the first names.
-            String path = safe(new String(from.readNBytes(from.readUnsignedShort()), StandardCharsets.UTF_8));
+            // A listing without file contents includes only the first few names.
+            if (from.available() == 0) break;
+            String path = sanitizePath(new String(from.readNBytes(from.readUnsignedShort()), StandardCharsets.UTF_8));
             long size = from.readLong();
             if (!from.readBoolean()) {
                 files.addFirst(new WrittenFilesInfo.WrittenFile(path, size));
@@ -42,7 +45,7 @@ record WrittenFileArchive(List<WrittenFilesInfo.WrittenFile> listed, int count, 
         return new WrittenFileArchive(files.stream().limit(MAX_LISTED).toList(), count, names.size());
     }
 
-    private static String safe(String path) {
+    private static String sanitizePath(String path) {
         String end = path.substring(Math.max(0, path.length() - MAX_PATH_CHARACTERS));
         return end.replaceAll("[\\p{Cc}\\p{Cs}\\\\]|^/|(?<=^.):|(?<![^/])\\.\\.(?![^/])", "_");
     }

@@ -29,12 +29,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.ZipOutputStream;
+import org.carrel.base.file.AtomicFile;
 import org.carrel.base.json.Json;
-import org.carrel.web.api.WrittenFilesInfo.Report;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
-import org.carrel.base.file.AtomicFile;
 import org.carrel.session.WrittenFiles;
+import org.carrel.web.api.WrittenFilesInfo.Report;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,8 +51,9 @@ public record WrittenFileStore(Path directory, long maxBytes) implements Written
         return new WrittenFileStore(settings.stateDirectory().resolve("written"), DEFAULT_MAX_BYTES);
     }
 
-    /// @param collected as in `Launcher.writtenFiles`; empty afterwards
-    void keep(Session session, Instant endedAt, Path collected) throws IOException {
+    /// Archives the files that a session wrote and saves a report.
+    /// @param collected the file returned by `Launcher.writtenFiles`, which this method truncates afterwards
+    void save(Session session, Instant endedAt, Path collected) throws IOException {
         if (Files.size(collected) == 0) return;
         String name = WrittenFiles.keyOf(session.app(), session.publishedApp()) + "."
                 + ChronoUnit.MICROS.between(Instant.EPOCH, endedAt) + "." + session.id();
@@ -105,7 +106,7 @@ public record WrittenFileStore(Path directory, long maxBytes) implements Written
     private void report(String name, Session session, Instant endedAt, WrittenFileArchive archive) throws IOException {
         Report report = new Report(
                 session.id().value(),
-                session.owner().remembered().value(),
+                session.owner().ledgerOwner().value(),
                 endedAt.truncatedTo(ChronoUnit.MICROS),
                 archive.listed(),
                 archive.count(),
@@ -159,7 +160,7 @@ public record WrittenFileStore(Path directory, long maxBytes) implements Written
         List<Report> reports = new ArrayList<>();
         for (Stored file : files) {
             if (file.isArchive() || reports.size() == MAX_REPORTS) continue;
-            Report report = Json.readAnswer(Files.readAllBytes(file.path()), Report.class);
+            Report report = Json.readResponse(Files.readAllBytes(file.path()), Report.class);
             reports.add(archived.contains(file.session()) ? report : report.withoutArchive());
         }
         return reports;

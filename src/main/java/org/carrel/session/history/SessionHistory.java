@@ -14,7 +14,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.auth.identity.UserStatuses;
+import org.carrel.base.file.AtomicFile;
 import org.carrel.base.json.Json;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.ViewFollower;
+import org.carrel.cluster.view.Views;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.kind.KindId;
@@ -30,57 +35,53 @@ import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
-import org.carrel.base.file.AtomicFile;
-import org.carrel.auth.identity.UserStatuses;
-import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.ViewFollower;
-import org.carrel.cluster.view.Views;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Which sessions of this node have ended: whose, from when to when, and why. Kept for `KEPT`, and no more than
-/// `MOST` of them, in a file with a line for each and in memory. What was nobody's is left out.
+/// Records the owner, times and end reason of this node's ended sessions. Up to `MAX_SESSIONS` sessions are retained
+/// for `RETENTION`, in memory and in a file with one line per session. Warm sessions, parent processes and shared
+/// processes are omitted.
 public final class SessionHistory implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SessionHistory.class);
-    static final Duration KEPT = Duration.ofDays(31);
-    static final int MOST = 10_000;
-    private static final int LAST_LINES_MOST = 10;
-    private static final int LINE_MOST = 300;
+    static final Duration RETENTION = Duration.ofDays(31);
+    static final int MAX_SESSIONS = 10_000;
+    private static final int MAX_LOG_LINES = 10;
+    private static final int MAX_LINE_LENGTH = 300;
 
     private final Path file;
     private final UserStatuses users;
     private final InstantSource time;
-    /// by the time of their end, the oldest first; guarded by this
+    /// The sessions in the order in which they ended, oldest first. Guarded by this object's lock.
     private final Map<SessionId, Session> past = new LinkedHashMap<>();
     private boolean isRead;
     private int linesInFile;
     private final ViewFollower views;
 
-    /// @param views of this node
-    /// @param file  in a directory that is there
+    /// @param views the views of this node
+    /// @param file a file in an existing directory
     public SessionHistory(Views views, Path file, UserStatuses users, InstantSource time) {
         this.users = users;
         this.file = file;
         this.time = time;
-        this.views = new ViewFollower("session-history", views, this::note);
+        this.views = new ViewFollower("session-history", views, this::recordEnded);
     }
 
     public synchronized List<Session> find(HistoryQuery query) {
         read();
         List<Session> found =
-                new ArrayList<>(past.values().stream().filter(query::wants).toList());
-        return found.reversed().stream().limit(query.most()).toList();
+                new ArrayList<>(past.values().stream().filter(query::matches).toList());
+        return found.reversed().stream().limit(query.limit()).toList();
     }
 
-    private synchronized void note(View view) {
+    private synchronized void recordEnded(View view) {
         read();
         for (Session session : view.sessions().values())
-            if (session.state() instanceof Ended && isSomebodys(session.owner()) && !past.containsKey(session.id()))
+            if (session.state() instanceof Ended && isRecorded(session.owner()) && !past.containsKey(session.id()))
                 add(session);
     }
 
-    private static boolean isSomebodys(Owner owner) {
+    private static boolean isRecorded(Owner owner) {
         return !owner.is(Role.WARM) && !owner.is(Role.ITSELF) && !owner.is(Role.SHARED);
     }
 
@@ -88,7 +89,7 @@ public final class SessionHistory implements AutoCloseable {
         Line line = Line.of(session);
         past.put(session.id(), line.session());
         try {
-            if (linesInFile >= 2 * MOST) rewrite();
+            if (linesInFile >= 2 * MAX_SESSIONS) rewrite();
             else {
                 Files.write(file, bytes(line), StandardOpenOption.APPEND);
                 linesInFile++;
@@ -102,29 +103,31 @@ public final class SessionHistory implements AutoCloseable {
         return (Json.text(line) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
-    /// Only when first needed, so that no start waits for it.
+    /// Loads the file on first use, so that it does not delay startup.
     private void read() {
-        forget();
+        purgeExpired();
         if (isRead) return;
         isRead = true;
         try {
             if (Files.exists(file)) text().lines().forEach(this::read);
-            forget();
+            purgeExpired();
             rewrite();
         } catch (IOException broken) {
             log.warn("could not read session history file={} cause=\"{}\"", file, broken.toString());
         }
     }
 
-    /// A letter may be cut where a disk was full, which would keep `Files.readString` from reading any.
+    /// Decodes the file leniently. A full disk may have truncated a UTF-8 sequence, which would make
+    /// `Files.readString` fail.
     private String text() throws IOException {
         return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
     }
 
-    /// A crash may have left half a line, and two programs the same one during a hot restart.
+    /// Loads one line. A crash may leave a partial line, and during a hot restart both processes may write the same
+    /// line.
     private void read(String line) {
         try {
-            Session session = Json.readAnswer(line.getBytes(StandardCharsets.UTF_8), Line.class)
+            Session session = Json.readResponse(line.getBytes(StandardCharsets.UTF_8), Line.class)
                     .session();
             // Earlier versions recorded only the name. The file is rewritten with the accounts after it was read.
             past.putIfAbsent(session.id(), session.boundTo(users.accountOf(session.owner())));
@@ -133,12 +136,12 @@ public final class SessionHistory implements AutoCloseable {
         }
     }
 
-    private void forget() {
-        Instant oldest = time.instant().minus(KEPT);
+    private void purgeExpired() {
+        Instant oldest = time.instant().minus(RETENTION);
         Iterator<Session> each = past.values().iterator();
         while (each.hasNext()
                 && each.next().state() instanceof Ended(var _, var at)
-                && (past.size() > MOST || at.isBefore(oldest))) each.remove();
+                && (past.size() > MAX_SESSIONS || at.isBefore(oldest))) each.remove();
     }
 
     private void rewrite() throws IOException {
@@ -154,8 +157,9 @@ public final class SessionHistory implements AutoCloseable {
         views.close();
     }
 
-    /// @param end     short: its log is kept elsewhere
-    /// @param choices what was chosen for it; absent in lines of an earlier version
+    /// One line of the history file.
+    /// @param end the shortened end reason; the full log is stored elsewhere
+    /// @param choices the options selected for the session; absent in lines written by earlier versions
     private record Line(
             String id,
             String owner,
@@ -174,10 +178,10 @@ public final class SessionHistory implements AutoCloseable {
             Ended ended = (Ended) past.state();
             EndParts end = EndParts.of(ended.end());
             List<String> lines = end.lastLines();
-            List<String> last = lines.subList(Math.max(0, lines.size() - LAST_LINES_MOST), lines.size());
+            List<String> last = lines.subList(Math.max(0, lines.size() - MAX_LOG_LINES), lines.size());
             return new Line(
                     past.id().value(),
-                    past.owner().remembered().value(),
+                    past.owner().ledgerOwner().value(),
                     past.app().value(),
                     past.key().name(),
                     past.kind().value(),
@@ -186,17 +190,17 @@ public final class SessionHistory implements AutoCloseable {
                     ended.at(),
                     new EndParts(
                             end.kind(),
-                            cut(end.text()),
+                            truncate(end.text()),
                             end.status(),
-                            last.stream().map(Line::cut).toList()),
+                            last.stream().map(Line::truncate).toList()),
                     past.chosen().options(),
                     past.account().map(AccountId::value).orElse(null),
                     past.publishedApp().orElse(null),
                     past.release().orElse(null));
         }
 
-        private static String cut(String text) {
-            return text.length() > LINE_MOST ? text.substring(0, LINE_MOST) + "…" : text;
+        private static String truncate(String text) {
+            return text.length() > MAX_LINE_LENGTH ? text.substring(0, MAX_LINE_LENGTH) + "…" : text;
         }
 
         Session session() {

@@ -13,12 +13,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Which of the programs that kinds need are on this machine. Asking R takes half a second, so answers are kept: a
-/// good one for ever, a bad one for 30 s, so that an installation is noticed without a restart.
+/// Finds the programs and R packages that app kinds need on this machine. Querying R takes half a second, so results
+/// are cached. A package that was found is cached permanently. A missing package is cached for 30 seconds, so that its
+/// installation is noticed without a restart.
 final class InstalledPrograms {
-    private static final Duration BAD_ANSWER_KEPT = Duration.ofSeconds(30);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final List<String> USUAL_PLACES = List.of("/usr/local/bin", "/usr/bin", "/bin");
+    private static final Duration NEGATIVE_CACHE_TTL = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final List<String> DEFAULT_DIRECTORIES = List.of("/usr/local/bin", "/usr/bin", "/bin");
 
     private static final Predicate<Packages> NEEDS_SHINY =
             packages -> packages.library().isPresent();
@@ -28,27 +29,27 @@ final class InstalledPrograms {
             packages -> packages.markdown().isPresent();
     private static final Pattern ANSWER = Pattern.compile("\\[([^|\\[\\]]*)\\|([^|\\[\\]]*)\\|([^|\\[\\]]*)]$");
 
-    private static final InstalledPrograms THIS_MACHINE = new InstalledPrograms(USUAL_PLACES);
+    private static final InstalledPrograms THIS_MACHINE = new InstalledPrograms(DEFAULT_DIRECTORIES);
 
-    private final List<String> places;
+    private final List<String> directories;
     private @Nullable Packages packages;
-    private long askedAt;
+    private long queriedAt;
 
-    InstalledPrograms(List<String> places) {
-        this.places = List.copyOf(places);
+    InstalledPrograms(List<String> directories) {
+        this.directories = List.copyOf(directories);
     }
 
     static InstalledPrograms ofThisMachine() {
         return THIS_MACHINE;
     }
 
-    /// Where this program's own path leads, and there.
-    static InstalledPrograms onPathAnd(List<String> places) {
+    /// Returns an instance that searches this process's `PATH` and then the given directories.
+    static InstalledPrograms onPathAnd(List<String> directories) {
         List<String> all = new ArrayList<>();
-        for (String place :
+        for (String directory :
                 Optional.ofNullable(System.getenv("PATH")).orElse("").split(":"))
-            if (place.startsWith("/")) all.add(place);
-        all.addAll(places);
+            if (directory.startsWith("/")) all.add(directory);
+        all.addAll(directories);
         return new InstalledPrograms(all);
     }
 
@@ -57,14 +58,14 @@ final class InstalledPrograms {
     }
 
     Optional<Path> find(String program) {
-        return places.stream()
-                .map(place -> Path.of(place, program))
+        return directories.stream()
+                .map(directory -> Path.of(directory, program))
                 .filter(Files::isExecutable)
                 .findFirst();
     }
 
-    /// Why Shiny apps can't run here, with the next step.
-    Optional<String> shinyObstacle() {
+    /// Returns the reason why Shiny apps cannot run on this machine and how to fix it, or empty if they can run.
+    Optional<String> shinyProblem() {
         if (!has("R"))
             return Optional.of("R is not installed; run apt-get install r-base-core"
                     + " r-cran-shiny, or install your system's R packages");
@@ -72,20 +73,21 @@ final class InstalledPrograms {
                 ? Optional.empty()
                 : Optional.of("the R package shiny is not installed; run apt-get install"
                         + " r-cran-shiny, or install.packages(\"shiny\") in R ("
-                        + packages(NEEDS_SHINY).said() + ")");
+                        + packages(NEEDS_SHINY).message() + ")");
     }
 
-    /// Why documents can't be shown here, with the next step. Ask after `shinyObstacle`.
-    Optional<String> markdownObstacle() {
+    /// Returns the reason why R Markdown documents cannot run on this machine and how to fix it, or empty if they
+    /// can run. Check `shinyProblem` first.
+    Optional<String> markdownProblem() {
         return packages(NEEDS_MARKDOWN).markdown().isPresent()
                 ? Optional.empty()
                 : Optional.of("this document needs the R package rmarkdown, which is not installed; run"
                         + " apt-get install r-cran-rmarkdown, or install.packages(\"rmarkdown\") in R ("
-                        + packages(NEEDS_MARKDOWN).said() + ")");
+                        + packages(NEEDS_MARKDOWN).message() + ")");
     }
 
-    /// Why Rserve can't run here, with the next step.
-    Optional<String> rserveObstacle() {
+    /// Returns the reason why Rserve cannot run on this machine and how to fix it, or empty if it can run.
+    Optional<String> rserveProblem() {
         if (!has("R"))
             return Optional.of("R is not installed; run apt-get install r-base-core"
                     + " r-cran-rserve, or install your system's R packages");
@@ -93,33 +95,33 @@ final class InstalledPrograms {
                 ? Optional.empty()
                 : Optional.of("the R package Rserve is not installed; run apt-get install"
                         + " r-cran-rserve, or install.packages(\"Rserve\") in R ("
-                        + packages(NEEDS_RSERVE).said() + ")");
+                        + packages(NEEDS_RSERVE).message() + ")");
     }
 
-    /// The program, to be started by `R CMD`.
+    /// Returns the path of the Rserve executable, which must be started with `R CMD`.
     Optional<String> rserve() {
         return has("R") ? packages(NEEDS_RSERVE).rserve() : Optional.empty();
     }
 
-    /// The library that holds shiny, when it isn't one of the machine's own: a session's user has another home, where R
-    /// wouldn't look for it.
+    /// Returns the library that contains shiny, unless it is a system library. Sessions need this path, because
+    /// they have a different home directory and R would not find the library by itself.
     Optional<String> rLibrary() {
         if (!has("R")) return Optional.empty();
         return packages(NEEDS_SHINY).library().filter(library -> !library.startsWith("/usr/"));
     }
 
-    /// @param good whether an answer is one to keep
-    private synchronized Packages packages(Predicate<Packages> good) {
+    /// @param hasRequired tests whether the cached result contains the required package and therefore never expires
+    private synchronized Packages packages(Predicate<Packages> hasRequired) {
         Packages known = packages;
-        boolean fresh = System.nanoTime() - askedAt < BAD_ANSWER_KEPT.toNanos();
-        if (known != null && (good.test(known) || fresh)) return known;
-        Packages now = ask();
+        boolean fresh = System.nanoTime() - queriedAt < NEGATIVE_CACHE_TTL.toNanos();
+        if (known != null && (hasRequired.test(known) || fresh)) return known;
+        Packages now = queryR();
         packages = now;
-        askedAt = System.nanoTime();
+        queriedAt = System.nanoTime();
         return now;
     }
 
-    private Packages ask() {
+    private Packages queryR() {
         String path = find("R").map(Path::toString).orElse("R");
         try {
             Process process = new ProcessBuilder(
@@ -134,12 +136,12 @@ final class InstalledPrograms {
                     .redirectInput(new java.io.File("/dev/null"))
                     .start();
             try (var output = process.getInputStream()) {
-                String said = new String(output.readNBytes(8192), StandardCharsets.UTF_8).strip();
-                if (!process.waitFor(PATIENCE)) {
+                String message = new String(output.readNBytes(8192), StandardCharsets.UTF_8).strip();
+                if (!process.waitFor(TIMEOUT)) {
                     process.destroyForcibly();
-                    return Packages.none("R did not respond within " + PATIENCE.toSeconds() + " s");
+                    return Packages.none("R did not respond within " + TIMEOUT.toSeconds() + " s");
                 }
-                return process.exitValue() == 0 ? Packages.of(said) : Packages.none(said);
+                return process.exitValue() == 0 ? Packages.of(message) : Packages.none(message);
             }
         } catch (IOException e) {
             return Packages.none("could not run R: " + e.getMessage());
@@ -149,12 +151,14 @@ final class InstalledPrograms {
         }
     }
 
-    /// @param library that holds shiny
-    /// @param rserve  the program of the package Rserve
-    /// @param markdown where the package rmarkdown lies
-    /// @param said    by R, for people
-    private record Packages(Optional<String> library, Optional<String> rserve, Optional<String> markdown, String said) {
-        /// @param answer ends with `[<library of shiny>|<program of Rserve>|<rmarkdown>]`, each may be empty
+    /// @param library the library that contains shiny
+    /// @param rserve the executable of the Rserve package
+    /// @param markdown the directory of the rmarkdown package
+    /// @param message R's output or another explanation, for error messages
+    private record Packages(
+            Optional<String> library, Optional<String> rserve, Optional<String> markdown, String message) {
+        /// @param answer R's output, which ends with `[<shiny library>|<Rserve executable>|<rmarkdown
+        ///     directory>]`; each part may be empty
         static Packages of(String answer) {
             Matcher matcher = ANSWER.matcher(answer);
             if (!matcher.find()) return none(answer);
@@ -165,12 +169,12 @@ final class InstalledPrograms {
                     "R did not find the package");
         }
 
-        static Packages none(String said) {
+        static Packages none(String message) {
             return new Packages(
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    said.isEmpty() ? "R did not find the package" : said);
+                    message.isEmpty() ? "R did not find the package" : message);
         }
 
         private static Optional<String> path(String text) {

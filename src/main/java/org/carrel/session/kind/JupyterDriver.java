@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.carrel.base.http.Header;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Embedding;
 import org.carrel.domain.kind.KindId;
@@ -20,47 +21,50 @@ import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.kind.ProxyRules.Host;
 import org.carrel.domain.kind.ProxyRules.Prefix;
 import org.carrel.domain.machine.Endpoint;
-import org.carrel.base.http.Header;
 import org.carrel.launch.Launcher.Signal;
 
-/// JupyterLab, Notebook 7 or the classic notebook, with whatever kernels are installed. Seen with notebook 6.4.12,
-/// and with jupyterlab 4.6.4 and notebook 7.6.3 on jupyter-server 2.21.1: its `base_url` must be the outside prefix
-/// (404 else); `GET <base>api` answers without a token once it is up; over loopback ports another user could read
-/// code and output of kernels, so kernels speak over sockets (`transport=ipc`) and so does the server; killed, it
-/// leaves its kernels alive, so it is asked to shut down first.
+/// Runs JupyterLab, Notebook 7 or the classic notebook with the installed kernels. The following behavior was observed
+/// with notebook 6.4.12, and with jupyterlab 4.6.4 and notebook 7.6.3 on jupyter-server 2.21.1:
 ///
-/// The token is in a file that only the session's user reads; the gateway sends it with each request. Notebook 7 writes
-/// it into its pages too, where it is worth nothing: the server listens on a socket that only the gateway reaches.
+/// - `base_url` must be the external path prefix, or requests fail with 404.
+/// - `GET <base>api` responds without a token once the server is up.
+/// - Other users could read kernels' code and output through loopback ports, so the kernels (`transport=ipc`) and the
+///   server use Unix sockets.
+/// - A killed server leaves its kernels running, so it is first asked to shut down.
+///
+/// The token is stored in a file that only the session's user can read, and the gateway adds it to each request.
+/// Notebook 7 also writes the token into its pages. That is harmless, because only the gateway can reach the server's
+/// socket.
 public final class JupyterDriver implements KindDriver {
     public static final KindId ID = new KindId("jupyter");
 
     static final String CONFIGURATION = "jupyter_config.py";
 
     private static final String HOME_SETUP =
-            String.join("", OwnFiles.read("/jupyter/", List.of("home.py")).values());
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+            String.join("", BundledFiles.read("/jupyter/", List.of("home.py")).values());
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private static final String LAB = "jupyter-lab";
     private static final String NOTEBOOK = "jupyter-notebook";
-    /// of Anaconda and The Littlest JupyterHub, which put nothing into the path of services
-    private static final List<String> USUAL_PLACES =
+    /// The directories of Anaconda and The Littlest JupyterHub, which are not on the `PATH` of system services.
+    private static final List<String> EXTRA_DIRECTORIES =
             List.of("/opt/conda/bin", "/opt/miniconda3/bin", "/opt/anaconda3/bin", "/opt/tljh/user/bin");
 
     private final InstalledPrograms installedPrograms;
-    private final InstalledPrograms more;
+    private final InstalledPrograms extraPrograms;
 
     public JupyterDriver() {
-        this(InstalledPrograms.ofThisMachine(), InstalledPrograms.onPathAnd(USUAL_PLACES));
+        this(InstalledPrograms.ofThisMachine(), InstalledPrograms.onPathAnd(EXTRA_DIRECTORIES));
     }
 
     JupyterDriver(InstalledPrograms installedPrograms) {
         this(installedPrograms, installedPrograms);
     }
 
-    private JupyterDriver(InstalledPrograms installedPrograms, InstalledPrograms more) {
+    private JupyterDriver(InstalledPrograms installedPrograms, InstalledPrograms extraPrograms) {
         this.installedPrograms = installedPrograms;
-        this.more = more;
+        this.extraPrograms = extraPrograms;
     }
 
     @Override
@@ -75,13 +79,13 @@ public final class JupyterDriver implements KindDriver {
 
     @Override
     public ProxyRules rules() {
-        // the public name, because Jupyter compares it with Referer and Origin
+        // Send the public host name, because Jupyter compares it with the Referer and Origin headers.
         return new ProxyRules(Prefix.KEEP, Host.PUBLIC);
     }
 
     @Override
-    public Listening listening(App app) {
-        return Listening.SOCKET;
+    public EndpointType endpointType(App app) {
+        return EndpointType.SOCKET;
     }
 
     @Override
@@ -92,7 +96,8 @@ public final class JupyterDriver implements KindDriver {
         installedPrograms
                 .rLibrary()
                 .ifPresent(library -> environment.putIfAbsent("R_LIBS_USER", "~/R/%p-library/%v:" + library));
-        // a kernel's sockets are named below it, and such a name may have 107 bytes: so it lies where paths are short
+        // The directory needs a short path, because kernels create sockets in it and socket paths are limited to 107
+        // bytes.
         environment.put(
                 "JUPYTER_RUNTIME_DIR", Path.of(socket).resolveSibling("j").toString());
         List<String> argv = new ArrayList<>(command(app));
@@ -106,36 +111,40 @@ public final class JupyterDriver implements KindDriver {
                 new Probe.Get(site.prefix() + "/api", 200, 200));
     }
 
-    /// An app's own command may name a program of the usual places, or any by its path.
+    /// Returns the command to run. An app's own command can name a program in the default directories, or any
+    /// program by its path.
     private List<String> command(App app) {
         List<String> argv = new ArrayList<>(app.command().isEmpty() ? List.of(NOTEBOOK) : app.command());
         if (argv.getFirst().contains("/")) return argv;
-        Path program = found(app).orElse(Path.of("/usr/bin", argv.getFirst()));
+        Path program = findProgram(app).orElse(Path.of("/usr/bin", argv.getFirst()));
         argv.set(0, program.toString());
-        // the distribution's own must not be run by another Python that comes first in the path
+        // Run the distribution's Jupyter with the distribution's Python, even if another Python comes first on the
+        // PATH.
         if (program.startsWith("/usr/bin")) argv.addFirst("/usr/bin/python3");
         return argv;
     }
 
-    /// Lab, unless it is so old that only the notebook listens on a socket.
-    private Optional<Path> found(App app) {
+    /// Finds the program to run. JupyterLab is preferred, unless it is too old to listen on a Unix socket.
+    private Optional<Path> findProgram(App app) {
         if (!app.command().isEmpty()) return find(app.command().getFirst());
         Optional<Path> lab = find(LAB);
-        return lab.filter(JupyterPackages::listenOnSockets)
+        return lab.filter(JupyterPackages::supportsUnixSockets)
                 .or(() -> find(NOTEBOOK))
                 .or(() -> lab);
     }
 
     private Optional<Path> find(String program) {
-        return installedPrograms.find(program).or(() -> more.find(program));
+        return installedPrograms.find(program).or(() -> extraPrograms.find(program));
     }
 
-    /// The classic notebook, on which JupyterLab 2 runs too, has settings of its own; those of jupyter-server
-    /// were theirs, but for few names. A setting that a version doesn't know does no harm, but for the socket:
-    /// without it nobody would ever find the server.
+    /// Returns the Jupyter configuration. The classic notebook, on which JupyterLab 2 also runs, has almost the
+    /// same settings as jupyter-server under different class names. An unsupported setting is harmless, except for
+    /// the socket, without which the server would be unreachable.
     private static String configuration(App app, Site site, String socket) {
         String directory = "root_directory(%s, %s)"
-                .formatted(python(app.directory().orElse("")), python(app.id().value()));
+                .formatted(
+                        pythonLiteral(app.directory().orElse("")),
+                        pythonLiteral(app.id().value()));
         return HOME_SETUP
                 + """
                 from traitlets.config import Application
@@ -166,21 +175,25 @@ public final class JupyterDriver implements KindDriver {
                 setattr(server, 'notebook_dir' if classic else 'root_dir', %s)
                 c.KernelManager.transport = 'ipc'
                 create_r_libraries()
-                """.formatted(python(site.secret().value()), python(site.prefix() + "/"), python(socket), directory)
+                """.formatted(
+                                pythonLiteral(site.secret().value()),
+                                pythonLiteral(site.prefix() + "/"),
+                                pythonLiteral(socket),
+                                directory)
                 + framing(app);
     }
 
-    /// Jupyter lets only its own pages show it. Source: jupyter-server's manual, "Embedding the notebook in another
-    /// website"
+    /// Returns the setting that lets the app's allowed sites embed it. By default, only Jupyter's own pages can.
+    /// Source: jupyter-server's manual, "Embedding the notebook in another website".
     private static String framing(App app) {
         Embedding embedding = app.audience().embedding();
         if (!embedding.isAllowed()) return "";
         String policy = "frame-ancestors 'self' " + String.join(" ", embedding.sites());
-        return "server.tornado_settings = {'headers': {'Content-Security-Policy': " + python(policy) + "}}\n";
+        return "server.tornado_settings = {'headers': {'Content-Security-Policy': " + pythonLiteral(policy) + "}}\n";
     }
 
-    /// A Python text that means exactly this.
-    static String python(String text) {
+    /// Quotes the text as a Python string literal.
+    static String pythonLiteral(String text) {
         StringBuilder quoted = new StringBuilder("'");
         text.chars().forEach(c -> {
             if (c == '\'' || c == '\\' || c < 32) quoted.append(String.format("\\u%04x", c));
@@ -190,11 +203,11 @@ public final class JupyterDriver implements KindDriver {
     }
 
     @Override
-    public Optional<String> obstacle(App app) {
+    public Optional<String> startProblem(App app) {
         String named = app.command().isEmpty() ? "" : app.command().getFirst();
         if (named.contains("/")
                 ? !Files.isExecutable(Path.of(named))
-                : found(app).isEmpty())
+                : findProgram(app).isEmpty())
             return Optional.of(
                     named.isEmpty()
                             ? "Jupyter is not installed; run apt-get install jupyter-notebook"
@@ -207,14 +220,14 @@ public final class JupyterDriver implements KindDriver {
         return Optional.empty();
     }
 
-    /// Whether a kernel computes. Asked in the way that doesn't count as use.
+    /// Returns whether any kernel is busy. Jupyter does not count this query as user activity.
     @Override
-    public boolean isWorking(Served served) throws IOException {
+    public boolean isWorking(RunningSession served) throws IOException {
         SocketHttp.Reply reply = SocketHttp.get(
                 served.endpoint(),
                 prefixOf(served.endpoint()) + "/api/kernels?no_track_activity=1",
                 header(served.secret()),
-                PATIENCE);
+                TIMEOUT);
         if (reply.status() != 200)
             throw new IOException("could not list the kernels: Jupyter responded with status " + reply.status());
         for (JsonNode kernel : JSON.readTree(reply.body()))
@@ -223,13 +236,13 @@ public final class JupyterDriver implements KindDriver {
     }
 
     @Override
-    public List<StopStep> stopSteps(Served served) {
+    public List<StopStep> stopSteps(RunningSession served) {
         return List.of(
                 new StopStep.Post(prefixOf(served.endpoint()) + "/api/shutdown", Duration.ofSeconds(8)),
                 new StopStep.Send(Signal.TERM, Duration.ofSeconds(5)));
     }
 
-    /// A session's socket lies in a directory named by its id, and its prefix is made of the id.
+    /// Derives a session's URL prefix from its socket, whose directory is named after the session ID.
     private static String prefixOf(Endpoint endpoint) {
         return switch (endpoint) {
             case Endpoint.Unix unix ->

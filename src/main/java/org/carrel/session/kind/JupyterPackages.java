@@ -15,14 +15,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// What a `jupyter-lab` runs on, told by the names of what is installed for its Python: `NAME-VERSION.dist-info`. No
-/// program is run, which would take a second.
+/// Detects the package versions of a `jupyter-lab` installation from the names of its `NAME-VERSION.dist-info`
+/// directories. This avoids running Python, which would take a second.
 final class JupyterPackages {
     private static final Version LAB_ON_JUPYTER_SERVER = new Version(3, 0);
-    /// jupyter-server's changelog; JupyterLab 3.0 came before it
+    /// The first jupyter-server version that supports Unix sockets, according to its changelog. JupyterLab 3.0 is
+    /// older than this version.
     private static final Version SERVER_WITH_SOCKETS = new Version(1, 9);
     private static final Pattern INTERPRETER = Pattern.compile("#! ?(/\\S+)/bin/python\\S*");
-    private static final int LINE_BYTES_MOST = 256;
+    private static final int MAX_LINE_BYTES = 256;
 
     private JupyterPackages() {}
 
@@ -36,8 +37,8 @@ final class JupyterPackages {
         }
     }
 
-    /// @return false too when it can't be told
-    static boolean listenOnSockets(Path lab) {
+    /// Returns whether this JupyterLab can listen on a Unix socket, or false if that cannot be determined.
+    static boolean supportsUnixSockets(Path lab) {
         List<Path> prefixes = prefixes(lab);
         return isAtLeast(LAB_ON_JUPYTER_SERVER, "jupyterlab", prefixes)
                 && isAtLeast(SERVER_WITH_SOCKETS, "jupyter_server", prefixes);
@@ -51,21 +52,22 @@ final class JupyterPackages {
                 .isPresent();
     }
 
-    /// Where the program lies, and its interpreter: one in `/usr/local` may use packages of `/usr`.
+    /// Returns the installation prefixes of the program and of its interpreter. A program in `/usr/local` may use
+    /// packages from `/usr`.
     private static List<Path> prefixes(Path program) {
         List<Path> prefixes = new ArrayList<>();
         try (InputStream bytes = Files.newInputStream(program)) {
             prefixes.add(program.toRealPath().resolve("../..").normalize());
             Matcher interpreter =
-                    INTERPRETER.matcher(new String(bytes.readNBytes(LINE_BYTES_MOST), StandardCharsets.UTF_8));
+                    INTERPRETER.matcher(new String(bytes.readNBytes(MAX_LINE_BYTES), StandardCharsets.UTF_8));
             if (interpreter.lookingAt()) prefixes.add(Path.of(interpreter.group(1)));
         } catch (IOException unreadable) {
-            // then nothing is known of it
+            // The versions of an unreadable program remain unknown.
         }
         return prefixes;
     }
 
-    /// The newest, where an older Python left its own behind.
+    /// Returns the newest installed version, because an older Python may have left its packages behind.
     private static Optional<Version> installed(String name, Path prefix) {
         Pattern named = Pattern.compile(Pattern.quote(name) + "-(\\d{1,6})\\.(\\d{1,6})\\D.*");
         return entries(prefix.resolve("lib"), "python3*").stream()

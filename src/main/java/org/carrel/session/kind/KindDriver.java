@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import org.carrel.base.http.Header;
 import org.carrel.domain.app.App;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
@@ -19,20 +20,23 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SignOn;
 import org.carrel.domain.user.Owner;
-import org.carrel.base.http.Header;
 import org.carrel.launch.Launcher.Signal;
 
-/// What one app kind knows of its workloads. One file for each kind; contract test: `KindContract`.
+/// Defines how apps of one kind are started, checked, proxied and stopped. Each kind has one implementation, which must
+/// pass the contract test `KindContract`.
 public interface KindDriver {
-    /// Says who asks, and names a browser: RStudio Server leads all others away (`BrowserUtils.cpp`).
+    /// The user agent of Carrel's own requests. It also names a browser, because RStudio Server redirects all other
+    /// clients (`BrowserUtils.cpp`).
     String USER_AGENT = "Mozilla/5.0 (compatible; carrel; like Firefox)";
 
-    /// Says `view` or `work` on requests of people whom a session's owner has let in; the owner's own have none.
+    /// The header that has the value `view` or `work` on the requests of a session's participants. The owner's
+    /// requests do not have it.
     String ROLE_HEADER = "X-Carrel-Role";
 
     KindId id();
 
-    /// What settings and placement must know of it. They ask for traits and never for a kind by name.
+    /// Returns the kind's properties that matter to settings and placement. That code checks traits, and never a
+    /// kind's name.
     default Set<KindTrait> traits() {
         return Set.of();
     }
@@ -44,126 +48,135 @@ public interface KindDriver {
 
     ProxyRules rules();
 
-    /// Of what speaks first, and no HTTP: the bytes with which it begins each connection. Only a front leads there,
-    /// never a request, which would be taken for commands.
+    /// Returns the bytes that a non-HTTP server sends at the start of each connection. Such a server is reachable
+    /// only through a front, because it would interpret an HTTP request as commands.
     default Optional<Probe.Greeting> greeting() {
         return Optional.empty();
     }
 
-    /// Of a workload that forks a process for each connection: below the session's `tmp`, where those work, each in a
-    /// directory whose name ends with its pid, such as `rserve/conn`.
+    /// For an app that forks a process for each connection, returns the path prefix of the children's working
+    /// directories, such as `rserve/conn`. The prefix is relative to the session's `tmp` directory, and is followed
+    /// by the child's PID.
     default Optional<String> childDirectories() {
         return Optional.empty();
     }
 
-    /// On what it can listen. A unix socket when it can: nobody else reaches it.
-    Listening listening(App app);
+    /// Returns the type of endpoint on which the app listens. A Unix socket is preferred, because other users
+    /// cannot reach it.
+    EndpointType endpointType(App app);
 
-    /// Says what to start. Pure: the same arguments give the same plan.
+    /// Returns the plan for starting a session. The same arguments must always produce the same plan.
     Plan plan(App app, Site site);
 
-    /// How this app's sessions are forked from a warm parent; empty where each begins by itself.
+    /// Returns the plans for forking the app's sessions from a parent, or empty if each session starts as a new
+    /// process.
     default Optional<Forking> forking(App app) {
         return Optional.empty();
     }
 
-    /// As whom a session runs, where users are kept apart: its owner, but for apps that say otherwise.
+    /// Returns the owner whose system user runs a session, if users are isolated. By default, this is the session's
+    /// owner.
     default Owner runsAs(App app, Owner owner) {
         return owner;
     }
 
-    /// Why apps of this kind can't run on this machine, with the next step; empty when they can.
-    Optional<String> obstacle(App app);
+    /// Returns the reason why the app cannot run on this node and how to fix it, or empty if the app can run.
+    Optional<String> startProblem(App app);
 
-    /// Asks the workload itself whether it is working. @return false when it can't tell (its CPU then decides)
-    boolean isWorking(Served served) throws IOException;
+    /// Asks the app whether it is busy.
+    /// @return false if the app cannot report this, in which case its CPU usage decides
+    boolean isWorking(RunningSession served) throws IOException;
 
-    /// Whether the workload writes down what it holds, to end after that: it is given the time for it.
-    default boolean isSaving(Served served) throws IOException {
+    /// Returns whether the app is saving its state before it exits. Such an app is given time to finish.
+    default boolean isSaving(RunningSession served) throws IOException {
         return false;
     }
 
-    /// The polite way to its end, mildest first; KILL is always added after the last.
-    List<StopStep> stopSteps(Served served);
+    /// Returns the steps for stopping a session gracefully, mildest first. SIGKILL always follows the last step.
+    List<StopStep> stopSteps(RunningSession served);
 
-    /// As whom a new session's user signs on, where its server asks for that.
-    /// @throws IllegalArgumentException with a sentence for the user: they have no account there
+    /// Returns the account with which the user signs in to the app's server, if the server requires one.
+    /// @throws IllegalArgumentException with a message for the user, if the user has no such account
     default Optional<SignOn> signOn(App app, Owner user) {
         return Optional.empty();
     }
 
-    /// What an idle session leaves to its user's next one, as the end of a sentence; empty where that begins anew.
-    default Optional<String> comesBack() {
+    /// Returns a clause that tells users what is restored after an idle session is stopped, or empty if nothing is
+    /// restored.
+    default Optional<String> restoreNotice() {
         return Optional.empty();
     }
 
-    /// A fresh proof of who its user is, for workloads that ask for one that ages; empty: the plan's headers are for
-    /// good.
-    /// @throws IOException when it can't be made now, with the next step
-    default Optional<Proof> proof(Served served, Instant now) throws IOException {
+    /// Returns a new credential for an app whose credentials expire, or empty if the plan's headers stay valid.
+    /// @throws IOException if the credential cannot be created; the message explains how to fix that
+    default Optional<SessionCredential> credential(RunningSession served, Instant now) throws IOException {
         return Optional.empty();
     }
 
-    /// Whether a running workload can show its pages to people who change nothing, whatever they send: asked of itself,
-    /// since it may have been begun by an older program.
-    default boolean showsPages(Served served) throws IOException {
+    /// Returns whether the running session can enforce read-only access for viewers. The session itself is asked,
+    /// because an older version of Carrel may have started it.
+    default boolean supportsViewers(RunningSession served) throws IOException {
         return false;
     }
 
-    /// Why a workload that answers won't serve its user, in words with the next step; empty when it will. Asked when
-    /// the probe has had its answer, whatever that was.
-    /// @param inject what requests to it carry
-    default Optional<String> refusal(Served served, List<Header> inject) throws IOException {
+    /// Returns the reason why a responding app rejects its user and how to fix it, or empty if the user is
+    /// accepted. Called after the readiness probe has received any response.
+    /// @param inject the headers that are added to requests to the session
+    default Optional<String> refusal(RunningSession served, List<Header> inject) throws IOException {
         return Optional.empty();
     }
 
-    /// What a trial finds that `obstacle` doesn't: it may take some seconds.
+    /// Runs a test that can find problems that `startProblem` does not. The test may take several seconds.
     default Optional<String> trial(App app) {
         return Optional.empty();
     }
 
-    /// @throws IllegalArgumentException when the session was given a port
+    /// @throws IllegalArgumentException if the session was assigned a TCP port
     static String socketOf(Site site) {
         if (site.endpoint() instanceof Endpoint.Unix unix) return unix.path();
         throw new IllegalArgumentException("this kind of app must listen on a Unix socket, not on " + site.endpoint());
     }
 
-    enum Listening {
-        /// the agent chooses an `Endpoint.Unix`
+    enum EndpointType {
+        /// The agent assigns an `Endpoint.Unix`.
         SOCKET,
-        /// the agent chooses an `Endpoint.Tcp`; it is trusted only once `Launcher.listens` says so
+        /// The agent assigns an `Endpoint.Tcp`, which is trusted only after `Launcher.listens` confirms that
+        /// the session listens on it.
         PORT
     }
 
-    /// @param baseDirectory the session's own directory: holds its files and `tmp`; owned by its user
-    /// @param endpoint      free, chosen by the agent
-    /// @param prefix        `/s/<id>`, the path under which the session may be reached
-    /// @param name          of the session: its owner's next one of the same app and name may go on with its state
+    /// The directory, endpoint and identifiers that the agent assigns to a new session.
+    /// @param baseDirectory the session's own directory, which holds its files and `tmp` and belongs to its user
+    /// @param endpoint the unused endpoint that the agent selected
+    /// @param prefix the URL path of the session, `/s/<id>`
+    /// @param name the session's name; the owner's next session with the same app and name may resume its state
     record Site(SessionId id, String baseDirectory, Endpoint endpoint, String prefix, Secret secret, String name) {
-        /// of the usual name
+        /// Creates an instance with the default session name.
         public Site(SessionId id, String baseDirectory, Endpoint endpoint, String prefix, Secret secret) {
             this(id, baseDirectory, endpoint, prefix, secret, SessionKey.DEFAULT_NAME);
         }
     }
 
-    /// The plans of an app whose sessions are forked. Pure, as `plan` is.
+    /// The plans of an app whose sessions are forked. As with `plan`, the same arguments must produce the same
+    /// plan.
     interface Forking {
-        /// A workload that loads the app and answers its probe as soon as it may be asked for sessions. It ends by
-        /// itself when the app can't be forked; a line of its log then begins with `REFUSED`.
+        /// Returns the plan for the parent, which loads the app and passes its probe when it can fork sessions.
+        /// If the app cannot be forked, the parent logs a line that starts with `REFUSED` and exits.
         Plan parent(App app, Site site);
 
-        /// A session that asks the parent, and begins by itself when that doesn't help.
-        /// @param parent the parent's own directory
+        /// Returns the plan for a session that is forked from the parent, or starts a new process if forking
+        /// fails.
+        /// @param parent the parent's base directory
         Plan child(App app, Site site, String parent);
 
-        /// A session that begins by itself, and says why in its log.
-        Plan alone(App app, Site site, String why);
+        /// Returns the plan for a session that is not forked and logs the reason.
+        Plan unforked(App app, Site site, String reason);
 
         String REFUSED = "carrel fork: ";
     }
 
-    /// @param value 32 random hex digits made for this session, for workloads that check a token; kept on disk with
-    /// mode 0600
+    /// @param value 32 random hex digits generated for the session, for apps that check a token; stored on disk
+    ///     with mode 0600
     record Secret(String value) {
         @Override
         public String toString() {
@@ -171,21 +184,22 @@ public interface KindDriver {
         }
     }
 
-    /// A session as its driver meets it again.
-    record Served(Endpoint endpoint, Secret secret, Optional<SignOn> signOn) {}
+    /// The information that a driver needs to contact a running session.
+    record RunningSession(Endpoint endpoint, Secret secret, Optional<SignOn> signOn) {}
 
-    /// @param inject headers the gateway sets on every request, instead of the plan's; secret
-    /// @param fresh  how long they may be used; then new ones are to be asked for
-    record Proof(List<Header> inject, Duration fresh) {
-        public Proof {
+    /// @param inject the secret headers that the gateway sets on every request, instead of the plan's headers
+    /// @param validFor how long the headers may be used before they must be renewed
+    record SessionCredential(List<Header> inject, Duration validFor) {
+        public SessionCredential {
             inject = List.copyOf(inject);
         }
     }
 
-    /// @param files  by name, into the base directory, 0400: the place for secrets
-    /// @param inject headers the gateway sets on every request to this session
-    /// @param probe  what must succeed before the session is ready
-    /// @param port   on which it listens in a network of its own, where it can't listen on the session's socket
+    /// @param files the files to create in the base directory, by name; they have mode 0400 and may contain secrets
+    /// @param inject the headers that the gateway sets on every request to the session
+    /// @param probe the check that must succeed before the session is ready
+    /// @param port the port on which the app listens in its private network, if it cannot listen on the session's
+    ///     socket
     record Plan(
             List<String> argv,
             Map<String, String> environment,
@@ -212,30 +226,31 @@ public interface KindDriver {
         }
     }
 
-    /// The question whose true answer makes a session ready.
+    /// The check that determines whether a session is ready.
     sealed interface Probe {
-        /// An HTTP GET that must be answered with a status in the range, headers of the plan included.
+        /// An HTTP GET, sent with the plan's headers, whose response status must be in the range.
         record Get(String path, int statusFrom, int statusTo) implements Probe {}
 
-        /// It speaks first: so many bytes, of which the first are these, in ASCII. A connection is one only with them.
+        /// A greeting that the server must send before a connection counts as established. It is `bytes` long
+        /// and starts with the ASCII text `begins`.
         record Greeting(String begins, int bytes) implements Probe {
-            public static final int MOST = 256;
+            public static final int MAX_BYTES = 256;
 
             public Greeting {
                 require(
-                        bytes >= begins.length() && bytes <= MOST,
-                        "the expected response of a readiness probe must be at most " + MOST + " bytes long");
+                        bytes >= begins.length() && bytes <= MAX_BYTES,
+                        "the expected response of a readiness probe must be at most " + MAX_BYTES + " bytes long");
             }
         }
     }
 
     sealed interface StopStep {
-        /// @param patience how long to wait for the end before the next step
-        Duration patience();
+        /// Returns how long to wait for the session to exit before the next step.
+        Duration timeout();
 
-        record Send(Signal signal, Duration patience) implements StopStep {}
+        record Send(Signal signal, Duration timeout) implements StopStep {}
 
-        /// @param path for a POST with an empty body and the plan's headers
-        record Post(String path, Duration patience) implements StopStep {}
+        /// @param path the path of a POST request with an empty body and the plan's headers
+        record Post(String path, Duration timeout) implements StopStep {}
     }
 }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.carrel.base.http.Header;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Attachment;
 import org.carrel.domain.kind.KindId;
@@ -21,28 +22,32 @@ import org.carrel.domain.kind.ProxyRules.Polls;
 import org.carrel.domain.kind.ProxyRules.Prefix;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.SignOn;
-import org.carrel.domain.user.AccountRule;
 import org.carrel.domain.user.Owner;
-import org.carrel.base.http.Header;
+import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.launch.Launcher.Signal;
 
-/// RStudio Server, the open one, in two ways. *Attached*: the machine's own `rserver` runs already, as root, and gives
-/// every account a session. *Launched*: each session is an `rserver` of its own, which runs as this program's user.
+/// Runs the open-source RStudio Server in one of two modes. An *attached* app uses the node's own `rserver`, which
+/// already runs as root and gives each account a session. A *launched* app starts a separate `rserver` for each
+/// session, as Carrel's user.
 ///
-/// In both the user never signs in again: requests carry RStudio's own signed cookie (`SecureCookie`) from the gateway
-/// to `rserver`, and the browser never holds it. The cookie against forged requests goes with it from the first page
-/// on, because only RStudio's sign-in page would make it, and it must not change while the page is open.
+/// In both modes, users do not sign in again. The gateway adds RStudio's signed cookie (`SecureCookie`) to each
+/// request, and the browser never receives it. The gateway also adds the CSRF cookie from the first request on, because
+/// only RStudio's sign-in page would create it, and it must not change while a page is open.
 ///
-/// Facts (rstudio 2025.07, `server/ServerMain.cpp`, `core/http/Request.cpp`, `session/SessionMain.cpp`): pages poll
-/// `/events/get_events` for 50 s each and send `X-RStudio-Refresh-Auth-Creds: 0` with what a timer asks; `rsession`
-/// suspends itself at USR1 when it can, at USR2 and TERM in any case; `rserver` ends at TERM and hands that on.
+/// The driver relies on this behavior of RStudio 2025.07 (`server/ServerMain.cpp`, `core/http/Request.cpp`,
+/// `session/SessionMain.cpp`):
+///
+/// - Pages long-poll `/events/get_events` for 50 seconds at a time, and mark timer-driven requests with
+///   `X-RStudio-Refresh-Auth-Creds: 0`.
+/// - `rsession` suspends on USR1 if it can, and always on USR2 and TERM.
+/// - `rserver` exits on TERM and forwards the signal.
 public final class RStudioDriver implements KindDriver {
     public static final KindId ID = new KindId("rstudio");
 
     private static final String PROGRAM = "rserver";
-    private static final Path USUAL = Path.of("/usr/lib/rstudio-server/bin/rserver");
+    private static final Path DEFAULT_PROGRAM = Path.of("/usr/lib/rstudio-server/bin/rserver");
 
-    /// the signed one, and those that go with it
+    /// RStudio's signed cookie and its companion cookies.
     private static final List<String> COOKIES =
             List.of("user-id", "user-list-id", "persist-auth", "rs-csrf-token", "csrf-token");
 
@@ -58,28 +63,30 @@ public final class RStudioDriver implements KindDriver {
             Optional.of("X-RStudio-Root-Path"),
             Optional.of("/auth-sign-out"));
 
-    /// The first page: with a proof that its `rserver` accepts it is 200, else it leads to the sign-in page.
+    /// Requests the start page, which returns 200 if `rserver` accepts the credential and otherwise redirects to
+    /// the sign-in page.
     private static final Probe FIRST_PAGE = new Probe.Get("/", 200, 200);
 
     private static final Duration COOKIE_LIFE = Duration.ofMinutes(60);
-    private static final Duration COOKIE_FRESH = Duration.ofMinutes(30);
-    private static final String NEXT = "; run `systemctl start rstudio-server`, or correct the app's `rserver` setting";
-    /// accounts, in a trial
-    private static final int TRIED_MOST = 20;
+    private static final Duration COOKIE_RENEWAL_INTERVAL = Duration.ofMinutes(30);
+    private static final String START_ADVICE =
+            "; run `systemctl start rstudio-server`, or correct the app's `rserver` setting";
+    /// The maximum number of accounts that the sign-in test tries.
+    private static final int MAX_TESTED_ACCOUNTS = 20;
 
     private final InstalledPrograms installedPrograms;
-    private final CookieKeys keys;
-    private final boolean apart;
+    private final RStudioCookieKeys keys;
+    private final boolean isolatesUsers;
 
-    /// @param apart every user's sessions have a uid of their own, which is no account of the machine
-    public RStudioDriver(CookieKeys keys, boolean apart) {
-        this(InstalledPrograms.ofThisMachine(), keys, apart);
+    /// @param isolatesUsers whether each user's sessions run under a separate user ID that has no system account
+    public RStudioDriver(RStudioCookieKeys keys, boolean isolatesUsers) {
+        this(InstalledPrograms.ofThisMachine(), keys, isolatesUsers);
     }
 
-    RStudioDriver(InstalledPrograms installedPrograms, CookieKeys keys, boolean apart) {
+    RStudioDriver(InstalledPrograms installedPrograms, RStudioCookieKeys keys, boolean isolatesUsers) {
         this.installedPrograms = installedPrograms;
         this.keys = keys;
-        this.apart = apart;
+        this.isolatesUsers = isolatesUsers;
     }
 
     private static Set<String> withheld() {
@@ -104,19 +111,21 @@ public final class RStudioDriver implements KindDriver {
     }
 
     @Override
-    public Optional<String> comesBack() {
+    public Optional<String> restoreNotice() {
         return Optional.of("RStudio will restore your R objects the next time you start it");
     }
 
     @Override
-    public Listening listening(App app) {
-        return app.attachment().isPresent() || OwnRserver.hasSockets(rserver(app)) ? Listening.SOCKET : Listening.PORT;
+    public EndpointType endpointType(App app) {
+        return app.attachment().isPresent() || PerSessionRserver.supportsUnixSockets(rserver(app))
+                ? EndpointType.SOCKET
+                : EndpointType.PORT;
     }
 
     @Override
     public Plan plan(App app, Site site) {
         if (app.attachment().isPresent()) return new Plan(List.of(), Map.of(), "", Map.of(), List.of(), FIRST_PAGE);
-        return OwnRserver.plan(app, site, rserver(app), FIRST_PAGE);
+        return PerSessionRserver.plan(app, site, rserver(app), FIRST_PAGE);
     }
 
     private List<String> rserver(App app) {
@@ -125,7 +134,7 @@ public final class RStudioDriver implements KindDriver {
 
     @Override
     public Optional<SignOn> signOn(App app, Owner user) {
-        if (app.attachment().isEmpty()) return Optional.of(new SignOn(OwnRserver.account(), Optional.empty()));
+        if (app.attachment().isEmpty()) return Optional.of(new SignOn(PerSessionRserver.account(), Optional.empty()));
         Attachment attachment = app.attachment().get();
         String account = attachment
                 .accountOf(user)
@@ -136,7 +145,7 @@ public final class RStudioDriver implements KindDriver {
     }
 
     @Override
-    public Optional<Proof> proof(Served served, Instant now) throws IOException {
+    public Optional<SessionCredential> credential(RunningSession served, Instant now) throws IOException {
         if (served.signOn().isEmpty()) return Optional.empty();
         SignOn signOn = served.signOn().get();
         byte[] key = signOn.key().isPresent()
@@ -144,60 +153,63 @@ public final class RStudioDriver implements KindDriver {
                 : served.secret().value().getBytes(StandardCharsets.US_ASCII);
         String user = SecureCookie.of(key, signOn.account(), now.plus(COOKIE_LIFE));
         String cookies = "user-id=" + user + "; persist-auth=0; rs-csrf-token=" + csrf(served.secret());
-        return Optional.of(new Proof(List.of(new Header("Cookie", cookies)), COOKIE_FRESH));
+        return Optional.of(new SessionCredential(List.of(new Header("Cookie", cookies)), COOKIE_RENEWAL_INTERVAL));
     }
 
-    /// The same for the whole session, and nothing that leads back to its secret.
+    /// Derives the CSRF token, which is constant for the session and does not reveal the secret.
     private static String csrf(Secret secret) {
         return UUID.nameUUIDFromBytes(("csrf of " + secret.value()).getBytes(StandardCharsets.US_ASCII))
                 .toString();
     }
 
     @Override
-    public Optional<String> obstacle(App app) {
+    public Optional<String> startProblem(App app) {
         if (app.service().isPresent())
             return Optional.of("RStudio cannot run as a service, because each user needs a separate session");
-        return app.attachment().isPresent() ? obstacle(app.attachment().get()) : launchObstacle(app);
+        return app.attachment().isPresent() ? startProblem(app.attachment().get()) : launchProblem(app);
     }
 
-    private Optional<String> obstacle(Attachment attachment) {
-        return keys.obstacle(attachment.key()).or(() -> silence(attachment.server()));
+    private Optional<String> startProblem(Attachment attachment) {
+        return keys.problem(attachment.key()).or(() -> connectionProblem(attachment.server()));
     }
 
-    private static Optional<String> silence(Endpoint server) {
+    private static Optional<String> connectionProblem(Endpoint server) {
         try {
-            SignOnTrial.answers(server);
+            RStudioSignInCheck.ping(server);
             return Optional.empty();
-        } catch (SignOnTrial.SilentException said) {
-            return Optional.of(said.getMessage() + NEXT);
+        } catch (RStudioSignInCheck.NotRespondingException failure) {
+            return Optional.of(failure.getMessage() + START_ADVICE);
         } catch (IOException e) {
             String where = server instanceof Endpoint.Unix(var path) ? path : "its port";
-            return Optional.of("RStudio Server doesn't answer at " + where + " (" + e.getMessage() + ")" + NEXT);
+            return Optional.of(
+                    "RStudio Server doesn't answer at " + where + " (" + e.getMessage() + ")" + START_ADVICE);
         }
     }
 
-    /// Tries the accounts that the settings name. Where they name none any will do: the key is proven by every name.
+    /// Tests signing in with the accounts that the settings name. If they name none, any account is sufficient to
+    /// verify the key.
     @Override
     public Optional<String> trial(App app) {
         if (app.attachment().isEmpty()) return Optional.empty();
         Attachment attachment = app.attachment().get();
         List<String> accounts = attachment.accounts().accounts().values().stream()
-                .filter(account -> !account.equals(AccountRule.EVERYBODY))
+                .filter(account -> !account.equals(SystemAccountMapping.WILDCARD))
                 .distinct()
                 .sorted()
-                .limit(TRIED_MOST)
+                .limit(MAX_TESTED_ACCOUNTS)
                 .toList();
         boolean named = !accounts.isEmpty();
-        for (String account : named ? accounts : List.of(OwnRserver.account()))
+        for (String account : named ? accounts : List.of(PerSessionRserver.account()))
             try {
-                Served served = new Served(
+                RunningSession served = new RunningSession(
                         attachment.server(),
                         new Secret("0".repeat(32)),
                         Optional.of(new SignOn(account, Optional.of(attachment.key()))));
-                List<Header> inject = proof(served, Instant.now()).orElseThrow().inject();
+                List<Header> inject =
+                        credential(served, Instant.now()).orElseThrow().inject();
                 Optional<String> refusal = named
-                        ? SignOnTrial.refusal(attachment.server(), inject, account)
-                        : SignOnTrial.refusalOfKey(attachment.server(), inject);
+                        ? RStudioSignInCheck.refusal(attachment.server(), inject, account)
+                        : RStudioSignInCheck.refusalOfKey(attachment.server(), inject);
                 if (refusal.isPresent()) return refusal;
             } catch (IOException e) {
                 return Optional.of("could not run the sign-in test for RStudio Server: " + e.getMessage());
@@ -206,49 +218,50 @@ public final class RStudioDriver implements KindDriver {
     }
 
     @Override
-    public Optional<String> refusal(Served served, List<Header> inject) throws IOException {
+    public Optional<String> refusal(RunningSession served, List<Header> inject) throws IOException {
         return served.signOn().isEmpty()
                 ? Optional.empty()
-                : SignOnTrial.refusal(
+                : RStudioSignInCheck.refusal(
                         served.endpoint(), inject, served.signOn().get().account());
     }
 
-    private Optional<String> launchObstacle(App app) {
-        if (apart)
+    private Optional<String> launchProblem(App app) {
+        if (isolatesUsers)
             return Optional.of("Carrel cannot start a separate RStudio Server for each session. RStudio"
                     + " Server requires a system account, and sessions on this node do not have"
                     + " one. To use the RStudio Server service that runs on this machine"
                     + " instead, set rserver, secure-cookie-key and accounts for the app");
         String named = app.command().isEmpty() ? "" : app.command().getFirst();
-        boolean there = named.isEmpty() ? program().isPresent() : Files.isExecutable(Path.of(named));
-        return there
+        boolean exists = named.isEmpty() ? program().isPresent() : Files.isExecutable(Path.of(named));
+        return exists
                 ? Optional.empty()
                 : Optional.of("the program " + (named.isEmpty() ? PROGRAM : named)
                         + " was not found; install RStudio Server, or set `command` to the path of rserver");
     }
 
     private Optional<Path> program() {
-        return Files.isExecutable(USUAL) ? Optional.of(USUAL) : installedPrograms.find(PROGRAM);
+        return Files.isExecutable(DEFAULT_PROGRAM) ? Optional.of(DEFAULT_PROGRAM) : installedPrograms.find(PROGRAM);
     }
 
-    /// Of one that is attached its launcher knows.
+    /// Always returns false for an attached session, whose launcher detects activity instead.
     @Override
-    public boolean isWorking(Served served) throws IOException {
-        return !isAttached(served) && OwnRserver.isWorking(served);
+    public boolean isWorking(RunningSession served) throws IOException {
+        return !isAttached(served) && PerSessionRserver.isWorking(served);
     }
 
     @Override
-    public boolean isSaving(Served served) throws IOException {
-        return !isAttached(served) && OwnRserver.isSaving(served);
+    public boolean isSaving(RunningSession served) throws IOException {
+        return !isAttached(served) && PerSessionRserver.isSaving(served);
     }
 
-    private static boolean isAttached(Served served) {
+    private static boolean isAttached(RunningSession served) {
         return served.signOn().flatMap(SignOn::key).isPresent();
     }
 
-    /// Suspended, never killed, as long as it heeds: R's memory is on disk then, and comes back with the next sign-in.
+    /// Suspends the session instead of killing it, provided that it reacts to the signals. R's memory is then saved
+    /// to disk and restored at the next sign-in.
     @Override
-    public List<StopStep> stopSteps(Served served) {
+    public List<StopStep> stopSteps(RunningSession served) {
         if (!isAttached(served)) return List.of(new StopStep.Send(Signal.TERM, Duration.ofSeconds(25)));
         return List.of(
                 new StopStep.Send(Signal.USR1, Duration.ofSeconds(15)),

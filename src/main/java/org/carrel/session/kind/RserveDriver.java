@@ -20,42 +20,49 @@ import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.launch.Launcher.Signal;
 
-/// Rserve: one R that forks a child for each connection and speaks QAP, not HTTP. It listens on a unix socket only;
-/// the network is the front's. Facts (Rserve 1.8-11): it speaks first, 32 bytes; it listens with a backlog of 16;
-/// TERM ends the parent at once and leaves children to their clients, so all processes of the session get it; each
-/// child has a working directory of its own below `workdir`, which often stays.
+/// Runs Rserve, an R process that forks a child for each connection and uses the QAP protocol instead of HTTP. It
+/// listens only on a Unix socket, and a front provides network access. The driver relies on this behavior of Rserve
+/// 1.8-11:
+///
+/// - The server sends a 32-byte greeting, and listens with a backlog of 16.
+/// - TERM stops the parent immediately but not its children, so all processes of the session are signaled.
+/// - Each child has its own working directory under `workdir`, which is often left behind.
 public final class RserveDriver implements KindDriver {
     public static final KindId ID = new KindId("rserve");
 
-    /// run once before the first connection, so that what it loads is there in each
-    public static final String BEFORE = "rserve.R";
+    /// The script that runs once before the first connection. Everything that it loads is available in every
+    /// connection.
+    public static final String STARTUP_SCRIPT = "rserve.R";
 
     static final Probe.Greeting GREETING = new Probe.Greeting("Rsrv0103QAP1", 32);
 
     private static final String WORK = "rserve";
     private static final String CONFIGURATION = "Rserv.conf";
     private static final String SHARED_TEMPDIR = "shared-tempdir.R";
-    private static final Map<String, String> SCRIPTS = OwnFiles.read("/rserve/", List.of(SHARED_TEMPDIR));
-    /// of one message from a client, in KiB: Rserve's own default, written down because the front has the same
-    private static final int MOST_KIB = 262_144;
+    private static final Map<String, String> SCRIPTS = BundledFiles.read("/rserve/", List.of(SHARED_TEMPDIR));
+    /// The maximum size of a client message, in KiB. This is Rserve's default, and is set explicitly because the
+    /// front has the same limit.
+    private static final int MAX_MESSAGE_KIB = 262_144;
 
-    /// Rserve always reads it first, and what the session's own file doesn't name stays in force.
-    private static final Path MACHINE_S = Path.of("/etc/Rserv.conf");
-    /// Once opened there, no later line closes them. Whoever reaches one can run any command.
+    /// The system-wide configuration, which Rserve always reads first. Its settings apply unless the session's file
+    /// overrides them.
+    private static final Path SYSTEM_CONFIGURATION = Path.of("/etc/Rserv.conf");
+    /// Matches the settings that open a port, which a later setting cannot undo. Anyone who reaches such a port can
+    /// run any command.
     private static final Pattern PORT = Pattern.compile(
             "\\s*((https?|tls|qap\\.tls|http\\.tls)\\.port)[\\s=:]+(?!0+\\s*$)[0-9].*", Pattern.CASE_INSENSITIVE);
 
     private final InstalledPrograms installedPrograms;
-    private final Path machines;
+    private final Path systemConfiguration;
 
     public RserveDriver() {
-        this(InstalledPrograms.ofThisMachine(), MACHINE_S);
+        this(InstalledPrograms.ofThisMachine(), SYSTEM_CONFIGURATION);
     }
 
-    /// @param machines what Rserve reads first
-    RserveDriver(InstalledPrograms installedPrograms, Path machines) {
+    /// @param systemConfiguration the system-wide Rserve configuration file
+    RserveDriver(InstalledPrograms installedPrograms, Path systemConfiguration) {
         this.installedPrograms = installedPrograms;
-        this.machines = machines;
+        this.systemConfiguration = systemConfiguration;
     }
 
     @Override
@@ -84,8 +91,8 @@ public final class RserveDriver implements KindDriver {
     }
 
     @Override
-    public Listening listening(App app) {
-        return Listening.SOCKET;
+    public EndpointType endpointType(App app) {
+        return EndpointType.SOCKET;
     }
 
     @Override
@@ -110,11 +117,11 @@ public final class RserveDriver implements KindDriver {
                 GREETING);
     }
 
-    /// Of the files of both, the last word counts: so what would open ports, or change the user (0: nobody else), is
-    /// named.
+    /// Returns the session's configuration, which overrides the system-wide file. It explicitly disables the
+    /// settings that open ports or change the user. A `uid` of 0 means no change.
     private static String configuration(App app, Site site) {
         String before = app.directory()
-                .map(directory -> Path.of(directory, BEFORE))
+                .map(directory -> Path.of(directory, STARTUP_SCRIPT))
                 .filter(Files::isRegularFile)
                 .map(file -> "source " + file + "\n")
                 .orElse("");
@@ -142,39 +149,41 @@ public final class RserveDriver implements KindDriver {
                 random.uid disable
                 auto.uid disable
                 source %2$s/%5$s
-                """.formatted(KindDriver.socketOf(site), site.baseDirectory(), WORK, MOST_KIB, SHARED_TEMPDIR) + before;
+                """.formatted(KindDriver.socketOf(site), site.baseDirectory(), WORK, MAX_MESSAGE_KIB, SHARED_TEMPDIR)
+                + before;
     }
 
     @Override
-    public Optional<String> obstacle(App app) {
+    public Optional<String> startProblem(App app) {
         if (app.service().isEmpty())
             return Optional.of("an Rserve app is shared by all users, so its settings must specify how many"
                     + " replicas to run. Example: set `per-node: 1` to run one replica on each node");
         if (app.directory().isPresent()
                 && !Files.isDirectory(Path.of(app.directory().get())))
             return Optional.of("directory not found: " + app.directory().get());
-        return opened().or(installedPrograms::rserveObstacle);
+        return openPortProblem().or(installedPrograms::rserveProblem);
     }
 
-    private Optional<String> opened() {
-        try (Stream<String> lines = Files.lines(machines, StandardCharsets.ISO_8859_1)) {
+    private Optional<String> openPortProblem() {
+        try (Stream<String> lines = Files.lines(systemConfiguration, StandardCharsets.ISO_8859_1)) {
             return lines.map(PORT::matcher)
                     .filter(Matcher::matches)
                     .findFirst()
-                    .map(port -> machines + " makes every Rserve process on this node open a port. Anyone could run"
+                    .map(port -> systemConfiguration
+                            + " makes every Rserve process on this node open a port. Anyone could run"
                             + " commands through that port; remove this line from the file: " + port.group(1));
         } catch (IOException | UncheckedIOException none) {
-            return Optional.empty(); // it isn't there, or not for Rserve either
+            return Optional.empty(); // The file is missing, or Rserve cannot read it either.
         }
     }
 
     @Override
-    public boolean isWorking(Served served) {
+    public boolean isWorking(RunningSession served) {
         return false;
     }
 
     @Override
-    public List<StopStep> stopSteps(Served served) {
+    public List<StopStep> stopSteps(RunningSession served) {
         return List.of(new StopStep.Send(Signal.TERM, Duration.ofSeconds(5)));
     }
 }

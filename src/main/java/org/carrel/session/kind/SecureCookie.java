@@ -10,11 +10,11 @@ import java.util.Locale;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// RStudio's proof of who somebody is: `value|expires|mac`, each percent-encoded, where
-/// `mac = base64(HMAC-SHA256(key, value + expires))` over the plain texts. Source: `server_core/http/SecureCookie.cpp`.
+/// Creates RStudio's signed authentication cookie. Its format is `value|expires|mac`, with each part percent-encoded.
+/// The MAC is `base64(HMAC-SHA256(key, value + expires))`, computed before encoding. Source:
+/// `server_core/http/SecureCookie.cpp`.
 final class SecureCookie {
-    /// of a key, in bytes
-    static final int KEY_LEAST = 32;
+    static final int MIN_KEY_BYTES = 32;
 
     private static final DateTimeFormatter DATE =
             DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ROOT);
@@ -23,7 +23,7 @@ final class SecureCookie {
 
     private SecureCookie() {}
 
-    /// @param key   as `CookieKeys` has it
+    /// @param key the key, as returned by `RStudioCookieKeys`
     /// @param value the account's name
     static String of(byte[] key, String value, Instant expires) {
         String until = DATE.format(expires.atOffset(ZoneOffset.UTC));

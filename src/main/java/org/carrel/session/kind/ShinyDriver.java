@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.carrel.config.catalog.ShinyFiles;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.StartMode;
 import org.carrel.domain.kind.KindId;
@@ -19,17 +20,19 @@ import org.carrel.domain.kind.ProxyRules.Prefix;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.launch.Launcher.Signal;
-import org.carrel.config.catalog.ShinyFiles;
 
-/// An R Shiny app, or an R Markdown document that is one: one R process per session, listening on a unix socket.
-/// Facts (httpuv 1.6.9, shiny 1.7.4): it must be reached at `/`; it accepts connections only after `app.R` has run,
-/// so a 200 on `/` is the truth; TERM leaves R's temporary directory behind, INT doesn't; it never removes its
-/// socket.
+/// Runs an R Shiny app or an interactive R Markdown document, with one R process per session that listens on a Unix
+/// socket. The driver relies on this behavior of httpuv 1.6.9 and shiny 1.7.4:
+///
+/// - The app must be served at `/`.
+/// - Connections are accepted only after `app.R` has run, so status 200 on `/` means that the app is ready.
+/// - TERM leaves R's temporary directory behind, whereas INT removes it.
+/// - The app never removes its socket.
 public final class ShinyDriver implements KindDriver {
     public static final KindId ID = new KindId("shiny");
 
-    /// Everything variable comes in by the environment, so nothing has to be quoted for R.
-    /// 007: the socket is for its user and for the group of its directory, which is the gateway's.
+    /// The R code that starts the app. Values are passed in environment variables, so nothing must be quoted for R.
+    /// The umask 007 restricts the socket to its user and to its directory's group, which is the gateway's group.
     private static final String RUN = """
             shiny::runApp(Sys.getenv("CARREL_APP"), port = structure(Sys.getenv("CARREL_SOCKET"), \
             mask = strtoi(Sys.getenv("CARREL_UMASK"), 8L)), launch.browser = FALSE)""";
@@ -39,21 +42,21 @@ public final class ShinyDriver implements KindDriver {
             e$run(Sys.getenv("CARREL_APP"), port = structure(Sys.getenv("CARREL_SOCKET"), \
             mask = strtoi(Sys.getenv("CARREL_UMASK"), 8L)), launch.browser = FALSE) })""";
 
-    private static final Duration SHOWS_PATIENCE = Duration.ofSeconds(3);
+    private static final Duration VIEWER_CHECK_TIMEOUT = Duration.ofSeconds(3);
     private static final String DOCUMENT = "document.R";
-    private static final Map<String, String> DOCUMENT_FILES = OwnFiles.read("/document/", List.of(DOCUMENT));
+    private static final Map<String, String> DOCUMENT_FILES = BundledFiles.read("/document/", List.of(DOCUMENT));
 
     private final InstalledPrograms installedPrograms;
-    private final boolean apart;
+    private final boolean isolatesUsers;
 
-    /// @param apart every user's sessions have a uid of their own
-    public ShinyDriver(boolean apart) {
-        this(InstalledPrograms.ofThisMachine(), apart);
+    /// @param isolatesUsers whether each user's sessions run under a separate user ID
+    public ShinyDriver(boolean isolatesUsers) {
+        this(InstalledPrograms.ofThisMachine(), isolatesUsers);
     }
 
-    ShinyDriver(InstalledPrograms installedPrograms, boolean apart) {
+    ShinyDriver(InstalledPrograms installedPrograms, boolean isolatesUsers) {
         this.installedPrograms = installedPrograms;
-        this.apart = apart;
+        this.isolatesUsers = isolatesUsers;
     }
 
     @Override
@@ -77,15 +80,15 @@ public final class ShinyDriver implements KindDriver {
     }
 
     @Override
-    public Listening listening(App app) {
-        return Listening.SOCKET;
+    public EndpointType endpointType(App app) {
+        return EndpointType.SOCKET;
     }
 
     @Override
     public Plan plan(App app, Site site) {
         String socket = KindDriver.socketOf(site);
         Map<String, String> environment = new TreeMap<>(app.environment());
-        if (!app.isContained())
+        if (!app.runsInContainer())
             installedPrograms.rLibrary().ifPresent(library -> environment.putIfAbsent("R_LIBS", library));
         environment.put("CARREL_APP", app.directory().orElse(""));
         environment.put("CARREL_SOCKET", socket);
@@ -123,70 +126,75 @@ public final class ShinyDriver implements KindDriver {
                 .isPresent();
     }
 
-    /// One parent has one uid, so its children can't have those of their users. `auto` never gives that up.
+    /// Forked sessions share their parent's user ID. The start mode `auto` therefore never forks if users are
+    /// isolated.
     @Override
     public Optional<Forking> forking(App app) {
-        if (app.isContained()) return Optional.empty();
-        boolean wanted = app.start() == StartMode.FORK || app.start() == StartMode.AUTO && !apart && !isDocument(app);
+        if (app.runsInContainer()) return Optional.empty();
+        boolean wanted =
+                app.start() == StartMode.FORK || app.start() == StartMode.AUTO && !isolatesUsers && !isDocument(app);
         return wanted && installedPrograms.has("perl") ? Optional.of(new ShinyFork(this)) : Optional.empty();
     }
 
     @Override
     public Owner runsAs(App app, Owner owner) {
-        return apart && app.start() == StartMode.FORK ? Role.ITSELF.of(app.id().value()) : owner;
+        return isolatesUsers && app.start() == StartMode.FORK
+                ? Role.ITSELF.of(app.id().value())
+                : owner;
     }
 
     @Override
-    public Optional<String> obstacle(App app) {
+    public Optional<String> startProblem(App app) {
         if (app.directory().isEmpty())
             return Optional.of("the setting `path` is missing; set it to the directory that contains app.R"
-                    + (app.isContained() ? ", or set `kind: web` if the app is inside the container image" : ""));
+                    + (app.runsInContainer() ? ", or set `kind: web` if the app is inside the container image" : ""));
         Path directory = Path.of(app.directory().get());
         if (!Files.isDirectory(directory)) return Optional.of("directory not found: " + directory);
-        if (!Files.isReadable(directory) || !Files.isExecutable(directory)) return Optional.of(closed(directory));
+        if (!Files.isReadable(directory) || !Files.isExecutable(directory))
+            return Optional.of(unreadableMessage(directory));
         ShinyFiles found = ShinyFiles.in(directory);
         switch (found.kind()) {
             case NONE -> {
-                return Optional.of("wrong directory: " + directory + " contains neither " + ShinyFiles.WANTED);
+                return Optional.of("wrong directory: " + directory + " contains neither " + ShinyFiles.EXPECTED_FILES);
             }
             case QUARTO -> {
-                return Optional.of(quarto(found.files().getFirst()));
+                return Optional.of(quartoMessage(found.files().getFirst()));
             }
             case CODE, DOCUMENT -> {}
         }
-        for (Path file : found.files()) if (!Files.isReadable(file)) return Optional.of(closed(file));
-        if (app.isContained()) return Optional.empty();
+        for (Path file : found.files()) if (!Files.isReadable(file)) return Optional.of(unreadableMessage(file));
+        if (app.runsInContainer()) return Optional.empty();
         if (app.start() == StartMode.FORK && !installedPrograms.has("perl"))
             return Optional.of("the setting `start: fork` requires Perl; install perl, or set `start: ordinary`");
         return installedPrograms
-                .shinyObstacle()
+                .shinyProblem()
                 .or(() -> found.kind() == ShinyFiles.Kind.DOCUMENT
-                        ? installedPrograms.markdownObstacle()
+                        ? installedPrograms.markdownProblem()
                         : Optional.empty());
     }
 
-    private static String quarto(Path document) {
+    private static String quartoMessage(Path document) {
         return document + " is a Quarto document; set `kind: web`, without a `command`";
     }
 
-    private static String closed(Path path) {
+    private static String unreadableMessage(Path path) {
         return path + " is not readable by Carrel; run: chmod -R o+rX " + path;
     }
 
     @Override
-    public boolean showsPages(Served served) throws IOException {
-        return SocketHttp.get(served.endpoint(), ShinyLink.SHOWS_PAGES, "Accept: */*", SHOWS_PATIENCE)
+    public boolean supportsViewers(RunningSession served) throws IOException {
+        return SocketHttp.get(served.endpoint(), ShinyLink.VIEWER_SUPPORT_PATH, "Accept: */*", VIEWER_CHECK_TIMEOUT)
                         .status()
                 == 204;
     }
 
     @Override
-    public boolean isWorking(Served served) {
+    public boolean isWorking(RunningSession served) {
         return ShinyLink.isBusy(served.endpoint());
     }
 
     @Override
-    public List<StopStep> stopSteps(Served served) {
+    public List<StopStep> stopSteps(RunningSession served) {
         return List.of(
                 new StopStep.Send(Signal.INT, Duration.ofSeconds(5)),
                 new StopStep.Send(Signal.TERM, Duration.ofSeconds(3)));

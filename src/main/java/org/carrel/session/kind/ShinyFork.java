@@ -6,23 +6,23 @@ import java.util.List;
 import java.util.Map;
 import org.carrel.domain.app.App;
 
-/// Shiny sessions forked from an R that has loaded the app (docs/adr/0030). Both ends are small Perl programs in
-/// front of R: one answers for the parent on its socket, the other stands for the child in its session, whose shim
-/// and log it has. What they do is said in their files.
+/// Forks Shiny sessions from an R process that has already loaded the app (docs/adr/0030). Two small Perl programs wrap
+/// R. `parent.pl` responds on the parent's socket. `child.pl` represents the forked child within its session, and has
+/// the session's shim and log. See those files for details.
 final class ShinyFork implements KindDriver.Forking {
     private static final KindDriver.Probe READY = new KindDriver.Probe.Greeting("carrel-fork/1", 14);
 
-    private static final Map<String, String> PARENT = OwnFiles.read("/fork/", List.of("parent.R", "parent.pl"));
-    private static final Map<String, String> CHILD = OwnFiles.read("/fork/", List.of("child.pl"));
+    private static final Map<String, String> PARENT = BundledFiles.read("/fork/", List.of("parent.R", "parent.pl"));
+    private static final Map<String, String> CHILD = BundledFiles.read("/fork/", List.of("child.pl"));
 
-    /// in the parent's `tmp/`, as `TMPDIR` says there
+    /// The path for fork requests, relative to the parent's `tmp/` directory, which is its `TMPDIR`.
     private static final String REQUESTS = "requests";
 
     private static final String SERVE = """
             local({ e <- new.env(parent = baseenv()); sys.source(Sys.getenv("CARREL_PARENT"), e); \
             e$parent(Sys.getenv("CARREL_APP"), file.path(Sys.getenv("TMPDIR"), "%s"), Sys.getenv("CARREL_READY")) })""".formatted(REQUESTS);
 
-    /// so that the sessions say why
+    /// The R code that makes the parent of a document refuse to fork, so that the sessions can log the reason.
     private static final String NO_DOCUMENT = """
             message("%san R Markdown document is rendered separately for each session"); \
             quit(save = "no", status = 75L)""".formatted(REFUSED);
@@ -38,7 +38,7 @@ final class ShinyFork implements KindDriver.Forking {
         KindDriver.Plan ordinary = driver.plan(app, site);
         List<String> argv =
                 new ArrayList<>(List.of("perl", site.baseDirectory() + "/parent.pl", KindDriver.socketOf(site)));
-        // the same R, that does something else in the end
+        // Use the normal R command, and replace only its last expression.
         argv.addAll(ordinary.argv().subList(0, ordinary.argv().size() - 1));
         argv.add(ShinyDriver.isDocument(app) ? NO_DOCUMENT : SERVE);
         Map<String, String> environment = new HashMap<>(ordinary.environment());
@@ -50,21 +50,22 @@ final class ShinyFork implements KindDriver.Forking {
     @Override
     public KindDriver.Plan child(App app, KindDriver.Site site, String parent) {
         KindDriver.Plan ordinary = driver.plan(app, site);
-        return before(
+        return withCommandPrefix(
                 List.of("perl", site.baseDirectory() + "/child.pl", parent + "/tmp/" + REQUESTS),
                 ordinary,
                 with(ordinary.files(), CHILD));
     }
 
     @Override
-    public KindDriver.Plan alone(App app, KindDriver.Site site, String why) {
+    public KindDriver.Plan unforked(App app, KindDriver.Site site, String reason) {
         KindDriver.Plan ordinary = driver.plan(app, site);
-        String said = "carrel: this session was not forked because " + why + "; starting a new R process instead";
-        return before(List.of("sh", "-c", "echo \"$0\"; exec \"$@\"", said), ordinary, ordinary.files());
+        String message = "carrel: this session was not forked because " + reason + "; starting a new R process instead";
+        return withCommandPrefix(List.of("sh", "-c", "echo \"$0\"; exec \"$@\"", message), ordinary, ordinary.files());
     }
 
-    private static KindDriver.Plan before(List<String> words, KindDriver.Plan plan, Map<String, String> files) {
-        List<String> argv = new ArrayList<>(words);
+    private static KindDriver.Plan withCommandPrefix(
+            List<String> prefix, KindDriver.Plan plan, Map<String, String> files) {
+        List<String> argv = new ArrayList<>(prefix);
         argv.addAll(plan.argv());
         return new KindDriver.Plan(argv, plan.environment(), plan.directory(), files, plan.inject(), plan.probe());
     }

@@ -13,8 +13,8 @@ final class ShinyHosting {
 
     private static final String SCRIPT = "hosting.R";
     private static final String PROFILE = "profile.R";
-    private static final Map<String, String> SCRIPT_FILE = OwnFiles.read("/shiny/", List.of(SCRIPT));
-    private static final Map<String, String> PROFILE_FILE = OwnFiles.read("/publish/", List.of(PROFILE));
+    private static final Map<String, String> SCRIPT_FILE = BundledFiles.read("/shiny/", List.of(SCRIPT));
+    private static final Map<String, String> PROFILE_FILE = BundledFiles.read("/publish/", List.of(PROFILE));
 
     private ShinyHosting() {}
 
@@ -32,7 +32,7 @@ final class ShinyHosting {
     /// Without their library, renv and packrat either fail or hide the packages that are installed on the node.
     private static boolean hasProjectLibrary(App app, Path directory) {
         boolean mayBeElsewhere =
-                app.isContained() || app.environment().keySet().stream().anyMatch(name -> name.startsWith("RENV_"));
+                app.runsInContainer() || app.environment().keySet().stream().anyMatch(name -> name.startsWith("RENV_"));
         return Files.isDirectory(directory.resolve("packrat/lib"))
                 || Files.exists(directory.resolve("renv/activate.R"))
                         && (mayBeElsewhere

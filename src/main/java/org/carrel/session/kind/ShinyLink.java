@@ -8,27 +8,30 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.domain.app.App;
-import org.carrel.domain.kind.ProxyRules.Marked;
+import org.carrel.domain.kind.ProxyRules.InputMarker;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.session.kind.KindDriver.Site;
 
-/// How the two ends of a link come into a Shiny session, so that its pages survive a cut of their connection
-/// (docs/adr/0010). Its files lie in the session's own directory: they stay as they were when this program is replaced,
-/// so the two ends of one session are always of one make. They are loaded by the first words of the command that starts
-/// the app, behind the user's own profile and before shiny: apps, images and R's library stay as they are.
+/// Installs the R and JavaScript code that lets a Shiny page reconnect after a lost connection (docs/adr/0010).
+///
+/// The files are copied to the session's directory, so that both ends of a session's link keep the same version when
+/// Carrel is upgraded. The app's start command loads them after the user's R profile and before shiny. Apps, images and
+/// R libraries need no changes.
 final class ShinyLink {
-    /// Of a linked page's frames only messages are the user's: pings and acknowledgements come by themselves.
-    static final Marked MARKED = new Marked("carrel-link=1", 'm');
+    /// Counts only a linked page's message frames as user activity, because pings and acknowledgments are sent
+    /// automatically.
+    static final InputMarker MARKED = new InputMarker("carrel-link=1", 'm');
 
-    /// bytes that R keeps for each page that has not acknowledged them
-    static final long KEPT_BYTES = 16L << 20;
+    /// The maximum number of unacknowledged bytes that R buffers for each page.
+    static final long MAX_UNACKNOWLEDGED_BYTES = 16L << 20;
 
     static final Map<String, String> FILES = files();
 
-    /// Where an app answers that holds viewers to looking.
-    static final String SHOWS_PAGES = "/carrel-mirror";
+    /// The path that responds if the session can enforce read-only access for viewers.
+    static final String VIEWER_SUPPORT_PATH = "/carrel-mirror";
 
-    /// Whatever fails in it is said in the session's log, and the app starts.
+    /// The R code that loads the link. If loading fails, the error is written to the session's log and the app
+    /// still starts.
     static final String LOAD = """
             local(tryCatch({ d <- Sys.getenv("CARREL_LINK"); if (nzchar(d)) { e <- new.env(parent = baseenv()); \
             sys.source(file.path(d, "link.R"), e); \
@@ -48,7 +51,7 @@ final class ShinyLink {
     }
 
     private static String joined(String... names) {
-        Map<String, String> texts = OwnFiles.read("/link/", List.of(names));
+        Map<String, String> texts = BundledFiles.read("/link/", List.of(names));
         return Stream.of(names).map(texts::get).collect(Collectors.joining());
     }
 
@@ -58,7 +61,7 @@ final class ShinyLink {
                 && Files.exists(Path.of(socket + ".busy"), LinkOption.NOFOLLOW_LINKS);
     }
 
-    /// Without a window nothing is loaded.
+    /// Returns the environment variables that enable the link, or none if the app has no resume window.
     static Map<String, String> environment(App app, Site site) {
         return app.resumeWindow()
                 .map(window -> Map.of(
@@ -69,7 +72,7 @@ final class ShinyLink {
                         "CARREL_LINK_SEATS",
                         app.launching().seats() > 1 ? "true" : "",
                         "CARREL_LINK_KEEP",
-                        Long.toString(KEPT_BYTES)))
+                        Long.toString(MAX_UNACKNOWLEDGED_BYTES)))
                 .orElse(Map.of());
     }
 }

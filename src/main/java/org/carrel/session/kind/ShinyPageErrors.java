@@ -23,10 +23,10 @@ public final class ShinyPageErrors {
         for (String line : lines) {
             Matcher ended = PAGE_ENDED.matcher(line);
             if (ended.find()) {
-                String why = ended.group(1);
-                if (why.startsWith(ERROR)) last = Optional.of(error(why.substring(ERROR.length()), line, now));
+                String reason = ended.group(1);
+                if (reason.startsWith(ERROR)) last = Optional.of(error(reason.substring(ERROR.length()), line, now));
                 // If the error is hidden from the user, only Shiny's own warning and stack trace show it.
-                else if (why.equals(CLOSED_BY_APP) && followsWarning) last = Optional.of(error(warning, line, now));
+                else if (reason.equals(CLOSED_BY_APP) && followsWarning) last = Optional.of(error(warning, line, now));
                 warning = "";
             }
             boolean isWarning = line.startsWith(WARNING + "Error");

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.carrel.config.catalog.FrameworkLauncher;
 import org.carrel.domain.app.App;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
@@ -17,13 +18,13 @@ import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.PortRelay;
-import org.carrel.config.catalog.FrameworkLauncher;
 
-/// Any command that serves HTTP where it is told to: `{socket}`, the path of a unix socket, or `{port}`, a port of
-/// loopback; `{prefix}` becomes `/s/<id>`, for programs that make absolute links. A socket is reached by nobody but
-/// its session and the gateway. A port is reached by every user of the machine: so where users are kept apart, a
-/// program that wants a port gets a network of its own, and the launcher carries a socket to it; see
-/// `docs/adr/0006`. The same for what comes in a container, where no command means the image's own.
+/// Runs any command that serves HTTP. In the command, `{socket}` is replaced by the path of a Unix socket, and `{port}`
+/// by a loopback port. `{prefix}` is replaced by `/s/<id>`, for programs that generate absolute links.
+///
+/// Only the session and the gateway can reach a socket, but every local user can reach a port. If users are isolated, a
+/// program that needs a port therefore gets a private network, and the launcher relays a socket to the port
+/// (docs/adr/0006). Container apps work the same way, and run the image's default command if they have no command.
 ///
 /// For any other app without a command, `FrameworkLauncher` derives the command from the app's files.
 public final class WebDriver implements KindDriver {
@@ -35,17 +36,17 @@ public final class WebDriver implements KindDriver {
 
     private final InstalledPrograms installedPrograms;
     private final FrameworkLauncher frameworks;
-    private final boolean apart;
+    private final boolean isolatesUsers;
 
-    /// @param apart every user's sessions have a uid of their own
-    public WebDriver(FrameworkLauncher frameworks, boolean apart) {
-        this(InstalledPrograms.ofThisMachine(), frameworks, apart);
+    /// @param isolatesUsers whether each user's sessions run under a separate user ID
+    public WebDriver(FrameworkLauncher frameworks, boolean isolatesUsers) {
+        this(InstalledPrograms.ofThisMachine(), frameworks, isolatesUsers);
     }
 
-    WebDriver(InstalledPrograms installedPrograms, FrameworkLauncher frameworks, boolean apart) {
+    WebDriver(InstalledPrograms installedPrograms, FrameworkLauncher frameworks, boolean isolatesUsers) {
         this.frameworks = frameworks;
         this.installedPrograms = installedPrograms;
-        this.apart = apart;
+        this.isolatesUsers = isolatesUsers;
     }
 
     @Override
@@ -69,8 +70,10 @@ public final class WebDriver implements KindDriver {
     }
 
     @Override
-    public Listening listening(App app) {
-        return isDetected(app) || uses(app, SOCKET) || apart || app.isContained() ? Listening.SOCKET : Listening.PORT;
+    public EndpointType endpointType(App app) {
+        return isDetected(app) || uses(app, SOCKET) || isolatesUsers || app.runsInContainer()
+                ? EndpointType.SOCKET
+                : EndpointType.PORT;
     }
 
     @Override
@@ -84,13 +87,15 @@ public final class WebDriver implements KindDriver {
     }
 
     private static boolean isDetected(App app) {
-        return app.command().isEmpty() && !app.isContained() && app.directory().isPresent();
+        return app.command().isEmpty()
+                && !app.runsInContainer()
+                && app.directory().isPresent();
     }
 
     private Plan plan(App app, Site site, Map<String, String> files) {
-        OptionalInt own = ownPort(app);
+        OptionalInt own = privatePort(app);
         UnaryOperator<String> fill =
-                text -> filled(own.isPresent() ? text.replace(PORT, Integer.toString(own.getAsInt())) : text, site);
+                text -> substitute(own.isPresent() ? text.replace(PORT, Integer.toString(own.getAsInt())) : text, site);
         Map<String, String> environment = new HashMap<>(app.environment());
         environment.replaceAll((_, value) -> fill.apply(value));
         return new Plan(
@@ -99,21 +104,21 @@ public final class WebDriver implements KindDriver {
                 app.directory().orElse(""),
                 files,
                 List.of(),
-                // a page that asks for something more, or isn't there, is an answer too; a server's own failure isn't
+                // A 4xx status also shows that the app is ready, but a 5xx status does not.
                 new Probe.Get("/", 200, 499),
                 own);
     }
 
-    /// In a network of its own, where it is in one.
-    private OptionalInt ownPort(App app) {
+    /// Returns the app's port in its private network, or empty if the app has no private network.
+    private OptionalInt privatePort(App app) {
         if (uses(app, SOCKET)) return OptionalInt.empty();
         return app.launching()
                 .container()
                 .map(container -> OptionalInt.of(container.port()))
-                .orElse(apart ? OptionalInt.of(PortRelay.PORT) : OptionalInt.empty());
+                .orElse(isolatesUsers ? OptionalInt.of(PortRelay.PORT) : OptionalInt.empty());
     }
 
-    private static String filled(String word, Site site) {
+    private static String substitute(String word, Site site) {
         String where = switch (site.endpoint()) {
             case Endpoint.Unix unix -> word.replace(SOCKET, unix.path());
             case Endpoint.Tcp tcp -> word.replace(PORT, Integer.toString(tcp.port()));
@@ -122,46 +127,49 @@ public final class WebDriver implements KindDriver {
     }
 
     @Override
-    public Optional<String> obstacle(App app) {
+    public Optional<String> startProblem(App app) {
         if (isDetected(app))
             return switch (frameworks.prepare(app, Path.of(app.directory().orElseThrow()), Path.of(""))) {
                 case FrameworkLauncher.Ready _ -> Optional.empty();
                 case FrameworkLauncher.Unavailable(var reason) -> Optional.of(reason);
             };
-        if (app.command().isEmpty() && !app.isContained())
+        if (app.command().isEmpty() && !app.runsInContainer())
             return Optional.of("the setting `command` is missing; set it to the program that starts the app,"
                     + " or set `path` to the app's directory");
-        if (!uses(app, SOCKET) && !uses(app, PORT) && !app.isContained())
+        if (!uses(app, SOCKET) && !uses(app, PORT) && !app.runsInContainer())
             return Optional.of("the setting `command` or `env` must contain {socket} or {port},"
                     + " so that Carrel can tell the app where to listen");
         if (uses(app, SOCKET) && uses(app, PORT))
             return Optional.of("the setting `command` contains both {socket} and {port}; use only one of them");
-        if (ownPort(app).isPresent() && !installedPrograms.has("perl"))
+        if (privatePort(app).isPresent() && !installedPrograms.has("perl"))
             return Optional.of("Perl is not installed. Carrel needs Perl to block other users from the"
                     + " app's port; install perl, or make the app listen on {socket}");
         if (app.directory().isPresent()
                 && !Files.isDirectory(Path.of(app.directory().get())))
             return Optional.of("directory not found: " + app.directory().get());
-        if (app.isContained()) return Optional.empty();
+        if (app.runsInContainer()) return Optional.empty();
         String program = app.command().getFirst();
-        boolean there = program.contains("/") ? Files.isExecutable(Path.of(program)) : installedPrograms.has(program);
-        return there ? Optional.empty() : Optional.of("the program " + program + " was not found or is not executable");
+        boolean exists = program.contains("/") ? Files.isExecutable(Path.of(program)) : installedPrograms.has(program);
+        return exists
+                ? Optional.empty()
+                : Optional.of("the program " + program + " was not found or is not executable");
     }
 
-    /// The environment decides only if the command does not say where to listen.
-    private static boolean uses(App app, String place) {
+    /// Returns whether the app uses the placeholder. Environment variables are checked only if the command does not
+    /// specify where to listen.
+    private static boolean uses(App app, String placeholder) {
         boolean isInCommand = app.command().stream().anyMatch(word -> word.contains(SOCKET) || word.contains(PORT));
         return (isInCommand ? app.command() : app.environment().values())
-                .stream().anyMatch(word -> word.contains(place));
+                .stream().anyMatch(word -> word.contains(placeholder));
     }
 
     @Override
-    public boolean isWorking(Served served) {
+    public boolean isWorking(RunningSession served) {
         return false;
     }
 
     @Override
-    public List<StopStep> stopSteps(Served served) {
+    public List<StopStep> stopSteps(RunningSession served) {
         return List.of(new StopStep.Send(Signal.TERM, Duration.ofSeconds(10)));
     }
 }

@@ -14,16 +14,18 @@ import org.carrel.launch.Launcher;
 /// Starts a session in a private, writable copy of its app's directory (docs/adr/0062).
 public final class WorkingCopy {
     private static final Map<String, String> FILES =
-            OwnFiles.read("/workingcopy/", List.of(Launcher.WORKING_COPY_SCRIPT));
-    /// The app's own PATH may not include Perl.
+            BundledFiles.read("/workingcopy/", List.of(Launcher.WORKING_COPY_SCRIPT));
+    /// The absolute path of Perl, because the app's own PATH may not include it.
     private static final String PERL = "/usr/bin/perl";
 
     private WorkingCopy() {}
 
-    /// @return the same plan if the session runs in the app's own directory
-    public static KindDriver.Plan around(
+    /// Wraps the plan so that the session runs in a working copy. Returns the plan unchanged if the session runs in
+    /// the app's own directory.
+    public static KindDriver.Plan wrap(
             KindDriver.Plan plan, KindDriver driver, App app, Owner owner, KindDriver.Site site) {
-        // Forked sessions serve files from their parent's directory, and can outlive the parent.
+        // A fork parent gets no working copy, because forked sessions serve files from its directory and can outlive
+        // it.
         if (plan.directory().isEmpty() || owner.is(Owner.Role.ITSELF) || !appliesTo(app, driver)) return plan;
         List<String> argv =
                 new ArrayList<>(List.of(PERL, site.baseDirectory() + "/" + Launcher.WORKING_COPY_SCRIPT, mode(app)));
@@ -43,7 +45,7 @@ public final class WorkingCopy {
         return driver.traits().contains(KindTrait.RUNS_IN_WORKING_COPY)
                 && app.launching().hosting().workingCopy()
                 && app.service().isEmpty()
-                && !app.isContained()
+                && !app.runsInContainer()
                 && Files.isExecutable(Path.of(PERL));
     }
 }

@@ -2,22 +2,22 @@ package org.carrel.session.placement;
 
 import java.time.Duration;
 import java.util.List;
+import org.carrel.auth.identity.UserStatuses;
+import org.carrel.base.http.Feed;
+import org.carrel.base.http.RequestId;
+import org.carrel.cluster.view.StartOutlook;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
-import org.carrel.base.http.Feed;
-import org.carrel.base.http.RequestId;
-import org.carrel.session.Begun;
-import org.carrel.cluster.view.Outlook;
 import org.carrel.session.SessionRequest;
 import org.carrel.session.Sessions;
+import org.carrel.session.StartResult;
 import org.carrel.session.Starts;
-import org.carrel.auth.identity.UserStatuses;
-import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.Views;
 
 /// Starts a user's session only after the sessions of a former account with the same name have ended. Placements know
 /// users only by name, so they would return the former account's session, and both would run as one system user.
@@ -26,26 +26,30 @@ public record AccountStarts(Starts starts, Sessions sessions, Views views, UserS
         implements Starts {
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Begun STILL_RUNNING = new Begun.Impossible(
+    private static final StartResult STILL_RUNNING = new StartResult.Impossible(
             "a previous account with your user name still has a running session; try again in a minute");
 
     @Override
-    public Begun start(SessionRequest request) throws InterruptedException {
+    public StartResult start(SessionRequest request) throws InterruptedException {
         Owner user = request.key().owner();
         if (!ofFormerAccounts(user, views.current()).isEmpty() && !endFormerSessions(user)) return STILL_RUNNING;
-        Begun begun = starts.start(isHeldByFormerAccount(request.key()) ? elsewhere(request) : request);
-        return begun instanceof Begun.Existing(var session) && isOfFormerAccount(session) ? STILL_RUNNING : begun;
+        StartResult result = starts.start(isHeldByFormerAccount(request.key()) ? elsewhere(request) : request);
+        return result instanceof StartResult.Existing(var session) && isOfFormerAccount(session)
+                ? STILL_RUNNING
+                : result;
     }
 
-    /// Leaves out sessions on unreachable nodes, which end them when they are back.
+    /// Returns the live sessions of former accounts. Sessions on unreachable nodes are omitted, because those nodes
+    /// end them when they recover.
     private List<Session> ofFormerAccounts(Owner user, View view) {
         return view.table().ofOwner(user).values().stream()
-                .filter(it -> it.state().isLive() && view.silentSince(it).isEmpty() && isOfFormerAccount(it))
+                .filter(it -> it.state().isLive() && view.unreachableSince(it).isEmpty() && isOfFormerAccount(it))
                 .toList();
     }
 
-    /// Nodes end these sessions by themselves, except nodes of earlier versions.
-    /// @return whether all have ended
+    /// Stops the former accounts' sessions and waits for them. Nodes normally do this themselves, but earlier
+    /// versions do not.
+    /// @return whether all the sessions have ended
     private boolean endFormerSessions(Owner user) throws InterruptedException {
         for (Session session : ofFormerAccounts(user, views.current()))
             if (users.isOwnerGone(session)) sessions.stop(session.id(), End.Stopped.ACCOUNT_REMOVED);
@@ -74,7 +78,7 @@ public record AccountStarts(Starts starts, Sessions sessions, Views views, UserS
     }
 
     @Override
-    public Outlook outlook(SessionKey key, App app) {
+    public StartOutlook outlook(SessionKey key, App app) {
         return starts.outlook(key, app);
     }
 
@@ -84,8 +88,8 @@ public record AccountStarts(Starts starts, Sessions sessions, Views views, UserS
     }
 
     @Override
-    public void callOff(SessionKey key, RequestId ticket) {
-        starts.callOff(key, ticket);
+    public void cancelStart(SessionKey key, RequestId ticket) {
+        starts.cancelStart(key, ticket);
     }
 
     @Override

@@ -5,102 +5,104 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/// Lets so many placements of a gateway ask around at once; the others wait in the order in which they came. With
-/// hundreds asking at once on busy machines every answer would come too late to be of use, and all would ask again.
+/// Limits how many of a gateway's placements query nodes at the same time. The others wait in FIFO order. Without a
+/// limit, hundreds of concurrent queries to busy nodes would all time out and be retried.
 ///
-/// How many, the answers say: half as many when some did not come in time, one more after as many successes as there
-/// are inside, as TCP does it (additive increase, multiplicative decrease: RFC 5681).
+/// The limit adapts like TCP's congestion window (additive increase, multiplicative decrease; RFC 5681). It is halved
+/// after a timeout, and grows by one after as many successes as the current limit.
 final class ConcurrencyLimiter {
-    private final int most;
-    private final Deque<Pass> waiting = new ArrayDeque<>();
+    private final int maxLimit;
+    private final Deque<Permit> waiting = new ArrayDeque<>();
     private double limit;
-    private int inside;
-    /// of those inside when it was last halved, how many still are: they can't tell yet whether it helped
-    private int fromBefore;
+    private int active;
+    /// The number of permits still held from before the limit was last halved. Their timeouts do not halve the
+    /// limit again.
+    private int activeAtLastDecrease;
 
-    /// @param most at once, at least 1
-    ConcurrencyLimiter(int most) {
-        this.most = most;
-        this.limit = most;
+    /// @param maxLimit the upper bound for the limit, which must be at least 1
+    ConcurrencyLimiter(int maxLimit) {
+        this.maxLimit = maxLimit;
+        this.limit = maxLimit;
     }
 
-    /// Someone inside did not get its answers in time.
-    synchronized void tooFast() {
-        if (fromBefore > 0) return;
+    /// Records that a placement's queries timed out.
+    synchronized void onTimeout() {
+        if (activeAtLastDecrease > 0) return;
         limit = Math.max(1, limit / 2);
-        fromBefore = inside;
+        activeAtLastDecrease = active;
     }
 
-    /// Someone inside has got its answers.
-    synchronized void wellPaced() {
-        limit = Math.min(most, limit + 1 / limit);
+    /// Records that a placement received its responses in time.
+    synchronized void onSuccess() {
+        limit = Math.min(maxLimit, limit + 1 / limit);
     }
 
-    /// @return how many may be inside now
+    /// Returns the current concurrency limit.
     synchronized int limit() {
         return (int) limit;
     }
 
-    private boolean hasRoom() {
-        return inside < (int) limit;
+    private boolean hasCapacity() {
+        return active < (int) limit;
     }
 
-    /// One placement's place before the gate, or behind it.
-    final class Pass {
-        private final Runnable admitted;
-        private boolean in;
-        private boolean asked;
+    /// One placement's permit, which may be held, queued or unused.
+    final class Permit {
+        private final Runnable onGranted;
+        private boolean held;
+        private boolean queued;
 
-        private Pass(Runnable admitted) {
-            this.admitted = admitted;
+        private Permit(Runnable onGranted) {
+            this.onGranted = onGranted;
         }
 
-        /// @return whether it is in; else it is told when it is
-        boolean ask() {
+        /// Acquires the permit or joins the queue.
+        /// @return whether the permit is held; if not, the callback runs when it is granted
+        boolean acquireOrEnqueue() {
             synchronized (ConcurrencyLimiter.this) {
-                if (in || asked) return in;
-                if (hasRoom()) {
-                    inside++;
-                    in = true;
+                if (held || queued) return held;
+                if (hasCapacity()) {
+                    active++;
+                    held = true;
                 } else {
-                    asked = true;
+                    queued = true;
                     waiting.add(this);
                 }
-                return in;
+                return held;
             }
         }
 
         boolean isWaiting() {
             synchronized (ConcurrencyLimiter.this) {
-                return asked;
+                return queued;
             }
         }
 
-        /// Makes room for the next, whether it was in, or waiting, or neither.
-        void giveBack() {
-            List<Pass> next = new ArrayList<>();
+        /// Releases the permit or leaves the queue. This is safe to call in any state.
+        void release() {
+            List<Permit> next = new ArrayList<>();
             synchronized (ConcurrencyLimiter.this) {
-                if (asked) waiting.remove(this);
-                asked = false;
-                if (!in) return;
-                in = false;
-                inside--;
-                if (fromBefore > 0) fromBefore--;
-                // two where it may have become wider meanwhile
-                while (hasRoom() && !waiting.isEmpty()) {
-                    Pass first = waiting.remove();
-                    first.asked = false;
-                    first.in = true;
-                    inside++;
+                if (queued) waiting.remove(this);
+                queued = false;
+                if (!held) return;
+                held = false;
+                active--;
+                if (activeAtLastDecrease > 0) activeAtLastDecrease--;
+                // More than one permit may be free if the limit has grown.
+                while (hasCapacity() && !waiting.isEmpty()) {
+                    Permit first = waiting.remove();
+                    first.queued = false;
+                    first.held = true;
+                    active++;
                     next.add(first);
                 }
             }
-            next.forEach(pass -> pass.admitted.run());
+            next.forEach(permit -> permit.onGranted.run());
         }
     }
 
-    /// @param admitted run by whoever makes room
-    Pass pass(Runnable admitted) {
-        return new Pass(admitted);
+    /// @param onGranted called when a queued permit is granted, on the thread that released capacity
+    Permit newPermit(Runnable onGranted) {
+        return new Permit(onGranted);
     }
 }

@@ -4,23 +4,23 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import org.carrel.domain.quota.Grant;
-import org.carrel.domain.quota.GrantRecord;
 import org.carrel.auth.identity.Accounts;
-import org.carrel.session.QuotaGrants;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.WriteRefused;
+import org.carrel.domain.quota.Grant;
+import org.carrel.domain.quota.GrantRecord;
+import org.carrel.session.QuotaGrants;
 
 /// Quota increases in the replicated store. Only gateways apply quotas, so agents do not receive them.
 public record GrantStore(ReplicatedMap<GrantRecord> records, Accounts accounts) implements QuotaGrants {
     private static final int MAX_RECORDS = 10_000;
-    /// after a grant has expired, in case another node's clock is behind
-    private static final Duration KEPT_FOR = Duration.ofDays(7);
+    /// How long a record is kept after its grant has expired, in case another node's clock is behind.
+    private static final Duration RETENTION = Duration.ofDays(7);
 
     public static final RecordType<GrantRecord> TYPE = RecordType.of(
                     "quota-grants", GrantRecord.class, GrantRecord::merged, MAX_RECORDS)
-            .keptUntil(record -> record.grant().until().plus(KEPT_FOR))
+            .keptUntil(record -> record.grant().until().plus(RETENTION))
             .validIf((id, record) -> record.grant().id().equals(id));
 
     @Override

@@ -12,6 +12,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.carrel.cluster.view.NodeFacts;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeName;
@@ -21,12 +25,9 @@ import org.carrel.domain.placement.KnownNode;
 import org.carrel.domain.placement.KnownNode.Reach;
 import org.carrel.domain.placement.KnownNodes;
 import org.carrel.domain.session.Session;
-import org.carrel.cluster.view.NodeFacts;
-import org.carrel.cluster.view.OtherNode;
-import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.Views;
 
-/// Folds what this node knows of the members into what a placement wants to know. Decides nothing.
+/// Converts this node's view of the cluster into the node information that placement needs. It makes no placement
+/// decisions.
 final class NodeTracker {
     private static final NodeLoad UNKNOWN = new NodeLoad(new Capacity(Resources.NONE, 0, 1), Resources.NONE, 0, 0, 0);
 
@@ -37,13 +38,13 @@ final class NodeTracker {
     private final Map<String, String> labels;
     private final InstantSource time;
     private final Map<NodeName, Instant> since = new HashMap<>();
-    private View folded = View.EMPTY;
-    private Set<AppId> had = Set.of();
+    private View lastView = View.EMPTY;
+    private Set<AppId> lastApps = Set.of();
     private KnownNodes knownNodes = new KnownNodes(List.of());
 
-    /// @param apps   this node has, whether or not they could start just now
-    /// @param labels of this node
-    /// @param time   steady
+    /// @param apps supplies this node's apps, including those that cannot start at the moment
+    /// @param labels this node's labels
+    /// @param time a monotonic clock
     NodeTracker(Views views, Supplier<Set<AppId>> apps, Map<String, String> labels, InstantSource time) {
         this.views = views;
         this.apps = apps;
@@ -51,27 +52,27 @@ final class NodeTracker {
         this.time = time;
     }
 
-    /// The same object as long as nothing has changed.
+    /// Returns the known nodes. The same instance is returned until something changes.
     synchronized KnownNodes current() {
         View view = views.current();
-        Set<AppId> has = apps.get();
-        if (view == folded && has.equals(had)) return knownNodes;
-        had = has;
+        Set<AppId> localApps = apps.get();
+        if (view == lastView && localApps.equals(lastApps)) return knownNodes;
+        lastApps = localApps;
         List<KnownNode> members = new ArrayList<>();
-        view.nodes().forEach(facts -> members.add(own(facts, view, has)));
+        view.nodes().forEach(facts -> members.add(localNode(facts, view, localApps)));
         Set<NodeName> own = members.stream().map(KnownNode::name).collect(Collectors.toSet());
         view.others().forEach((name, other) -> {
-            if (!own.contains(name)) members.add(other(name, other));
+            if (!own.contains(name)) members.add(remoteNode(name, other));
         });
         since.keySet().retainAll(members.stream().map(KnownNode::name).collect(Collectors.toSet()));
-        folded = view;
+        lastView = view;
         knownNodes = new KnownNodes(members);
         return knownNodes;
     }
 
-    /// The node that counts what is limited: the gateway that has run longest, of those that can be reached.
-    /// Each says of itself since when, so all agree, and nobody who comes takes the count from another. This
-    /// node is a gateway: it begins something.
+    /// Returns the quota server, which is the reachable gateway that has been running longest. Each node announces
+    /// its own start time, so all nodes agree and a new node never takes over. This node is always a candidate,
+    /// because only gateways start sessions.
     Optional<NodeName> quotaServer() {
         View view = views.current();
         Stream<NodeFacts> others = view.others().values().stream()
@@ -85,13 +86,13 @@ final class NodeTracker {
                 .map(NodeFacts::name);
     }
 
-    private KnownNode own(NodeFacts facts, View view, Set<AppId> has) {
+    private KnownNode localNode(NodeFacts facts, View view, Set<AppId> localApps) {
         return new KnownNode(
                 facts.name(),
                 Reach.UP,
                 firstSeen(facts.name()),
                 facts.draining(),
-                has,
+                localApps,
                 labels,
                 load(facts),
                 Optional.of(view.sessions().values().stream()
@@ -101,7 +102,7 @@ final class NodeTracker {
                         .collect(Collectors.toSet())));
     }
 
-    private KnownNode other(NodeName name, OtherNode other) {
+    private KnownNode remoteNode(NodeName name, OtherNode other) {
         Reach reach = reach(other.state());
         boolean leaves = other.state() == OtherNode.State.LEAVING;
         Instant since = firstSeen(name);
@@ -136,7 +137,7 @@ final class NodeTracker {
                 facts.queued());
     }
 
-    /// Whoever is about to come or go can be asked as well as the others.
+    /// Maps a node's state to its reachability. Nodes that are joining or leaving can still be queried.
     private static Reach reach(OtherNode.State state) {
         return switch (state) {
             case UP, JOINING, DRAINING, LEAVING -> Reach.UP;

@@ -26,99 +26,99 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One `PlacementState` under way: its mailbox, its alarm clock and its calls. Ends by itself: when nobody has
-/// asked for it for `PlacementState.TICKET_LIFE`, at the latest.
+/// Runs one `PlacementState` machine, providing its event queue, timer and calls to other nodes. It ends at the latest
+/// when no client has polled it for `PlacementState.RENEWAL_TIMEOUT`.
 final class Placement {
     private static final Logger log = LoggerFactory.getLogger(Placement.class);
-    /// How soon it notices that what is known of the members has changed.
-    private static final Duration LOOK = Duration.ofMillis(250);
+    /// How often the placement checks for changes in the known nodes.
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
-    private final PlacementRequest wanted;
-    private final String once;
-    private final String asker;
+    private final PlacementRequest request;
+    private final String ticket;
+    private final String placementId;
     private final Context context;
-    private final BlockingQueue<PlacementEvent> mail = new LinkedBlockingQueue<>();
-    /// a call that is on its way isn't sent again: the door's connection doesn't lose it
-    private final Set<PlacementState.Send> underWay = ConcurrentHashMap.newKeySet();
-    private final ConcurrencyLimiter.Pass pass;
-    private final long began = System.nanoTime();
-    /// what came while this waited at the gate
-    private final List<PlacementEvent> heldBack = new ArrayList<>();
+    private final BlockingQueue<PlacementEvent> events = new LinkedBlockingQueue<>();
+    /// The calls in flight. They are not sent again, because the peer connection is reliable.
+    private final Set<PlacementState.Send> inFlight = ConcurrentHashMap.newKeySet();
+    private final ConcurrencyLimiter.Permit permit;
+    private final long startNanos = System.nanoTime();
+    /// The events that arrived while this placement was waiting for a permit.
+    private final List<PlacementEvent> deferred = new ArrayList<>();
     private PlacementStage stage = new PlacementStage.Looking();
     private int attempts;
-    private int silences;
+    private int timeouts;
     private volatile @Nullable Thread thread;
 
-    /// What all placements of a gateway share.
-    /// @param left told when one is over
-    /// @param gate bounds how many ask around at once
+    /// The dependencies that all placements of a gateway share.
+    /// @param completion called when a placement finishes
+    /// @param limiter limits how many placements query nodes concurrently
     record Context(
             NodeTracker nodeTracker,
             Homes homes,
-            Placements.Carrying calls,
-            ConcurrencyLimiter gate,
+            Placements.CallSender calls,
+            ConcurrencyLimiter limiter,
             Readiness ready,
             InstantSource time,
-            Left left) {}
+            CompletionListener completion) {}
 
-    /// Whether this node knows the other members as well as it is going to.
+    /// Reports whether this node has finished discovering the other cluster members.
     interface Readiness {
         boolean isReady();
     }
 
-    interface Left {
-        void left(Placement placement);
+    interface CompletionListener {
+        void onFinished(Placement placement);
     }
 
-    Placement(PlacementRequest wanted, String once, String asker, Context context) {
-        this.wanted = wanted;
-        this.once = once;
-        this.asker = asker;
+    Placement(PlacementRequest request, String ticket, String placementId, Context context) {
+        this.request = request;
+        this.ticket = ticket;
+        this.placementId = placementId;
         this.context = context;
-        this.pass = context.gate().pass(() -> mail.add(new PlacementEvent.Tick()));
+        this.permit = context.limiter().newPermit(() -> events.add(new PlacementEvent.Tick()));
     }
 
-    void open() {
-        thread = Thread.ofVirtual().name("placement-" + asker).start(this::live);
+    void start() {
+        thread = Thread.ofVirtual().name("placement-" + placementId).start(this::run);
     }
 
-    /// The program ends: whoever waits asks another one.
+    /// Aborts the placement because Carrel is shutting down. A waiting client must retry with another process.
     void close() {
         Thread running = thread;
         if (running != null) running.interrupt();
     }
 
-    PlacementRequest wanted() {
-        return wanted;
+    PlacementRequest request() {
+        return request;
     }
 
     synchronized boolean isInLine() {
-        return stage instanceof PlacementStage.InLine;
+        return stage instanceof PlacementStage.Queued;
     }
 
-    String once() {
-        return once;
+    String ticket() {
+        return ticket;
     }
 
-    /// The session that wasn't there before.
-    synchronized Optional<SessionId> begun() {
-        return stage instanceof PlacementStage.Over(var placementOutcome)
+    /// Returns the session if this placement created a new one.
+    synchronized Optional<SessionId> startedSession() {
+        return stage instanceof PlacementStage.Finished(var placementOutcome)
                         && placementOutcome instanceof PlacementOutcome.Placed(var node, var session, var isNew)
                         && isNew
                 ? Optional.of(session.id())
                 : Optional.empty();
     }
 
-    void tell(PlacementEvent event) {
-        mail.add(event);
+    void submit(PlacementEvent event) {
+        events.add(event);
     }
 
-    /// Waits until something can be said to the user.
-    /// @param patience  until it is over
-    /// @param inLine    being told of a place in the queue is enough
-    synchronized PlacementStage settled(Duration patience, boolean inLine) throws InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
-        while (!(stage instanceof PlacementStage.Over || inLine && stage instanceof PlacementStage.InLine)) {
+    /// Waits until there is a result to report, and returns the current stage.
+    /// @param timeout the maximum time to wait
+    /// @param acceptQueued whether a queue position also counts as a result
+    synchronized PlacementStage awaitResult(Duration timeout, boolean acceptQueued) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (!(stage instanceof PlacementStage.Finished || acceptQueued && stage instanceof PlacementStage.Queued)) {
             long left = deadline - System.nanoTime();
             if (left <= 0) break;
             TimeUnit.NANOSECONDS.timedWait(this, left);
@@ -126,140 +126,144 @@ final class Placement {
         return stage;
     }
 
-    private void live() {
+    private void run() {
         try {
             while (!context.ready().isReady())
-                if (isCalledOff(mail.poll(LOOK.toMillis(), TimeUnit.MILLISECONDS))) return;
-            while (!pass.ask()) if (isCalledOff(mail.poll(LOOK.toMillis(), TimeUnit.MILLISECONDS))) return;
+                if (finishIfCanceled(events.poll(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS))) return;
+            while (!permit.acquireOrEnqueue())
+                if (finishIfCanceled(events.poll(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS))) return;
             KnownNodes knownNodes = context.nodeTracker().current();
-            PlacementState.Step step = PlacementState.begin(wanted, once, asker, knownNodes, now());
+            PlacementState.Step step = PlacementState.start(request, ticket, placementId, knownNodes, now());
             while (true) {
                 PlacementState placementState =
-                        step.next().following(context.homes().of(wanted.key()));
-                pace(placementState);
+                        step.next().withCurrentHome(context.homes().of(request.key()));
+                updateLimiter(placementState);
                 step.sends().forEach(this::send);
-                show(placementState.stage());
+                publish(placementState.stage());
                 if (placementState.isDone()) return;
-                if (placementState.isResting() && !pass.isWaiting()) pass.giveBack();
-                PlacementEvent event = mail.poll(patience(placementState).toNanos(), TimeUnit.NANOSECONDS);
+                if (placementState.isPaused() && !permit.isWaiting()) permit.release();
+                PlacementEvent event = events.poll(pollTimeout(placementState).toNanos(), TimeUnit.NANOSECONDS);
                 KnownNodes newer = context.nodeTracker().current();
-                boolean isNews = newer != knownNodes;
-                if (mayEndRest(placementState, event, isNews) && !pass.ask()) {
-                    if (event != null && !(event instanceof PlacementEvent.Tick)) heldBack.add(event);
+                boolean nodesChanged = newer != knownNodes;
+                if (mayEndRest(placementState, event, nodesChanged) && !permit.acquireOrEnqueue()) {
+                    if (event != null && !(event instanceof PlacementEvent.Tick)) deferred.add(event);
                     step = new PlacementState.Step(placementState, List.of());
                     continue;
                 }
-                if (!heldBack.isEmpty() && !pass.isWaiting()) {
-                    // the user's sign of life before anything that asks for one
-                    if (event != null) heldBack.add(event);
-                    event = heldBack.removeIf(PlacementEvent.Renew.class::isInstance)
+                if (!deferred.isEmpty() && !permit.isWaiting()) {
+                    // Process the client's renewal first, so that the other events do not find the ticket expired.
+                    if (event != null) deferred.add(event);
+                    event = deferred.removeIf(PlacementEvent.Renew.class::isInstance)
                             ? new PlacementEvent.Renew()
-                            : heldBack.removeFirst();
-                    mail.addAll(heldBack);
-                    heldBack.clear();
-                } else if (isNews && !pass.isWaiting()) {
+                            : deferred.removeFirst();
+                    events.addAll(deferred);
+                    deferred.clear();
+                } else if (nodesChanged && !permit.isWaiting()) {
                     knownNodes = newer;
-                    if (event != null) mail.add(event); // the news first
-                    event = new PlacementEvent.Members(newer);
+                    if (event != null) events.add(event); // Process the node change first.
+                    event = new PlacementEvent.MembersChanged(newer);
                 }
                 step = placementState.on(event == null ? new PlacementEvent.Tick() : event, now());
             }
         } catch (InterruptedException closing) {
-            show(new PlacementStage.Over(new PlacementOutcome.GivenUp("this server is shutting down")));
+            publish(new PlacementStage.Finished(new PlacementOutcome.Abandoned("this server is shutting down")));
             Thread.currentThread().interrupt();
         } catch (RuntimeException broken) {
-            log.error("session placement failed unexpectedly key={} ticket={}", wanted.key(), once, broken);
-            show(new PlacementStage.Over(
-                    new PlacementOutcome.Nowhere("an internal error occurred while choosing a server; try again")));
+            log.error("session placement failed unexpectedly key={} ticket={}", request.key(), ticket, broken);
+            publish(new PlacementStage.Finished(
+                    new PlacementOutcome.Unplaceable("an internal error occurred while choosing a server; try again")));
         } finally {
-            pass.giveBack();
-            context.left().left(this);
+            permit.release();
+            context.completion().onFinished(this);
         }
     }
 
-    /// Tells the gate whether the others keep up.
-    private void pace(PlacementState placementState) {
-        boolean isOver =
-                placementState.stage() instanceof PlacementStage.Over && !(stage instanceof PlacementStage.Over);
-        if (placementState.silences() > silences) context.gate().tooFast();
+    /// Reports timeouts and successes to the concurrency limiter.
+    private void updateLimiter(PlacementState placementState) {
+        boolean isOver = placementState.stage() instanceof PlacementStage.Finished
+                && !(stage instanceof PlacementStage.Finished);
+        if (placementState.timeouts() > timeouts) context.limiter().onTimeout();
         else if (isOver || placementState.attempts() > Math.max(1, attempts))
-            context.gate().wellPaced();
+            context.limiter().onSuccess();
         attempts = placementState.attempts();
-        silences = placementState.silences();
+        timeouts = placementState.timeouts();
     }
 
-    private boolean isCalledOff(@Nullable PlacementEvent event) {
-        if (!isEnd(event)) return false;
-        show(new PlacementStage.Over(new PlacementOutcome.GivenUp("the user canceled the start")));
+    private boolean finishIfCanceled(@Nullable PlacementEvent event) {
+        if (!isCancellation(event)) return false;
+        publish(new PlacementStage.Finished(new PlacementOutcome.Abandoned("the user canceled the start")));
         return true;
     }
 
-    private static boolean isEnd(@Nullable PlacementEvent event) {
+    private static boolean isCancellation(@Nullable PlacementEvent event) {
         return event instanceof PlacementEvent.Cancel || event instanceof PlacementEvent.Leave;
     }
 
-    /// Whether it brings the session that is looked for.
+    /// Returns whether the event is a node's grant of the requested session.
     private static boolean isGrant(@Nullable PlacementEvent event) {
-        return event instanceof PlacementEvent.Heard(var from, var call, PlacementReply.OfAgent(var answer))
+        return event instanceof PlacementEvent.ReplyReceived(var from, var call, PlacementReply.OfAgent(var answer))
                 && answer instanceof NodeAnswer.Granted;
     }
 
-    /// Whether one that rests would ask around again: then it must pass the gate first.
-    private boolean mayEndRest(PlacementState placementState, @Nullable PlacementEvent event, boolean isNews) {
-        if (!placementState.isResting() || isEnd(event) || isGrant(event)) return false;
-        return isNews || event instanceof PlacementEvent.Elsewhere || !now().isBefore(placementState.wake());
+    /// Returns whether a resting placement would query nodes again, for which it first needs a permit.
+    private boolean mayEndRest(PlacementState placementState, @Nullable PlacementEvent event, boolean nodesChanged) {
+        if (!placementState.isPaused() || isCancellation(event) || isGrant(event)) return false;
+        return nodesChanged
+                || event instanceof PlacementEvent.StartElsewhere
+                || !now().isBefore(placementState.nextTickAt());
     }
 
-    /// Before the gate it is told when there is room.
-    private Duration patience(PlacementState placementState) {
-        return pass.isWaiting() ? LOOK : untilWake(placementState);
+    /// Returns how long to wait for the next event. A placement that is waiting for a permit receives an event when
+    /// the permit is granted.
+    private Duration pollTimeout(PlacementState placementState) {
+        return permit.isWaiting() ? POLL_INTERVAL : untilWake(placementState);
     }
 
     private Duration untilWake(PlacementState placementState) {
-        Duration wait = Duration.between(now(), placementState.wake());
+        Duration wait = Duration.between(now(), placementState.nextTickAt());
         if (wait.isNegative()) return Duration.ZERO;
-        return wait.compareTo(LOOK) < 0 ? wait.plusMillis(1) : LOOK;
+        return wait.compareTo(POLL_INTERVAL) < 0 ? wait.plusMillis(1) : POLL_INTERVAL;
     }
 
-    private synchronized void show(PlacementStage next) {
+    private synchronized void publish(PlacementStage next) {
         if (next.equals(stage)) return;
         stage = next;
-        if (next instanceof PlacementStage.Over(var placementOutcome))
+        if (next instanceof PlacementStage.Finished(var placementOutcome))
             log.info(
                     "placement finished user={} app={} name={} ticket={} outcome=\"{}\" attempts={} took_ms={}",
-                    wanted.key().owner(),
-                    wanted.key().app(),
-                    wanted.key().name(),
-                    once,
-                    word(placementOutcome),
+                    request.key().owner(),
+                    request.key().app(),
+                    request.key().name(),
+                    ticket,
+                    describe(placementOutcome),
                     attempts,
-                    (System.nanoTime() - began) / 1_000_000);
+                    (System.nanoTime() - startNanos) / 1_000_000);
         notifyAll();
     }
 
-    private static String word(PlacementOutcome placementOutcome) {
+    private static String describe(PlacementOutcome placementOutcome) {
         return switch (placementOutcome) {
             case PlacementOutcome.Placed(var node, var session, var isNew) ->
                 (isNew ? "started " : "found ") + session.id() + " on " + node;
-            case PlacementOutcome.Nowhere(var why) -> "not placed: " + why;
-            case PlacementOutcome.GivenUp(var why) -> "abandoned: " + why;
+            case PlacementOutcome.Unplaceable(var reason) -> "not placed: " + reason;
+            case PlacementOutcome.Abandoned(var reason) -> "abandoned: " + reason;
         };
     }
 
     private void send(PlacementState.Send send) {
-        if (!underWay.add(send)) return;
+        if (!inFlight.add(send)) return;
         Thread.ofVirtual().name("place-call-" + send.to()).start(() -> {
             try {
                 PlacementReply reply = context.calls().call(send.to(), send.call());
-                mail.add(new PlacementEvent.Heard(send.to(), send.call(), reply));
+                events.add(new PlacementEvent.ReplyReceived(send.to(), send.call(), reply));
             } catch (IOException unanswered) {
-                log.debug("no answer node={} key={} cause=\"{}\"", send.to(), wanted.key(), unanswered.getMessage());
-            } catch (RuntimeException senseless) {
-                log.warn("invalid placement response node={} key={}", send.to(), wanted.key(), senseless);
+                log.debug("no answer node={} key={} cause=\"{}\"", send.to(), request.key(), unanswered.getMessage());
+            } catch (RuntimeException invalid) {
+                log.warn("invalid placement response node={} key={}", send.to(), request.key(), invalid);
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
             } finally {
-                underWay.remove(send);
+                inFlight.remove(send);
             }
         });
     }

@@ -13,6 +13,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import org.carrel.base.http.RequestId;
+import org.carrel.cluster.Nodes;
+import org.carrel.cluster.view.StartOutlook;
+import org.carrel.cluster.view.Views;
+import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.app.Warm;
@@ -28,48 +33,43 @@ import org.carrel.domain.placement.PlacementOutcome;
 import org.carrel.domain.placement.PlacementReply;
 import org.carrel.domain.placement.PlacementRequest;
 import org.carrel.domain.placement.PlacementStage;
-import org.carrel.domain.placement.Strategy;
-import org.carrel.domain.placement.WarmShares;
-import org.carrel.domain.session.LoadedKeys;
+import org.carrel.domain.placement.PlacementStrategy;
+import org.carrel.domain.placement.WarmSessionDistribution;
+import org.carrel.domain.session.PreloadedSessionKeys;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
-import org.carrel.base.http.RequestId;
-import org.carrel.config.catalog.AppCatalog;
-import org.carrel.session.Begun;
 import org.carrel.session.Homes;
-import org.carrel.cluster.Nodes;
-import org.carrel.cluster.view.Outlook;
 import org.carrel.session.QuotaGrants;
 import org.carrel.session.SessionRequest;
+import org.carrel.session.StartResult;
 import org.carrel.session.Starts;
 import org.carrel.session.UsedTime;
-import org.carrel.cluster.view.Views;
 
-/// The placements of this node's gateway: one for each request that is under way or waits.
+/// Manages this gateway's placements, one for each session request that is in progress or queued.
 public final class Placements implements Starts, AutoCloseable {
-    /// At once; each is a virtual thread and a few kilobytes.
-    static final int MOST = 4096;
-    /// Of them, those that ask around at the same moment; the others wait for some milliseconds.
-    static final int ASKING_MOST = 8;
-    /// of one user
-    static final int OF_USER_MOST = 64;
-    /// In which a session begins, if nothing is in its way.
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
-    /// The same on a node that has just started; less than clients wait for an answer.
-    private static final Duration JOINING = Duration.ofSeconds(20);
-    /// After that, when so many begin at once that this machine hasn't come to them yet; less than proxies wait.
-    private static final Duration BUSY = Duration.ofSeconds(40);
-    /// After which somebody who waits is told why.
-    private static final Duration SOON = Duration.ofSeconds(2);
+    /// The maximum number of open placements. Each uses a virtual thread and a few kilobytes.
+    static final int MAX_PLACEMENTS = 4096;
+    /// The maximum number of placements that query nodes concurrently. The others wait for a few milliseconds.
+    static final int MAX_CONCURRENT_QUERIES = 8;
+    static final int MAX_PLACEMENTS_PER_USER = 64;
+    /// The time within which an unobstructed placement is expected to finish.
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    /// The placement timeout on a node that is still joining the cluster. It is shorter than the clients' timeout.
+    private static final Duration JOINING_TIMEOUT = Duration.ofSeconds(20);
+    /// The additional time for a placement that is delayed by a burst of requests. It is shorter than the timeout
+    /// of proxies.
+    private static final Duration BUSY_TIMEOUT = Duration.ofSeconds(40);
+    /// The time after which a waiting user is shown the reason for the wait.
+    private static final Duration STATUS_INTERVAL = Duration.ofSeconds(2);
     private static final Duration RETRY = Duration.ofSeconds(5);
 
-    private record Ticket(SessionKey key, RequestId once) {}
+    private record Ticket(SessionKey key, RequestId id) {}
 
     private final NodeName me;
-    private final AppCatalog catalogue;
+    private final AppCatalog catalog;
     private final Homes homes;
-    private final Strategy strategy;
+    private final PlacementStrategy strategy;
     private final Nodes nodes;
     private final BooleanSupplier isGateway;
     private final InstantSource time;
@@ -77,26 +77,27 @@ public final class Placements implements Starts, AutoCloseable {
     private final Views views;
     private final Placement.Context context;
     private final QuotaClient quotaClient;
-    private final RecentEnds recentEnds;
+    private final RecentSessionEnds recentEnds;
     private final Map<Ticket, Placement> open = new ConcurrentHashMap<>();
-    private final AtomicLong askers = new AtomicLong();
+    private final AtomicLong idCounter = new AtomicLong();
     private final String run = HexFormat.of().formatHex(random());
 
-    /// @param me     this node
-    /// @param homes  where users' files are
-    /// @param labels of this node
-    /// @param isGateway by its certificate; others don't tell a mere agent whether they have a session
-    /// @param ready  whether the other members are known as well as they are going to be
-    /// @param used   how long users had sessions this week
-    /// @param time   steady
+    /// @param me the name of this node
+    /// @param homes the locations of home directories
+    /// @param labels this node's labels
+    /// @param isGateway whether this node's certificate has the gateway role; other nodes do not reveal their
+    ///     sessions without it
+    /// @param ready whether this node has finished discovering the other members
+    /// @param used the users' session time in the current week
+    /// @param time a monotonic clock
     public record Parts(
             NodeName me,
             Views views,
-            AppCatalog catalogue,
+            AppCatalog catalog,
             Homes homes,
             Nodes nodes,
             Map<String, String> labels,
-            Strategy strategy,
+            PlacementStrategy strategy,
             BooleanSupplier isGateway,
             BooleanSupplier ready,
             UsedTime used,
@@ -105,27 +106,27 @@ public final class Placements implements Starts, AutoCloseable {
 
     public Placements(Parts parts) {
         this.me = parts.me();
-        this.catalogue = parts.catalogue();
+        this.catalog = parts.catalog();
         this.homes = parts.homes();
         this.strategy = parts.strategy();
         this.nodes = parts.nodes();
         this.isGateway = parts.isGateway();
         this.views = parts.views();
         this.time = parts.time();
-        this.nodeTracker = new NodeTracker(parts.views(), catalogue::ids, parts.labels(), parts.time());
+        this.nodeTracker = new NodeTracker(parts.views(), catalog::ids, parts.labels(), parts.time());
         nodeTracker.current();
         this.context = new Placement.Context(
                 nodeTracker,
                 homes,
                 this::call,
-                new ConcurrencyLimiter(ASKING_MOST),
+                new ConcurrencyLimiter(MAX_CONCURRENT_QUERIES),
                 () -> parts.ready().getAsBoolean(),
                 parts.time(),
-                this::left);
-        this.recentEnds = new RecentEnds(parts.views(), parts.time());
+                this::onFinished);
+        this.recentEnds = new RecentSessionEnds(parts.views(), parts.time());
         this.quotaClient = new QuotaClient(new QuotaClient.Parts(
                 parts.views(),
-                catalogue,
+                catalog,
                 nodeTracker,
                 this::call,
                 recentEnds,
@@ -135,127 +136,137 @@ public final class Placements implements Starts, AutoCloseable {
                 parts.time()));
     }
 
-    /// Of services, by the same knowledge of the members. To be closed by the caller.
+    /// Creates a service launcher that uses the same node information. The caller must close it.
     public ServiceLaunches launches() {
-        return new ServiceLaunches(nodeTracker, catalogue, nodes);
+        return new ServiceLaunches(nodeTracker, catalog, nodes);
     }
 
-    /// By the same knowledge of the members.
-    public OptionalInt warm(App app) {
+    /// Returns this node's share of the app's warm sessions, or empty if the other members are not known yet.
+    public OptionalInt warmShare(App app) {
         Optional<Warm> warm = app.launching().warm();
         if (warm.isEmpty()) return OptionalInt.of(0);
         if (!context.ready().isReady()) return OptionalInt.empty();
-        SessionKey anybodys = LoadedKeys.of(Role.WARM, app.id(), "0", 0);
-        App usual = app.chosen(Selection.NONE);
-        PlacementRequest wanted = PlacementRequest.of(anybodys, usual.demand()).needing(usual.needs());
-        return OptionalInt.of(WarmShares.of(nodeTracker.current(), wanted, warm.get(), time.instant())
+        SessionKey warmKey = PreloadedSessionKeys.of(Role.WARM, app.id(), "0", 0);
+        App withDefaults = app.withSelection(Selection.NONE);
+        PlacementRequest request =
+                PlacementRequest.of(warmKey, withDefaults.demand()).withLabels(withDefaults.needs());
+        return OptionalInt.of(WarmSessionDistribution.of(nodeTracker.current(), request, warm.get(), time.instant())
                 .getOrDefault(me, 0));
     }
 
-    /// How a placement's calls reach a node, this one among them.
-    interface Carrying {
+    /// Delivers a placement call to a node, which may be this node.
+    interface CallSender {
         PlacementReply call(NodeName to, PlacementCall call) throws IOException, InterruptedException;
     }
 
     @Override
-    public Begun start(SessionRequest start) throws InterruptedException {
+    public StartResult start(SessionRequest start) throws InterruptedException {
         if (!isGateway.getAsBoolean())
-            return new Begun.Impossible(
+            return new StartResult.Impossible(
                     "this node only runs sessions (role agent); send the request to a node with the gateway role");
-        Optional<AppCatalog.Entry> entry = catalogue.find(start.key().app());
+        Optional<AppCatalog.Entry> entry = catalog.find(start.key().app());
         if (entry.isEmpty())
-            return new Begun.Impossible("app " + start.key().app() + " was not found; check the list of apps");
-        Optional<String> unknown = entry.get().app().choices().objection(start.selection());
-        if (unknown.isPresent()) return new Begun.Impossible(unknown.get());
-        App app = entry.get().app().chosen(start.selection());
-        Optional<NodeName> sits = Beside.of(start.key(), app, views.current());
-        if (sits.isPresent() && start.on().filter(on -> !on.equals(sits.get())).isPresent())
-            return new Begun.Impossible("you are signed in to RStudio directly on " + sits.get()
+            return new StartResult.Impossible("app " + start.key().app() + " was not found; check the list of apps");
+        Optional<String> unknown = entry.get().app().choices().validationError(start.selection());
+        if (unknown.isPresent()) return new StartResult.Impossible(unknown.get());
+        App app = entry.get().app().withSelection(start.selection());
+        Optional<NodeName> signedInNode = DirectSignInLocator.findNode(start.key(), app, views.current());
+        if (signedInNode.isPresent()
+                && start.on().filter(on -> !on.equals(signedInNode.get())).isPresent())
+            return new StartResult.Impossible("you are signed in to RStudio directly on " + signedInNode.get()
                     + ", and a second R process would write to the same files: open"
                     + " the app on that server, or quit that session first");
         Ticket ticket = new Ticket(start.key(), start.ticket());
-        PlacementRequest wanted = wanted(start.key(), app, start.on().or(() -> sits));
-        Placement fresh = new Placement(wanted, start.ticket().value(), asker(), context);
+        PlacementRequest request = toRequest(start.key(), app, start.on().or(() -> signedInNode));
+        Placement fresh = new Placement(request, start.ticket().value(), nextPlacementId(), context);
         Placement placement = fresh;
         Placement known = open.get(ticket);
         if (known != null) placement = known;
-        else if (open.size() >= MOST || openOf(start.key().owner()) >= OF_USER_MOST)
-            return new Begun.Full("too many sessions are starting at once; try again in a moment", RETRY);
+        else if (open.size() >= MAX_PLACEMENTS || countOpen(start.key().owner()) >= MAX_PLACEMENTS_PER_USER)
+            return new StartResult.Full("too many sessions are starting at once; try again in a moment", RETRY);
         else {
-            Optional<Begun> objection = quotaClient.objection(start, app);
+            Optional<StartResult> objection = quotaClient.check(start, app);
             if (objection.isPresent()) return objection.get();
             known = open.putIfAbsent(ticket, fresh);
             if (known != null) placement = known;
-            else fresh.open();
+            else fresh.start();
         }
-        placement.tell(new PlacementEvent.Renew());
-        if (start.elsewhere()) placement.tell(new PlacementEvent.Elsewhere());
-        PlacementStage placementStage = placement.settled(patience(start), true);
-        if (!start.waits()) placementStage = settledLater(placement, placementStage);
-        if (placementStage instanceof PlacementStage.Over(var placementOutcome)) return begun(placementOutcome);
-        if (start.waits()) return new Begun.Waiting(placementStage, SOON, expected(placementStage, placement.wanted()));
-        placement.tell(new PlacementEvent.Cancel());
-        // it may have found a place in the meantime
-        if (placement.settled(PATIENCE, false) instanceof PlacementStage.Over(var placementOutcome)
-                && placementOutcome instanceof PlacementOutcome.Placed) return begun(placementOutcome);
-        return new Begun.Full(why(placementStage, placement.wanted()), RETRY);
+        placement.submit(new PlacementEvent.Renew());
+        if (start.elsewhere()) placement.submit(new PlacementEvent.StartElsewhere());
+        PlacementStage placementStage = placement.awaitResult(timeoutFor(start), true);
+        if (!start.waits()) placementStage = awaitWhileBusy(placement, placementStage);
+        if (placementStage instanceof PlacementStage.Finished(var placementOutcome))
+            return toStartResult(placementOutcome);
+        if (start.waits())
+            return new StartResult.Waiting(
+                    placementStage, STATUS_INTERVAL, estimateWait(placementStage, placement.request()));
+        placement.submit(new PlacementEvent.Cancel());
+        // The placement may have succeeded before it was canceled.
+        if (placement.awaitResult(TIMEOUT, false) instanceof PlacementStage.Finished(var placementOutcome)
+                && placementOutcome instanceof PlacementOutcome.Placed) return toStartResult(placementOutcome);
+        return new StartResult.Full(describeDelay(placementStage, placement.request()), RETRY);
     }
 
     @Override
-    public void callOff(SessionKey key, RequestId ticket) {
+    public void cancelStart(SessionKey key, RequestId ticket) {
         Placement placement = open.get(new Ticket(key, ticket));
-        if (placement != null) placement.tell(new PlacementEvent.Cancel());
-        else quotaClient.giveBack(key, ticket.value());
+        if (placement != null) placement.submit(new PlacementEvent.Cancel());
+        else quotaClient.release(key, ticket.value());
     }
 
     @Override
     public void leave(SessionKey key, RequestId ticket) {
         Placement placement = open.get(new Ticket(key, ticket));
-        if (placement != null) placement.tell(new PlacementEvent.Leave());
-        else quotaClient.giveBack(key, ticket.value());
+        if (placement != null) placement.submit(new PlacementEvent.Leave());
+        else quotaClient.release(key, ticket.value());
     }
 
-    private Optional<ExpectedWait> expected(PlacementStage placementStage, PlacementRequest wanted) {
-        return placementStage instanceof PlacementStage.InLine(var place) ? expected(place, wanted) : Optional.empty();
+    private Optional<ExpectedWait> estimateWait(PlacementStage placementStage, PlacementRequest request) {
+        return placementStage instanceof PlacementStage.Queued(var position)
+                ? estimateWait(position, request)
+                : Optional.empty();
     }
 
-    /// Whoever leaves a machine that would do makes room, if they had as much as is wanted.
-    private Optional<ExpectedWait> expected(int place, PlacementRequest wanted) {
-        Set<NodeName> candidates = Set.copyOf(nodeTracker.current().candidates(wanted));
-        return recentEnds.wait(
-                place,
+    /// Estimates the waiting time from recently ended sessions that ran on a candidate node and were at least as
+    /// large as the request.
+    private Optional<ExpectedWait> estimateWait(int position, PlacementRequest request) {
+        Set<NodeName> candidates = Set.copyOf(nodeTracker.current().candidates(request));
+        return recentEnds.estimateWait(
+                position,
                 session ->
-                        candidates.contains(session.node()) && wanted.demand().fitsIn(session.demand()));
+                        candidates.contains(session.node()) && request.demand().fitsIn(session.demand()));
     }
 
     @Override
-    public Outlook outlook(SessionKey key, App app) {
-        PlacementRequest wanted = wanted(key, app, Optional.empty());
+    public StartOutlook outlook(SessionKey key, App app) {
+        PlacementRequest request = toRequest(key, app, Optional.empty());
         KnownNodes knownNodes = nodeTracker.current();
-        List<NodeName> candidates = knownNodes.candidates(wanted);
-        if (candidates.isEmpty()) return new Outlook.Nowhere(Eligibility.whyNone(knownNodes, wanted));
+        List<NodeName> candidates = knownNodes.candidates(request);
+        if (candidates.isEmpty())
+            return new StartOutlook.Nowhere(Eligibility.explainNoEligibleNode(knownNodes, request));
         boolean room = candidates.stream()
                 .flatMap(node -> knownNodes.member(node).stream())
-                .anyMatch(member -> member.load().fits(wanted.demand()));
-        if (room) return new Outlook.Room();
-        int place = 1 + (int) open.values().stream().filter(Placement::isInLine).count();
-        return new Outlook.Line(place, expected(place, wanted));
+                .anyMatch(member -> member.load().fits(request.demand()));
+        if (room) return new StartOutlook.Available();
+        int position =
+                1 + (int) open.values().stream().filter(Placement::isInLine).count();
+        return new StartOutlook.Queued(position, estimateWait(position, request));
     }
 
     @Override
     public boolean isTooLarge(App app) {
         List<KnownNode> members = nodeTracker.current().members();
-        return members.stream().anyMatch(it -> it.load().everFits(Resources.NONE))
-                && members.stream().allMatch(it -> it.isUp() && !it.load().everFits(app.demand()));
+        return members.stream().anyMatch(it -> it.load().fitsWhenEmpty(Resources.NONE))
+                && members.stream().allMatch(it -> it.isUp() && !it.load().fitsWhenEmpty(app.demand()));
     }
 
-    private long openOf(Owner user) {
+    private long countOpen(Owner user) {
         return open.keySet().stream()
                 .filter(ticket -> ticket.key().owner().equals(user))
                 .count();
     }
 
-    /// Nothing new is begun by those that wait; what was asked of a node may be.
+    /// Aborts all placements. A session that has already been requested from a node may still start.
     @Override
     public void close() {
         open.values().forEach(Placement::close);
@@ -266,26 +277,27 @@ public final class Placements implements Starts, AutoCloseable {
         return nodeTracker.current();
     }
 
-    /// Who waits for room.
-    public List<SessionKey> inLine() {
+    /// Returns the keys of the requests that are queued for capacity.
+    public List<SessionKey> queuedKeys() {
         return open.values().stream()
                 .filter(Placement::isInLine)
-                .map(it -> it.wanted().key())
+                .map(it -> it.request().key())
                 .toList();
     }
 
-    /// @return placements that are under way or wait
+    /// Returns the number of placements that are in progress or queued.
     public int size() {
         return open.size();
     }
 
-    private Begun begun(PlacementOutcome placementOutcome) {
+    private StartResult toStartResult(PlacementOutcome placementOutcome) {
         return switch (placementOutcome) {
             case PlacementOutcome.Placed(var node, var session, var isNew) ->
-                isNew ? new Begun.Granted(session) : new Begun.Existing(session);
-            case PlacementOutcome.Nowhere(var why) ->
-                isAllDraining() ? new Begun.Draining() : new Begun.Impossible(why);
-            case PlacementOutcome.GivenUp(var why) -> new Begun.Impossible(why + "; start the session again");
+                isNew ? new StartResult.Granted(session) : new StartResult.Existing(session);
+            case PlacementOutcome.Unplaceable(var reason) ->
+                isAllDraining() ? new StartResult.Draining() : new StartResult.Impossible(reason);
+            case PlacementOutcome.Abandoned(var reason) ->
+                new StartResult.Impossible(reason + "; start the session again");
         };
     }
 
@@ -294,36 +306,38 @@ public final class Placements implements Starts, AutoCloseable {
         return !knownNodes.members().isEmpty() && knownNodes.members().stream().allMatch(KnownNode::draining);
     }
 
-    private Duration patience(SessionRequest start) {
-        if (start.waits()) return SOON;
-        return context.ready().isReady() ? PATIENCE : JOINING;
+    private Duration timeoutFor(SessionRequest start) {
+        if (start.waits()) return STATUS_INTERVAL;
+        return context.ready().isReady() ? TIMEOUT : JOINING_TIMEOUT;
     }
 
-    private String why(PlacementStage placementStage, PlacementRequest wanted) {
+    private String describeDelay(PlacementStage placementStage, PlacementRequest request) {
         if (!context.ready().isReady()) return me + " is still joining the cluster; try again in a moment";
-        return placementStage instanceof PlacementStage.InLine
-                ? Shortages.of(nodeTracker.current(), wanted)
+        return placementStage instanceof PlacementStage.Queued
+                ? CapacityShortageMessage.of(nodeTracker.current(), request)
                 : placementStage.sentence();
     }
 
-    /// Of a machine that has died it is soon known that it isn't up any more.
-    private PlacementStage settledLater(Placement placement, PlacementStage first) throws InterruptedException {
+    /// Keeps waiting while the placement is merely slow. A failed node does not cause a long wait, because it is
+    /// soon marked as down.
+    private PlacementStage awaitWhileBusy(Placement placement, PlacementStage first) throws InterruptedException {
         PlacementStage placementStage = first;
-        long deadline = System.nanoTime() + BUSY.toNanos();
+        long deadline = System.nanoTime() + BUSY_TIMEOUT.toNanos();
         while (isOnlyBusy(placementStage) && System.nanoTime() < deadline)
-            placementStage = placement.settled(SOON, true);
+            placementStage = placement.awaitResult(STATUS_INTERVAL, true);
         return placementStage;
     }
 
-    /// In a burst it may not have come to ask anybody yet, or machines that are up not to answer in time.
+    /// Returns whether the placement is merely slow, as in a burst: no node has been asked yet, or healthy nodes
+    /// have not responded in time.
     private boolean isOnlyBusy(PlacementStage placementStage) {
         return placementStage instanceof PlacementStage.Looking
-                || placementStage instanceof PlacementStage.HolderSilent(var nodes)
+                || placementStage instanceof PlacementStage.HolderUnresponsive(var nodes)
                         && nodes.stream().allMatch(nodeTracker.current()::isUp);
     }
 
-    /// @param app with what is chosen
-    private PlacementRequest wanted(SessionKey key, App app, Optional<NodeName> on) {
+    /// @param app the app with the selected options applied
+    private PlacementRequest toRequest(SessionKey key, App app, Optional<NodeName> on) {
         return new PlacementRequest(
                 key,
                 app.demand(),
@@ -338,19 +352,19 @@ public final class Placements implements Starts, AutoCloseable {
         return nodes.at(to).place(call);
     }
 
-    private void left(Placement placement) {
+    private void onFinished(Placement placement) {
         open.values().remove(placement);
-        SessionKey key = placement.wanted().key();
+        SessionKey key = placement.request().key();
         placement
-                .begun()
+                .startedSession()
                 .ifPresentOrElse(
-                        session -> quotaClient.begun(key, placement.once(), session),
-                        () -> quotaClient.giveBack(key, placement.once()));
+                        session -> quotaClient.reportStarted(key, placement.ticket(), session),
+                        () -> quotaClient.release(key, placement.ticket()));
     }
 
-    /// Never used for another placement, of whatever node and run.
-    private String asker() {
-        return me + "." + run + "." + askers.incrementAndGet();
+    /// Returns a placement ID that is unique across nodes and restarts.
+    private String nextPlacementId() {
+        return me + "." + run + "." + idCounter.incrementAndGet();
     }
 
     private static byte[] random() {

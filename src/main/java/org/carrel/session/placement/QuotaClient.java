@@ -8,6 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
+import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.App;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.PlacementCall;
@@ -23,43 +26,41 @@ import org.carrel.domain.quota.QuotaExceeded;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
-import org.carrel.config.catalog.AppCatalog;
-import org.carrel.session.Begun;
 import org.carrel.session.QuotaGrants;
 import org.carrel.session.SessionRequest;
+import org.carrel.session.StartResult;
 import org.carrel.session.UsedTime;
-import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.Views;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks the quota server before a session begins that limits hold for. Without its word nothing begins.
+/// Obtains a permit from the quota server before a session that is subject to limits starts. Such a session never
+/// starts without a permit.
 final class QuotaClient {
     private static final Logger log = LoggerFactory.getLogger(QuotaClient.class);
-    /// Requests remembered; the longest unasked go first.
-    private static final int MOST = 4096;
-    /// Between two questions of one who waits.
-    static final Duration AGAIN = Duration.ofSeconds(2);
+    /// The maximum number of tracked requests. The least recently polled requests are evicted first.
+    private static final int MAX_TRACKED_REQUESTS = 4096;
+    /// The interval at which a waiting request polls the quota server.
+    static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
     private static final Duration RETRY = Duration.ofSeconds(5);
 
-    private record Request(SessionKey key, String once) {}
+    private record Request(SessionKey key, String ticket) {}
 
-    /// @param since when this request first came
-    /// @param until it is remembered
-    private record Asked(Instant since, Instant until) {}
+    /// @param since when the request first arrived
+    /// @param until when this entry expires
+    private record TrackedRequest(Instant since, Instant until) {}
 
     private final Parts parts;
-    private final Map<Request, Asked> asked = new LinkedHashMap<>();
+    private final Map<Request, TrackedRequest> tracked = new LinkedHashMap<>();
 
-    /// @param ready whether the other members are known as well as they are going to be
-    /// @param time  steady
+    /// @param ready whether this node has finished discovering the other members
+    /// @param time a monotonic clock
     record Parts(
             Views views,
-            AppCatalog catalogue,
+            AppCatalog catalog,
             NodeTracker nodeTracker,
-            Placements.Carrying calls,
-            RecentEnds departures,
+            Placements.CallSender calls,
+            RecentSessionEnds recentEnds,
             Placement.Readiness ready,
             UsedTime used,
             QuotaGrants grants,
@@ -69,116 +70,122 @@ final class QuotaClient {
         this.parts = parts;
     }
 
-    /// What the rules for this user have against one more session. Nothing keeps anybody from returning to one.
-    /// @return empty when it may begin
-    Optional<Begun> objection(SessionRequest start, App app) throws InterruptedException {
+    /// Checks whether the user's quotas allow another session. Returning to an existing session is always allowed.
+    /// @return empty if the session may start
+    Optional<StartResult> check(SessionRequest start, App app) throws InterruptedException {
         View view = parts.views().current();
         Owner user = start.key().owner();
-        Allowance allowance = parts.catalogue()
+        Allowance allowance = parts.catalog()
                 .allowance(app, user)
                 .with(parts.grants().all(), user, parts.time().instant());
         boolean returns = view.live(start.key())
-                .filter(session -> view.silentSince(session).isEmpty())
+                .filter(session -> view.unreachableSince(session).isEmpty())
                 .isPresent();
-        Optional<Begun> spent = returns ? Optional.empty() : spent(user, allowance.budgets());
+        Optional<StartResult> spent = returns ? Optional.empty() : checkBudgets(user, allowance.budgets());
         List<Limit> limits = allowance.limits();
         if (spent.isPresent() || limits.isEmpty()) return spent;
-        // before it knows the others it can't know who counts
-        Optional<Begun> objection = parts.ready().isReady()
-                ? ask(start, limits)
+        // The quota server cannot be determined until the other nodes are known.
+        Optional<StartResult> refusal = parts.ready().isReady()
+                ? requestPermit(start, limits)
                 : unanswered(start, "this server is still joining the cluster");
-        return objection.filter(any -> !returns).map(this::withExpected);
+        return refusal.filter(any -> !returns).map(this::withEstimatedWait);
     }
 
-    /// Only what is known to be used counts: a machine that doesn't tell refuses nobody.
-    private Optional<Begun> spent(Owner user, List<Budget> budgets) throws InterruptedException {
+    /// Checks the weekly time budgets. Only known usage counts, so an unreachable node never causes a refusal.
+    private Optional<StartResult> checkBudgets(Owner user, List<Budget> budgets) throws InterruptedException {
         if (budgets.isEmpty()) return Optional.empty();
         UsedTime.Used used = parts.used().thisWeek(user);
         for (Budget budget : budgets) {
             Duration time = used.time(budget.app());
             if (time.compareTo(budget.weekly()) >= 0)
-                return Optional.of(new Begun.Limited(
+                return Optional.of(new StartResult.Limited(
                         new QuotaExceeded.Time(budget, time, used.week().until())));
         }
         return Optional.empty();
     }
 
-    private Begun withExpected(Begun objection) {
-        return objection instanceof Begun.Waiting(PlacementStage.AtLimit(var limit, var place), var again, var unknown)
-                ? new Begun.Waiting(
+    private StartResult withEstimatedWait(StartResult refusal) {
+        return refusal
+                        instanceof
+                        StartResult.Waiting(PlacementStage.AtLimit(var limit, var place), var again, var unknown)
+                ? new StartResult.Waiting(
                         new PlacementStage.AtLimit(limit, place),
                         again,
-                        parts.departures()
-                                .wait(
+                        parts.recentEnds()
+                                .estimateWait(
                                         place,
-                                        session -> limit.counted()
-                                                .includes(session.key(), parts.catalogue()::countedWith)))
-                : objection;
+                                        session ->
+                                                limit.counted().includes(session.key(), parts.catalog()::quotaGroup)))
+                : refusal;
     }
 
-    private Optional<Begun> ask(SessionRequest start, List<Limit> limits) throws InterruptedException {
-        QuotaCall ask =
-                new QuotaCall.Ask(start.key(), start.ticket().value(), limits, start.waits(), waited(start), AGAIN);
+    private Optional<StartResult> requestPermit(SessionRequest start, List<Limit> limits) throws InterruptedException {
+        QuotaCall ask = new QuotaCall.Acquire(
+                start.key(), start.ticket().value(), limits, start.waits(), trackWaitTime(start), POLL_INTERVAL);
         Optional<NodeName> quotaServer = parts.nodeTracker().quotaServer();
         if (quotaServer.isEmpty()) return unanswered(start, "no server that enforces session limits is reachable");
         try {
             PlacementReply reply = parts.calls().call(quotaServer.get(), new PlacementCall.ForQuota(ask));
-            if (reply instanceof PlacementReply.OfQuota(var answer)) return objection(start, answer);
+            if (reply instanceof PlacementReply.OfQuota(var answer)) return check(start, answer);
             throw new IOException("unexpected response to a quota request: " + reply);
-        } catch (IOException silent) {
+        } catch (IOException unreachable) {
             log.warn(
                     "could not check session limits quota_server={} cause=\"{}\"",
                     quotaServer.get(),
-                    silent.getMessage());
+                    unreachable.getMessage());
             return unanswered(
                     start, quotaServer.get() + ", the server that enforces session limits, is not responding");
         }
     }
 
-    private static Optional<Begun> objection(SessionRequest start, QuotaAnswer answer) {
+    private static Optional<StartResult> check(SessionRequest start, QuotaAnswer answer) {
         return switch (answer) {
             case QuotaAnswer.Permitted() -> Optional.empty();
-            case QuotaAnswer.Reached(var limit, var used, var ending, var before) -> {
-                // who has asked for the end of one need not do more
+            case QuotaAnswer.LimitReached(var limit, var used, var ending, var before) -> {
+                // A user whose other session is already stopping only has to wait.
                 boolean waits = start.waits() && (ending || !limit.counted().isOneUsers());
-                if (waits) yield Optional.of(new Begun.Waiting(new PlacementStage.AtLimit(limit, before + 1), AGAIN));
+                if (waits)
+                    yield Optional.of(
+                            new StartResult.Waiting(new PlacementStage.AtLimit(limit, before + 1), POLL_INTERVAL));
                 if (limit.counted().isOneUsers())
-                    yield Optional.of(new Begun.Limited(new QuotaExceeded.Sessions(limit, used)));
-                yield Optional.of(new Begun.Full(
-                        limit.taken() + (limit.most() == 1 ? " is" : " are") + " in use; try again later", RETRY));
+                    yield Optional.of(new StartResult.Limited(new QuotaExceeded.Sessions(limit, used)));
+                yield Optional.of(new StartResult.Full(
+                        limit.describe() + (limit.most() == 1 ? " is" : " are") + " in use; try again later", RETRY));
             }
-            case QuotaAnswer.Crowded() ->
-                Optional.of(new Begun.Full("too many sessions are starting at once; try again in a moment", RETRY));
-            case QuotaAnswer.Noted() -> throw new IllegalStateException("unexpected response to a quota request");
+            case QuotaAnswer.Overloaded() ->
+                Optional.of(
+                        new StartResult.Full("too many sessions are starting at once; try again in a moment", RETRY));
+            case QuotaAnswer.Acknowledged() ->
+                throw new IllegalStateException("unexpected response to a quota request");
         };
     }
 
-    private static Optional<Begun> unanswered(SessionRequest start, String why) {
+    private static Optional<StartResult> unanswered(SessionRequest start, String reason) {
         return Optional.of(
                 start.waits()
-                        ? new Begun.Waiting(new PlacementStage.Looking(), AGAIN)
-                        : new Begun.Full(why + "; try again in a moment", RETRY));
+                        ? new StartResult.Waiting(new PlacementStage.Looking(), POLL_INTERVAL)
+                        : new StartResult.Full(reason + "; try again in a moment", RETRY));
     }
 
-    /// Nothing came of this request, or nobody waits for it any more.
-    void giveBack(SessionKey key, String once) {
-        tell(new QuotaCall.GiveBack(key, once), once);
+    /// Releases the permit of a request that failed or was abandoned.
+    void release(SessionKey key, String ticket) {
+        notifyServer(new QuotaCall.Release(key, ticket), ticket);
     }
 
-    void begun(SessionKey key, String once, SessionId session) {
-        tell(new QuotaCall.Begun(key, once, session), once);
+    void reportStarted(SessionKey key, String ticket, SessionId session) {
+        notifyServer(new QuotaCall.Started(key, ticket, session), ticket);
     }
 
-    /// Does nothing for a request that was never asked for.
-    private void tell(QuotaCall news, String once) {
-        SessionKey key = news.key();
-        synchronized (asked) {
-            if (asked.remove(new Request(key, once)) == null) return;
+    /// Notifies the quota server in the background. Does nothing if no permit was requested for this ticket.
+    private void notifyServer(QuotaCall update, String ticket) {
+        SessionKey key = update.key();
+        synchronized (tracked) {
+            if (tracked.remove(new Request(key, ticket)) == null) return;
         }
         Thread.ofVirtual().name("permit-news").start(() -> {
             try {
                 Optional<NodeName> quotaServer = parts.nodeTracker().quotaServer();
-                if (quotaServer.isPresent()) parts.calls().call(quotaServer.get(), new PlacementCall.ForQuota(news));
+                if (quotaServer.isPresent()) parts.calls().call(quotaServer.get(), new PlacementCall.ForQuota(update));
             } catch (IOException lost) {
                 log.debug(
                         "could not notify the quota server, so the permit to"
@@ -191,16 +198,17 @@ final class QuotaClient {
         });
     }
 
-    private Duration waited(SessionRequest start) {
+    private Duration trackWaitTime(SessionRequest start) {
         Instant now = parts.time().instant();
         Request request = new Request(start.key(), start.ticket().value());
-        synchronized (asked) {
-            Asked before = asked.remove(request);
+        synchronized (tracked) {
+            TrackedRequest before = tracked.remove(request);
             Instant since = before == null ? now : before.since();
-            asked.put(request, new Asked(since, now.plus(PlacementState.TICKET_LIFE)));
-            // in the order in which they were last asked for
-            var oldest = asked.values().iterator();
-            while (oldest.hasNext() && (!now.isBefore(oldest.next().until()) || asked.size() > MOST)) oldest.remove();
+            tracked.put(request, new TrackedRequest(since, now.plus(PlacementState.RENEWAL_TIMEOUT)));
+            // The map is ordered by the time of the last poll.
+            var oldest = tracked.values().iterator();
+            while (oldest.hasNext() && (!now.isBefore(oldest.next().until()) || tracked.size() > MAX_TRACKED_REQUESTS))
+                oldest.remove();
             return Duration.between(since, now);
         }
     }

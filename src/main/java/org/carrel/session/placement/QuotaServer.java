@@ -1,6 +1,8 @@
 package org.carrel.session.placement;
 
 import java.time.InstantSource;
+import org.carrel.cluster.view.Views;
+import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.quota.QuotaAnswer;
 import org.carrel.domain.quota.QuotaCall;
 import org.carrel.domain.quota.QuotaDecider;
@@ -8,35 +10,33 @@ import org.carrel.domain.quota.SessionCount;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.Owner;
-import org.carrel.config.catalog.AppCatalog;
-import org.carrel.cluster.view.Views;
 
-/// This node as the quota server, for as long as the others take it for that: what it decides by is what it knows of
-/// the whole cluster.
+/// Enforces session limits while the other nodes regard this node as the quota server. Decisions are based on this
+/// node's view of the whole cluster.
 final class QuotaServer {
     private final Views views;
     private final AppCatalog appCatalog;
     private final InstantSource time;
     private QuotaDecider quotaDecider = QuotaDecider.NEW;
 
-    /// @param views of a gateway, which hears of the sessions of all nodes
-    /// @param time  steady
+    /// @param views a gateway's views, which include the sessions of all nodes
+    /// @param time a monotonic clock
     QuotaServer(Views views, AppCatalog appCatalog, InstantSource time) {
         this.views = views;
         this.appCatalog = appCatalog;
         this.time = time;
     }
 
-    synchronized QuotaAnswer answer(QuotaCall call) {
-        QuotaDecider.Step step = quotaDecider.on(call, counted(), time.instant());
+    synchronized QuotaAnswer handle(QuotaCall call) {
+        QuotaDecider.Step step = quotaDecider.on(call, countSessions(), time.instant());
         quotaDecider = step.next();
         return step.answer();
     }
 
-    private SessionCount counted() {
+    private SessionCount countSessions() {
         return new SessionCount(
                 views.current()
-                        .withinReach()
+                        .reachableSessions()
                         .filter(session -> isCounted(session))
                         .map(session -> new SessionCount.Known(
                                 session.id(),
@@ -44,10 +44,11 @@ final class QuotaServer {
                                 session.state().isLive(),
                                 session.state() instanceof SessionState.Draining))
                         .toList(),
-                appCatalog::countedWith);
+                appCatalog::quotaGroup);
     }
 
-    /// Copies of services, parents, shared sessions, and warm ones that nobody has claimed are nobody's to limit.
+    /// Returns whether limits apply to the session. Service replicas, parent processes, shared processes and
+    /// unclaimed warm sessions are exempt.
     private static boolean isCounted(Session session) {
         return !(session.owner() instanceof Owner.OfApp);
     }

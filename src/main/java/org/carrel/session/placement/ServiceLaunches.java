@@ -3,23 +3,23 @@ package org.carrel.session.placement;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import org.carrel.base.http.Feed;
+import org.carrel.cluster.Nodes;
+import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.placement.PlacementRequest;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner.Role;
-import org.carrel.base.http.Feed;
-import org.carrel.config.catalog.AppCatalog;
-import org.carrel.cluster.Nodes;
 import org.carrel.session.ServiceLauncher;
 
-/// Launches of services from this node, one of an app at a time. Each has a virtual thread; closing breaks them
-/// off, and what nodes were told to run they go on running.
+/// Runs the service launches that this node initiates, with at most one per app. Each launch has its own virtual
+/// thread. Closing interrupts the launches, but nodes keep running the replicas already assigned to them.
 public final class ServiceLaunches implements ServiceLauncher, AutoCloseable {
     private final NodeTracker nodeTracker;
     private final AppCatalog appCatalog;
     private final Nodes nodes;
-    private final ConcurrentMap<AppId, Thread> underWay = new ConcurrentHashMap<>();
+    private final ConcurrentMap<AppId, Thread> inProgress = new ConcurrentHashMap<>();
 
     ServiceLaunches(NodeTracker nodeTracker, AppCatalog appCatalog, Nodes nodes) {
         this.nodeTracker = nodeTracker;
@@ -28,33 +28,34 @@ public final class ServiceLaunches implements ServiceLauncher, AutoCloseable {
     }
 
     @Override
-    public Optional<Feed<Step>> launch(AppId app, int copies) {
-        StepFeed steps = new StepFeed();
-        ServiceLaunch launch = new ServiceLaunch(wanted(app), copies, nodeTracker.current(), nodes, steps);
+    public Optional<Feed<Step>> launch(AppId app, int replicas) {
+        LaunchStepFeed steps = new LaunchStepFeed();
+        ServiceLaunch launch = new ServiceLaunch(placementRequest(app), replicas, nodeTracker.current(), nodes, steps);
         Thread thread = Thread.ofVirtual().name("launch-" + app).unstarted(() -> {
             try {
                 launch.run();
             } finally {
-                underWay.remove(app, Thread.currentThread());
+                inProgress.remove(app, Thread.currentThread());
             }
         });
-        if (underWay.putIfAbsent(app, thread) != null) return Optional.empty();
+        if (inProgress.putIfAbsent(app, thread) != null) return Optional.empty();
         thread.start();
         return Optional.of(steps);
     }
 
-    /// Of an app that isn't in this node's catalogue nobody here knows what it needs: each node that has it decides.
-    private PlacementRequest wanted(AppId app) {
+    /// Builds the placement request. If the app is not in this node's catalog, its requirements are unknown, and
+    /// each node that has the app decides for itself.
+    private PlacementRequest placementRequest(AppId app) {
         SessionKey key = new SessionKey(Role.SERVICE.of(app.value()), app, SessionKey.DEFAULT_NAME);
         return appCatalog
                 .find(app)
                 .map(entry -> PlacementRequest.of(key, entry.app().demand())
-                        .needing(entry.app().needs()))
+                        .withLabels(entry.app().needs()))
                 .orElseGet(() -> PlacementRequest.of(key, Resources.NONE));
     }
 
     @Override
     public void close() {
-        underWay.values().forEach(Thread::interrupt);
+        inProgress.values().forEach(Thread::interrupt);
     }
 }

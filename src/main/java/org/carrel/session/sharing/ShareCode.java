@@ -9,20 +9,21 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.carrel.domain.session.SessionId;
 
-/// What stands in a link into a session: which one, and 128 random bits. Nobody keeps it but who has the link.
+/// The code in a sharing link, which consists of the session ID and 128 random bits. Carrel does not store the code
+/// itself.
 public record ShareCode(SessionId session, String secret) {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int SECRET_BYTES = 16;
-    private static final Pattern SHAPE = Pattern.compile("[a-z2-7]{16}-[0-9a-f]{32}");
+    private static final Pattern PATTERN = Pattern.compile("[a-z2-7]{16}-[0-9a-f]{32}");
 
-    public static ShareCode to(SessionId session) {
+    public static ShareCode generate(SessionId session) {
         byte[] secret = new byte[SECRET_BYTES];
         RANDOM.nextBytes(secret);
         return new ShareCode(session, HexFormat.of().formatHex(secret));
     }
 
-    public static Optional<ShareCode> read(String text) {
-        if (!SHAPE.matcher(text).matches()) return Optional.empty();
+    public static Optional<ShareCode> parse(String text) {
+        if (!PATTERN.matcher(text).matches()) return Optional.empty();
         return Optional.of(new ShareCode(
                 new SessionId(text.substring(0, SessionId.LENGTH)), text.substring(SessionId.LENGTH + 1)));
     }
@@ -31,13 +32,13 @@ public record ShareCode(SessionId session, String secret) {
         return session + "-" + secret;
     }
 
-    /// By which the session's node knows it: SHA-256, in hex.
+    /// Returns the hex SHA-256 of the code, by which the session's node recognizes it.
     public String digest() {
         try {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(text().getBytes(StandardCharsets.US_ASCII));
             return HexFormat.of().formatHex(hash);
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible); // every Java has it
+            throw new IllegalStateException(impossible); // Every JDK provides SHA-256.
         }
     }
 

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.carrel.auth.file.PasswordHash;
-import org.carrel.auth.file.UserLines;
-import org.carrel.base.Ahead;
+import org.carrel.auth.file.UsersFileContent;
+import org.carrel.base.BackgroundTask;
 import org.carrel.base.file.TextFile;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.base.logging.Logging;
@@ -25,11 +25,11 @@ import org.carrel.config.MachineSize;
 import org.carrel.config.Settings;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.End;
+import org.carrel.server.CarrelInstallation;
 import org.carrel.server.KindRegistry;
 import org.carrel.server.Launchers;
 import org.carrel.server.Privileges;
-import org.carrel.server.Program;
-import org.carrel.server.RootAhead;
+import org.carrel.server.RootPreloader;
 import org.carrel.server.Server;
 import org.carrel.server.ServerProcess;
 import org.carrel.server.StartException;
@@ -50,12 +50,12 @@ import picocli.CommandLine.Option;
         },
         footer = {"", "Example:", "  carrel demo --port 8080 --password open-sesame"})
 public final class DemoCommand implements Callable<Integer> {
-    private static final Duration FAREWELL = Duration.ofSeconds(20);
-    /// seconds between two kills: a start and a look must fit
-    private static final int SHORTEST_LIFE = 3;
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(20);
+    /// The minimum number of seconds between kills, which leaves time to restart Carrel and inspect its sessions.
+    private static final int MIN_KILL_INTERVAL_SECONDS = 3;
 
-    private static final int LONGEST_LIFE = 3600;
-    private static final int USUAL_NODES = 3;
+    private static final int MAX_KILL_INTERVAL_SECONDS = 3600;
+    private static final int DEFAULT_NODES = 3;
 
     @Option(
             names = "--port",
@@ -117,7 +117,7 @@ public final class DemoCommand implements Callable<Integer> {
             description = "Test crash recovery by repeatedly killing Carrel with SIGKILL. The value is"
                     + " the number of seconds between kills (default: ${FALLBACK-VALUE}). The demo"
                     + " restarts Carrel each time and reports which sessions survived.")
-    private @Nullable Integer killUs;
+    private @Nullable Integer killIntervalSeconds;
 
     @Option(
             names = {"-v", "--verbose"},
@@ -125,16 +125,16 @@ public final class DemoCommand implements Callable<Integer> {
     private boolean verbose;
 
     @Mixin
-    private TakeOver.Wish wanted = new TakeOver.Wish();
+    private TakeOver.Options takeOverOptions = new TakeOver.Options();
 
-    /// The file that the log goes to, once it no longer goes to the terminal.
+    /// The log file, or empty while the log is written to the terminal.
     private Optional<Path> log = Optional.empty();
 
     @Override
     public Integer call() throws StartException, InterruptedException {
         try {
-            if ("-".equals(password)) password = firstLine();
-            return killUs == null ? demo() : killing(killUs);
+            if ("-".equals(password)) password = readPassword();
+            return killIntervalSeconds == null ? demo() : runCrashTest(killIntervalSeconds);
         } catch (StartException failed) {
             throw log.isPresent() ? StartException.of(failed, log.get()) : failed;
         } catch (IOException | RuntimeException failed) {
@@ -148,126 +148,135 @@ public final class DemoCommand implements Callable<Integer> {
         DemoRserve rserve;
         try {
             rserve = DemoRserve.of(Optional.ofNullable(rservePort));
-            me = new DemoNode(node, nodes == null ? usualNodes() : nodes);
-        } catch (IllegalArgumentException unfit) {
-            return misused(String.valueOf(unfit.getMessage()));
+            me = new DemoNode(node, nodes == null ? defaultNodes() : nodes);
+        } catch (IllegalArgumentException invalid) {
+            return usageError(String.valueOf(invalid.getMessage()));
         }
-        Ahead<PasswordHash> hash = Ahead.begin("password-hash", () -> hashOf(secret, DemoSettings.usersFile(places())));
-        RInstall.Outcome r = new RInstall(RInstall.machine(DemoCommand::say), DemoCommand::say).ensure(!noInstall);
-        if (r instanceof RInstall.Outcome.Missing(var sentence)) say(sentence);
-        Optional<RootAhead> ahead = RootAhead.begin();
-        KindRegistry plugIns = KindRegistry.ofThisMachine();
-        MachineSize machine = MachineSize.here();
+        BackgroundTask<PasswordHash> hash =
+                BackgroundTask.start("password-hash", () -> hashOf(secret, DemoSettings.usersFile(paths())));
+        RInstaller.Outcome r =
+                new RInstaller(RInstaller.machine(DemoCommand::print), DemoCommand::print).ensureInstalled(!noInstall);
+        if (r instanceof RInstaller.Outcome.Missing(var sentence)) print(sentence);
+        Optional<RootPreloader> ahead = RootPreloader.start();
+        KindRegistry kinds = KindRegistry.ofThisMachine();
+        MachineSize machine = MachineSize.detect();
         DemoSettings demo;
         try {
-            demo = DemoSettings.of(me, port, Optional.of(secret), places(), machine, true);
-        } catch (IllegalArgumentException unfit) {
-            return misused(String.valueOf(unfit.getMessage()));
+            demo = DemoSettings.of(me, port, Optional.of(secret), paths(), machine, true);
+        } catch (IllegalArgumentException invalid) {
+            return usageError(String.valueOf(invalid.getMessage()));
         }
-        TakeOver from = wanted.ask(demo.settings());
-        StartupChecks.look(demo.settings(), new StartupChecks.Words("--state DIR", "--port PORT"), from.listeners());
-        if (me.isFirst() && !from.isReal())
-            say("starting the demo with " + me.of() + (me.of() == 1 ? " node" : " nodes") + " …");
+        TakeOver from = takeOverOptions.request(demo.settings());
+        StartupChecks.run(
+                demo.settings(), new StartupChecks.OptionHints("--state DIR", "--port PORT"), from.listeners());
+        if (me.isFirst() && !from.hasPredecessor())
+            print("starting the demo with " + me.nodeCount() + (me.nodeCount() == 1 ? " node" : " nodes") + " …");
         if (me.isFirst() && !verbose) {
-            Path file = DemoNodes.output(stateOf(me));
-            Logging.aside(file);
+            Path file = DemoNodes.logFile(stateOf(me));
+            Logging.redirectToFile(file);
             log = Optional.of(file);
         }
-        if (me.isFirst() && !from.isReal()) rserve = rserve.free(DemoCommand::say);
-        demo = rserve.in(demo, me);
-        if (rserve.asked() && me.isFirst()) rserveObstacle(demo, plugIns).ifPresent(DemoCommand::say);
-        demo = new DemoSettings(fitted(demo.settings(), plugIns), demo.accounts(), demo.password());
-        Optional<Path> home = Program.home();
+        if (me.isFirst() && !from.hasPredecessor()) rserve = rserve.checkPort(DemoCommand::print);
+        demo = rserve.applyTo(demo, me);
+        if (rserve.requested() && me.isFirst()) rserveProblem(demo, kinds).ifPresent(DemoCommand::print);
+        demo = new DemoSettings(adjustSettings(demo.settings(), kinds), demo.accounts(), demo.password());
+        Optional<Path> home = CarrelInstallation.home();
         if (home.isPresent() && me.isFirst()) demo.copyApps(home.get().resolve("demo/apps"));
         DemoNodes others = new DemoNodes(
-                me.isFirst() && !from.isReal() ? me.others() : List.of(),
+                me.isFirst() && !from.hasPredecessor() ? me.others() : List.of(),
                 port,
-                words(me, rserve),
+                sharedArguments(me, rserve),
                 secret,
                 this::stateOf);
         return new ServerProcess(
                         ahead,
                         demo.settings(),
-                        demo.configuration(plugIns.traits(), machine),
-                        plugIns,
+                        demo.configuration(kinds.traits(), machine),
+                        kinds,
                         new Demo(
                                 demo,
                                 me,
                                 rserve,
                                 hash,
-                                from.isReal(),
+                                from.hasPredecessor(),
                                 others,
-                                Launchers.uids(stateOf(DemoNode.ALONE)),
+                                Launchers.uids(stateOf(DemoNode.STANDALONE)),
                                 log))
-                .until(wanted.me(), from, WarmCommand::rehearse);
+                .run(takeOverOptions.describeProcess(), from, WarmCommand::warmUp);
     }
 
-    /// @param seconds between two kills
-    private int killing(int seconds) throws IOException, StartException, InterruptedException {
-        if (seconds < SHORTEST_LIFE || seconds > LONGEST_LIFE)
-            return misused("--kill-us must be between " + SHORTEST_LIFE + " and " + LONGEST_LIFE + " seconds");
-        if (port == 0) return misused("--kill-us requires a fixed port; set one with --port");
-        String known = password == null ? DemoSettings.newPassword() : password;
-        List<String> words = new ArrayList<>(List.of("demo", "--nodes", "1", "--port", Integer.toString(port)));
-        if (noInstall) words.add("--no-install");
-        if (verbose) words.add("--verbose");
-        if (rservePort != null) words.addAll(List.of("--rserve-port", rservePort.toString()));
-        if (state != null) words.addAll(List.of("--state", state.toString()));
-        if (sessions != null) words.addAll(List.of("--sessions", sessions.toString()));
-        Path own = places().demo("n1").state();
+    /// Runs the demo in `--kill-us` mode.
+    /// @param seconds the interval between kills
+    private int runCrashTest(int seconds) throws IOException, StartException, InterruptedException {
+        if (seconds < MIN_KILL_INTERVAL_SECONDS || seconds > MAX_KILL_INTERVAL_SECONDS)
+            return usageError("--kill-us must be between " + MIN_KILL_INTERVAL_SECONDS + " and "
+                    + MAX_KILL_INTERVAL_SECONDS + " seconds");
+        if (port == 0) return usageError("--kill-us requires a fixed port; set one with --port");
+        String secret = password == null ? DemoSettings.newPassword() : password;
+        List<String> arguments = new ArrayList<>(List.of("demo", "--nodes", "1", "--port", Integer.toString(port)));
+        if (noInstall) arguments.add("--no-install");
+        if (verbose) arguments.add("--verbose");
+        if (rservePort != null) arguments.addAll(List.of("--rserve-port", rservePort.toString()));
+        if (state != null) arguments.addAll(List.of("--state", state.toString()));
+        if (sessions != null) arguments.addAll(List.of("--sessions", sessions.toString()));
+        Path own = paths().demo("n1").state();
         Files.createDirectories(own);
-        return new KillUs(
-                        words,
+        return new CrashRecoveryDemo(
+                        arguments,
                         new ServerAddress.Web(false, "localhost", port),
-                        known,
+                        secret,
                         Duration.ofSeconds(seconds),
                         own.resolve("kill-us.log"))
                 .run();
     }
 
-    /// A cluster's key must be kept from its sessions, which takes root.
-    private static int usualNodes() throws IOException {
-        return Privileges.isRoot() ? USUAL_NODES : 1;
+    /// Returns the default number of nodes. A cluster is the default only for root, because root privileges are
+    /// needed to hide the cluster key from sessions.
+    private static int defaultNodes() throws IOException {
+        return Privileges.isRoot() ? DEFAULT_NODES : 1;
     }
 
-    /// @return what all nodes of this demo are started with
-    private List<String> words(DemoNode me, DemoRserve rserve) {
-        List<String> words = new ArrayList<>(List.of("demo", "--no-install", "--nodes", Integer.toString(me.of())));
-        words.addAll(rserve.words());
-        if (state != null) words.addAll(List.of("--state", state.toString()));
-        if (sessions != null) words.addAll(List.of("--sessions", sessions.toString()));
-        return words;
+    /// Returns the command-line arguments shared by all nodes of this demo.
+    private List<String> sharedArguments(DemoNode me, DemoRserve rserve) {
+        List<String> arguments =
+                new ArrayList<>(List.of("demo", "--no-install", "--nodes", Integer.toString(me.nodeCount())));
+        arguments.addAll(rserve.arguments());
+        if (state != null) arguments.addAll(List.of("--state", state.toString()));
+        if (sessions != null) arguments.addAll(List.of("--sessions", sessions.toString()));
+        return arguments;
     }
 
     private Path stateOf(DemoNode node) {
-        return places().demo(node.name()).state();
+        return paths().demo(node.name()).state();
     }
 
-    private static String firstLine() throws IOException, StartException {
+    private static String readPassword() throws IOException, StartException {
         return TextFile.line(System.in)
                 .orElseThrow(() -> new StartException(
                         "`--password -` reads the password from standard input, but standard input is empty"));
     }
 
-    private DefaultPaths places() {
-        if (state == null) return DefaultPaths.here();
+    private DefaultPaths paths() {
+        if (state == null) return DefaultPaths.forCurrentUser();
         Path own = state.toAbsolutePath().normalize();
         return new DefaultPaths(own, own, own.resolve("r"));
     }
 
-    private Settings fitted(Settings usual, KindRegistry plugIns) throws IOException {
-        Settings fitted = runnable(usual, plugIns);
-        return sessions == null ? fitted : fitted.withSessions(sessions);
+    private Settings adjustSettings(Settings defaults, KindRegistry kinds) throws IOException {
+        Settings adjusted = withRunnableApps(defaults, kinds);
+        return sessions == null ? adjusted : adjusted.withMaxSessions(sessions);
     }
 
-    /// Only apps that can run here, the built-in one with its command.
-    public static Settings runnable(Settings usual, KindRegistry plugIns) throws IOException {
-        List<String> hello = Program.hello(usual.stateDirectory().resolve("program"));
-        List<App> apps = usual.apps().stream()
+    /// Returns the settings with only the apps that can run on this machine, and fills in the command of the
+    /// built-in app.
+    public static Settings withRunnableApps(Settings defaults, KindRegistry kinds) throws IOException {
+        List<String> hello =
+                CarrelInstallation.helloCommand(defaults.stateDirectory().resolve("program"));
+        List<App> apps = defaults.apps().stream()
                 .map(app -> app.command().contains("{carrel}") ? withProgram(app, hello) : app)
-                .filter(app -> plugIns.obstacle(app).isEmpty())
+                .filter(app -> kinds.findProblem(app).isEmpty())
                 .toList();
-        return usual.withApps(apps);
+        return defaults.withApps(apps);
     }
 
     private static App withProgram(App app, List<String> program) {
@@ -276,13 +285,13 @@ public final class DemoCommand implements Callable<Integer> {
         return app.withCommand(command);
     }
 
-    private static Optional<String> rserveObstacle(DemoSettings demo, KindRegistry plugIns) {
-        return demo.rserve().flatMap(plugIns::obstacle).map(why -> why + ". The demo continues without Rserve");
+    private static Optional<String> rserveProblem(DemoSettings demo, KindRegistry kinds) {
+        return demo.rserve().flatMap(kinds::findProblem).map(reason -> reason + ". The demo continues without Rserve");
     }
 
     public static void writeUsers(DemoSettings demo, PasswordHash hash) throws IOException {
         List<String> lines = demo.accounts().stream()
-                .map(account -> UserLines.line(account.user(), hash, account.groups()))
+                .map(account -> UsersFileContent.line(account.user(), hash, account.groups()))
                 .toList();
         Path file = demo.settings().usersFile();
         Files.createDirectories(file.getParent());
@@ -291,40 +300,42 @@ public final class DemoCommand implements Callable<Integer> {
         Files.write(file, lines, StandardCharsets.UTF_8);
     }
 
-    /// The one of before while it holds the same password: another salt would sign everybody out.
+    /// Hashes the password, or reuses a matching hash from the users file. A new salt would sign out all users.
     private static PasswordHash hashOf(String password, Path file) throws IOException {
         if (!Files.isReadable(file)) return PasswordHash.of(password);
-        return UserLines.parse(Files.readString(file)).entries().values().stream()
-                .map(UserLines.Entry::hash)
+        return UsersFileContent.parse(Files.readString(file)).entries().values().stream()
+                .map(UsersFileContent.Entry::hash)
                 .distinct()
-                .filter(hash -> hash.holds(password))
+                .filter(hash -> hash.matches(password))
                 .findFirst()
                 .orElseGet(() -> PasswordHash.of(password));
     }
 
-    private static int misused(String why) {
-        System.err.println("carrel: " + why);
+    private static int usageError(String reason) {
+        System.err.println("carrel: " + reason);
         return 2;
     }
 
-    private static void say(String line) {
+    private static void print(String line) {
         System.out.println("carrel: " + line);
     }
 
-    /// The users file first, the address and the accounts at the beginning, the end of all sessions at the end.
-    /// @param goesOn whoever is signed in stays so: the passwords are those of the one before
-    /// @param uids of all nodes: they share this machine's users
-    /// @param log where the log goes, when not to the terminal
+    /// The demo's lifecycle hooks. They write the users file before startup, print the address and the accounts
+    /// after startup, and stop all sessions at shutdown.
+    /// @param hotRestart whether this is a hot restart, which keeps the existing passwords so that users stay
+    ///     signed in
+    /// @param uids the path of the UID assignments, which all nodes share because they run on one machine
+    /// @param log the log file, or empty if the log is written to the terminal
     private record Demo(
             DemoSettings demo,
             DemoNode me,
             DemoRserve rserve,
-            Ahead<PasswordHash> hash,
-            boolean goesOn,
+            BackgroundTask<PasswordHash> hash,
+            boolean hotRestart,
             DemoNodes others,
             Path uids,
             Optional<Path> log)
-            implements ServerProcess.Manner {
+            implements ServerProcess.Lifecycle {
         @Override
         public Path uids(Settings settings) {
             return uids;
@@ -333,9 +344,10 @@ public final class DemoCommand implements Callable<Integer> {
         @Override
         public void opening() throws IOException, InterruptedException {
             if (!me.isFirst()) return;
-            if (!goesOn || !Files.exists(demo.settings().usersFile())) writeUsers(demo, hash.result());
+            if (!hotRestart || !Files.exists(demo.settings().usersFile())) writeUsers(demo, hash.result());
             Path key = demo.settings().cluster().key();
-            if (me.of() > 1 && !Files.exists(key)) ClusterKey.make(key, new ClusterName("demo"), Instant.now());
+            if (me.nodeCount() > 1 && !Files.exists(key))
+                ClusterKey.create(key, new ClusterName("demo"), Instant.now());
             others.start();
         }
 
@@ -343,24 +355,25 @@ public final class DemoCommand implements Callable<Integer> {
         public void opened(Server server) {
             if (!me.isFirst()) {
                 System.out.println("Node " + me.name() + " is at " + server.portalAddress());
-                DemoNodes.endWithFirst(me, server.port());
+                DemoNodes.exitWithFirstNode(me, server.port());
                 return;
             }
             System.out.println(String.join("\n", summary(server)));
         }
 
-        /// Ends with the address and the accounts, which a newcomer needs first.
+        /// Returns the startup summary. The address and the accounts come last, because a new user needs them
+        /// first.
         private List<String> summary(Server server) {
             List<String> lines = new ArrayList<>(
                     List.of("carrel: the demo is ready. Press Ctrl-C to stop it and its sessions.", ""));
             log.ifPresent(file -> lines.add("  Log            " + file));
-            List<String> nodes = others.lines();
+            List<String> nodes = others.summaryLines();
             for (int i = 0; i < nodes.size(); i++)
                 lines.add((i == 0 ? "  Other nodes    " : " ".repeat(17)) + nodes.get(i));
             if (!nodes.isEmpty())
                 lines.add("  Test failover  kill one of these processes with kill -9 and watch "
                         + server.portalAddress() + "cluster");
-            if (demo.rserve().isPresent()) rserve.lines(me.of()).forEach(line -> lines.add("  " + line));
+            if (demo.rserve().isPresent()) rserve.summaryLines(me.nodeCount()).forEach(line -> lines.add("  " + line));
             lines.add("  Add an app     copy a directory that contains an app.R into "
                     + demo.settings().appsDirectory());
             lines.add("");
@@ -376,11 +389,12 @@ public final class DemoCommand implements Callable<Integer> {
         @Override
         public void closing(Server server) throws InterruptedException {
             System.out.println("carrel: stopping the demo's sessions");
-            int left = server.agent().stopAll(new End.Stopped("the end of the demo"), FAREWELL);
-            others.end();
+            int left = server.agent().stopAll(new End.Stopped("the end of the demo"), SHUTDOWN_TIMEOUT);
+            others.stop();
             if (left > 0)
-                System.out.println("carrel: " + left + " sessions are still running after " + FAREWELL.toSeconds()
-                        + " seconds. Carrel will resume managing these sessions the next time the demo starts");
+                System.out.println(
+                        "carrel: " + left + " sessions are still running after " + SHUTDOWN_TIMEOUT.toSeconds()
+                                + " seconds. Carrel will resume managing these sessions the next time the demo starts");
         }
     }
 }

@@ -9,23 +9,28 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.carrel.config.ClusterSettings;
 import org.carrel.domain.membership.Candidate;
-import org.carrel.domain.placement.Strategy;
+import org.carrel.domain.placement.PlacementStrategy;
 
-/// One of the demo's nodes. Each has an address of loopback as its own, so that they meet as machines do.
-/// @param number from 1; the first is the one people start and talk to
-/// @param of     how many there are, at most 5; alone it is no cluster
-public record DemoNode(int number, int of) {
-    public static final int MOST = 5;
-    private static final int USUAL_PORT = 8080;
-    /// Pairs of ports for demos. All lie far below those that Linux gives to outgoing connections, any of which could
-    /// keep a node from listening; and a prime, so that 8080 and 18080 get different ones.
-    private static final int PLACES = 2269;
+/// One node of the demo. Each node has its own loopback address, so that the nodes connect as separate machines would.
+/// @param number the node's number, starting at 1; users start and connect to the first node
+/// @param nodeCount the number of nodes, at most 5; a single node does not form a cluster
+public record DemoNode(int number, int nodeCount) {
+    public static final int MAX_NODES = 5;
+    private static final int DEFAULT_PORT = 8080;
+    /// The number of port pairs available to demos. All of these ports are far below Linux's ephemeral range, in
+    /// which an outgoing connection could occupy a node's port. The number is prime, so that demos on ports 8080
+    /// and 18080 get different pairs.
+    private static final int PORT_PAIRS = 2269;
 
-    public static final DemoNode ALONE = new DemoNode(1, 1);
+    public static final DemoNode STANDALONE = new DemoNode(1, 1);
 
     public DemoNode {
-        require(of >= 1 && of <= MOST, "the demo can have 1 to " + MOST + " nodes, not " + of);
-        require(number >= 1 && number <= of, "the node number is " + number + ", but must be from 1 to " + of);
+        require(
+                nodeCount >= 1 && nodeCount <= MAX_NODES,
+                "the demo can have 1 to " + MAX_NODES + " nodes, not " + nodeCount);
+        require(
+                number >= 1 && number <= nodeCount,
+                "the node number is " + number + ", but must be from 1 to " + nodeCount);
     }
 
     public String name() {
@@ -40,39 +45,42 @@ public record DemoNode(int number, int of) {
         return addressOf(number);
     }
 
-    /// the others, the first one left out
+    /// Returns all nodes except the first.
     public List<DemoNode> others() {
-        return IntStream.rangeClosed(2, of)
-                .mapToObj(each -> new DemoNode(each, of))
+        return IntStream.rangeClosed(2, nodeCount)
+                .mapToObj(each -> new DemoNode(each, nodeCount))
                 .toList();
     }
 
-    /// @param first port of the first node's pages
+    /// Returns this node's HTTP port.
+    /// @param first the HTTP port of the first node
     public int port(int first) {
         return first + number - 1;
     }
 
-    /// @param port of the first node's pages: two demos on one machine keep apart by it
+    /// @param port the HTTP port of the first node, from which the cluster ports are derived so that two demos on
+    ///     one machine do not conflict
     ClusterSettings cluster(Path key, int port) {
-        int apart = apart(port);
-        List<Candidate> peers = IntStream.rangeClosed(1, of)
+        int portOffset = portOffset(port);
+        List<Candidate> peers = IntStream.rangeClosed(1, nodeCount)
                 .filter(each -> each != number)
-                .mapToObj(each -> new Candidate(addressOf(each).getHostAddress(), Candidate.DOOR_PORT + apart))
+                .mapToObj(each ->
+                        new Candidate(addressOf(each).getHostAddress(), Candidate.DEFAULT_PEER_PORT + portOffset))
                 .toList();
         return new ClusterSettings(
                 "demo",
                 key,
                 Optional.of(address()),
-                Candidate.DOOR_PORT + apart,
-                ClusterSettings.PORT + apart,
+                Candidate.DEFAULT_PEER_PORT + portOffset,
+                ClusterSettings.DEFAULT_MEMBERSHIP_PORT + portOffset,
                 peers,
                 Optional.empty(),
                 ClusterSettings.Mdns.OFF,
-                Strategy.SPREAD);
+                PlacementStrategy.SPREAD);
     }
 
-    private static int apart(int port) {
-        return 2 * (Math.max(0, port - USUAL_PORT) % PLACES);
+    private static int portOffset(int port) {
+        return 2 * (Math.max(0, port - DEFAULT_PORT) % PORT_PAIRS);
     }
 
     private static InetAddress addressOf(int number) {

@@ -14,111 +14,119 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.carrel.server.Program;
+import org.carrel.server.CarrelInstallation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The demo's other nodes: programs of their own, as on machines of their own. They end when the first one does, also
-/// when it was killed, but not when another program takes its place: each asks now and then whether anybody serves
-/// there.
+/// Runs the demo's additional nodes as separate processes, as if they were on separate machines. Each additional node
+/// polls the first node's health endpoint. It exits after the first node has stopped or been killed, but keeps running
+/// if another process takes over the first node.
 final class DemoNodes {
     private static final Logger log = LoggerFactory.getLogger(DemoNodes.class);
-    /// a Ctrl-C is for the first one
+    /// The additional nodes are started with setsid, so that Ctrl-C reaches only the first node.
     private static final Path SETSID = Path.of("/usr/bin/setsid");
 
-    private static final Duration FAREWELL = Duration.ofSeconds(25);
-    private static final Duration LOOK = Duration.ofSeconds(2);
-    /// longer than a start on a slow machine after a kill
-    private static final int MOST_SILENT_LOOKS = 15;
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(25);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+    /// The number of consecutive failed health checks after which a node exits. This leaves a slow machine enough
+    /// time to restart a killed first node.
+    private static final int MAX_FAILED_POLLS = 15;
     /// A process that was ended by a signal exits with this status plus the signal's number.
     private static final int SIGNALED = 128;
 
-    /// @param output where it says more; asked for before root is given up, which changes the usual places
-    private record Other(DemoNode node, Process process, Path output) {}
+    /// The process of an additional node.
+    /// @param logFile the node's log file. The path is resolved before root privileges are dropped, because that
+    ///     changes the default directories
+    private record NodeProcess(DemoNode node, Process process, Path logFile) {}
 
-    private final List<DemoNode> wanted;
+    private final List<DemoNode> nodes;
     private final int firstPort;
-    private final List<String> words;
+    private final List<String> arguments;
     private final String password;
     private final Function<DemoNode, Path> state;
-    private final List<Other> started = new ArrayList<>();
+    private final List<NodeProcess> started = new ArrayList<>();
 
-    /// @param words of the demo's command that all nodes share
-    /// @param state each one's directory; what it says goes to `output` there
+    /// @param arguments the command-line arguments shared by all nodes
+    /// @param state returns a node's state directory, which also contains the node's log file
     DemoNodes(
-            List<DemoNode> wanted, int firstPort, List<String> words, String password, Function<DemoNode, Path> state) {
-        this.wanted = List.copyOf(wanted);
+            List<DemoNode> nodes,
+            int firstPort,
+            List<String> arguments,
+            String password,
+            Function<DemoNode, Path> state) {
+        this.nodes = List.copyOf(nodes);
         this.firstPort = firstPort;
-        this.words = List.copyOf(words);
+        this.arguments = List.copyOf(arguments);
         this.password = password;
         this.state = state;
     }
 
-    /// With the rights this program was started with: each gives up root by itself.
+    /// Starts the nodes with this process's original privileges. Each node drops root privileges itself.
     void start() throws IOException {
-        for (DemoNode node : wanted) {
+        for (DemoNode node : nodes) {
             List<String> command = new ArrayList<>();
             if (Files.isExecutable(SETSID)) command.add(SETSID.toString());
-            command.addAll(Program.command());
-            command.addAll(words);
+            command.addAll(CarrelInstallation.command());
+            command.addAll(arguments);
             command.addAll(List.of("--password", "-", "--node", Integer.toString(node.number())));
             command.addAll(List.of("--port", Integer.toString(node.port(firstPort))));
-            // one that a killed demo left behind gives up its place, with its sessions, and so ends with this demo
+            // Take over any node left behind by a killed demo, so that its sessions stop together with this demo.
             command.add("--take-over");
-            Path output = output(state.apply(node));
-            Files.createDirectories(output.getParent());
+            Path logFile = logFile(state.apply(node));
+            Files.createDirectories(logFile.getParent());
             Process process = new ProcessBuilder(command)
                     .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
+                    .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile.toFile()))
                     .start();
-            try (OutputStream tell = process.getOutputStream()) {
-                tell.write((password + "\n").getBytes(StandardCharsets.UTF_8));
+            try (OutputStream stdin = process.getOutputStream()) {
+                stdin.write((password + "\n").getBytes(StandardCharsets.UTF_8));
             }
-            Other other = new Other(node, process, output);
+            NodeProcess other = new NodeProcess(node, process, logFile);
             started.add(other);
             process.onExit().thenRun(() -> reportFailure(other));
         }
     }
 
-    /// A node that was stopped, killed or replaced has not failed.
-    private static void reportFailure(Other other) {
+    /// Reports a node that exited with an error. A node that was stopped, killed or replaced is not reported.
+    private static void reportFailure(NodeProcess other) {
         int status = other.process().exitValue();
         if (status == 0 || status > SIGNALED) return;
         System.out.println("carrel: node " + other.node().name() + " exited with status " + status + "; its log is in "
-                + other.output());
-        try (Stream<String> lines = Files.lines(other.output())) {
+                + other.logFile());
+        try (Stream<String> lines = Files.lines(other.logFile())) {
             lines.reduce((_, later) -> later).ifPresent(last -> System.out.println("  " + last));
         } catch (IOException | UncheckedIOException unreadable) {
-            log.warn("could not read the log of a demo node file={} cause={}", other.output(), unreadable.toString());
+            log.warn("could not read the log of a demo node file={} cause={}", other.logFile(), unreadable.toString());
         }
     }
 
-    /// one for each, for people
-    List<String> lines() {
+    /// Returns a human-readable line for each node.
+    List<String> summaryLines() {
         return started.stream()
                 .map(other -> other.node().name() + " at http://localhost:"
                         + other.node().port(firstPort) + "/, process "
-                        + other.process().pid() + ", log in " + other.output())
+                        + other.process().pid() + ", log in " + other.logFile())
                 .toList();
     }
 
-    /// Asks them to end, with their sessions, and waits a while.
-    void end() throws InterruptedException {
+    /// Asks the nodes to stop together with their sessions, and waits up to `SHUTDOWN_TIMEOUT`.
+    void stop() throws InterruptedException {
         started.forEach(other -> other.process().destroy());
-        long deadline = System.nanoTime() + FAREWELL.toNanos();
-        for (Other other : started)
+        long deadline = System.nanoTime() + SHUTDOWN_TIMEOUT.toNanos();
+        for (NodeProcess other : started)
             if (!other.process().waitFor(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS))
                 System.out.println("carrel: node " + other.node().name() + " has not stopped yet; its process ID is "
                         + other.process().pid());
     }
 
-    /// In one of the others: ends this program when the first one has gone for good.
-    static void endWithFirst(DemoNode me, int port) {
+    /// Makes this process exit once the first node has stopped permanently. Only the additional nodes call this
+    /// method.
+    static void exitWithFirstNode(DemoNode me, int port) {
         URI first = URI.create("http://127.0.0.1:" + (port - me.number() + 1) + "/health/live");
         Thread.ofVirtual().name("first-node").start(() -> {
             try {
-                for (int silent = 0; silent < MOST_SILENT_LOOKS; silent = serves(first) ? 0 : silent + 1)
-                    TimeUnit.NANOSECONDS.sleep(LOOK.toNanos());
+                for (int failures = 0; failures < MAX_FAILED_POLLS; failures = isLive(first) ? 0 : failures + 1)
+                    TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
                 log.info("stopping this node because the demo's first node is no longer running");
                 System.exit(0);
             } catch (InterruptedException ending) {
@@ -127,18 +135,18 @@ final class DemoNodes {
         });
     }
 
-    private static boolean serves(URI address) {
+    private static boolean isLive(URI address) {
         try {
-            HttpURLConnection asked = (HttpURLConnection) address.toURL().openConnection();
-            asked.setConnectTimeout((int) LOOK.toMillis());
-            asked.setReadTimeout((int) LOOK.toMillis());
-            return asked.getResponseCode() == HttpURLConnection.HTTP_OK;
-        } catch (IOException silent) {
+            HttpURLConnection connection = (HttpURLConnection) address.toURL().openConnection();
+            connection.setConnectTimeout((int) POLL_INTERVAL.toMillis());
+            connection.setReadTimeout((int) POLL_INTERVAL.toMillis());
+            return connection.getResponseCode() == HttpURLConnection.HTTP_OK;
+        } catch (IOException unreachable) {
             return false;
         }
     }
 
-    static Path output(Path state) {
+    static Path logFile(Path state) {
         return state.resolve("output");
     }
 }

@@ -36,33 +36,35 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.portal.Branding;
 import org.carrel.domain.quota.GroupRules;
-import org.carrel.domain.user.AccountRule;
+import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.alerts.NotifySettings;
-import org.carrel.feature.compat.FaceSettings;
+import org.carrel.feature.compat.CompatibilitySettings;
 import org.carrel.feature.homes.model.ReplicaLimits;
 import org.carrel.feature.pools.model.EngineGuarantees;
+import org.carrel.feature.pools.model.MachineTemplate;
 import org.carrel.feature.pools.model.PoolRules;
-import org.carrel.feature.pools.model.Rental;
 import org.carrel.feature.pools.service.PoolSettings;
 import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.usage.LedgerSettings;
 
-/// The settings of one node of `carrel demo`: on loopback, three accounts with one password, and apps; accounts and
-/// apps are the same on all its nodes. The Shiny apps are copied into the demo's own `apps/`, where sessions' users
-/// can read them whatever the rights of the checkout, and where a directory dropped beside them becomes an app.
-/// @param accounts all with `password`
+/// The settings of one node of `carrel demo`. The node listens on loopback. All nodes have the same apps and the same
+/// three accounts, which share one password.
+///
+/// The Shiny apps are copied to the demo's own `apps/` directory, so that sessions can read them regardless of the
+/// checkout's permissions. A directory that the user adds to `apps/` also becomes an app.
+/// @param accounts the demo accounts, which all use `password`
 public record DemoSettings(Settings settings, List<Account> accounts, String password) {
-    /// whose directory holds what the nodes have in common
-    private static final String FIRST = "n1";
+    /// The node whose directory holds the files that all nodes share.
+    private static final String FIRST_NODE = "n1";
 
     private static final String RSERVE = "rserve";
     private static final String POOL = "rstudio";
 
-    static final int PASSWORD_LEAST = 1;
-    private static final int PASSWORD_MOST = 200;
-    /// 128 short words: seven bits each
-    private static final List<String> WORDS = List.of("""
+    static final int MIN_PASSWORD_LENGTH = 1;
+    private static final int MAX_PASSWORD_LENGTH = 200;
+    /// The 128 words for generated passwords. Each word contributes seven bits of entropy.
+    private static final List<String> WORD_LIST = List.of("""
             acorn amber anchor apple arrow aspen autumn badger bamboo barley basil beacon birch bison blossom bramble
             breeze bridge bronze brook cactus candle canoe canyon cedar cherry cinder citrus clover cobalt comet copper
             coral cotton crane cricket crocus dahlia daisy dapple dolphin drizzle eagle ember falcon fennel fern fiddle
@@ -73,15 +75,17 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
             saffron sage sparrow spruce summit teal thistle timber tulip velvet violet walnut willow winter zephyr ziggurat
             """.strip().split("\\s+"));
 
-    /// words of a made-up password: 28 random bits, enough behind the throttle of a demo on loopback
-    private static final int PASSWORD_WORDS = 4;
+    /// The number of words in a generated password. The resulting 28 bits are enough, because the demo listens on
+    /// loopback and throttles sign-in attempts.
+    private static final int PASSWORD_WORD_COUNT = 4;
 
     public DemoSettings {
         accounts = List.copyOf(accounts);
     }
 
-    /// The same with an Rserve on each node. All nodes are on one machine, so the first alone opens the port.
-    /// @param port 1 to 65535
+    /// Returns a copy that runs Rserve on each node. Only the first node opens the TCP front, because all nodes
+    /// share one machine.
+    /// @param port the port of the front, from 1 to 65535
     public DemoSettings withRserve(DemoNode node, int port) {
         Optional<FrontRules> front = node.isFirst() ? Optional.of(FrontRules.at(port)) : Optional.empty();
         List<App> apps = new ArrayList<>(settings.apps());
@@ -93,25 +97,25 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
                                 + " balanced across the Rserve processes on all servers.",
                         List.of(),
                         500L << 20)
-                .as(new Service(List.of(), false, List.of(), false, 1, front)));
+                .asService(new Service(List.of(), false, List.of(), false, 1, front)));
         return new DemoSettings(settings.withApps(apps), accounts, password);
     }
 
-    /// the app that `withRserve` put there
+    /// Returns the app that `withRserve` added, if any.
     public Optional<App> rserve() {
         return settings.apps().stream()
                 .filter(app -> app.id().value().equals(RSERVE))
                 .findFirst();
     }
 
-    /// @param groups `admin` makes an administrator
+    /// @param groups the user's groups; members of `admin` are administrators
     public record Account(UserId user, Set<String> groups) {}
 
-    /// @param port     of this node's pages; 0: any free one
-    /// @param password empty: four random words
-    /// @param places   of this user; the demo's lie below them
-    /// @param jupyter  notebooks can run here
-    /// @throws IllegalArgumentException when the given password can't be one
+    /// @param port this node's HTTP port, or 0 for any free port
+    /// @param password the accounts' password, or empty to generate four random words
+    /// @param defaultPaths the current user's default paths, under which the demo stores its files
+    /// @param jupyter whether Jupyter can run on this machine
+    /// @throws IllegalArgumentException if the password is too short or too long
     public static DemoSettings of(
             DemoNode node,
             int port,
@@ -120,11 +124,11 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
             MachineSize machine,
             boolean jupyter) {
         String secret = password.orElseGet(DemoSettings::newPassword);
-        if (secret.length() < PASSWORD_LEAST || secret.length() > PASSWORD_MOST)
+        if (secret.length() < MIN_PASSWORD_LENGTH || secret.length() > MAX_PASSWORD_LENGTH)
             throw new IllegalArgumentException(
-                    "the password must have " + PASSWORD_LEAST + " to " + PASSWORD_MOST + " characters");
+                    "the password must have " + MIN_PASSWORD_LENGTH + " to " + MAX_PASSWORD_LENGTH + " characters");
         DefaultPaths own = defaultPaths.demo(node.name());
-        DefaultPaths common = defaultPaths.demo(FIRST);
+        DefaultPaths common = defaultPaths.demo(FIRST_NODE);
         List<App> apps = new ArrayList<>();
         if (jupyter) apps.add(notebook());
         apps.add(hello());
@@ -138,18 +142,18 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
                 new Settings.Node(
                         new NodeName(node.name()),
                         new Capacity(
-                                // together no more than there is; but one core is the least that anything runs on
+                                // Divide the machine's resources among the nodes, but give each node at least one core.
                                 new Resources(
-                                        Math.max(1000, machine.cores() * 1000 / node.of()),
-                                        machine.memoryBytes() / 10 * 9 / node.of()),
+                                        Math.max(1000, machine.cores() * 1000 / node.nodeCount()),
+                                        machine.memoryBytes() / 10 * 9 / node.nodeCount()),
                                 100,
-                                Math.max(1, machine.cores() / node.of()))),
+                                Math.max(1, machine.cores() / node.nodeCount()))),
                 node.cluster(common.settings().resolve("key"), port - node.number() + 1),
-                FaceSettings.NONE,
+                CompatibilitySettings.NONE,
                 node.isFirst() ? List.of(pool()) : List.of(),
                 Limits.DEFAULT,
                 Duration.ofSeconds(5),
-                Settings.UPGRADE_DRAIN,
+                Settings.DEFAULT_UPGRADE_DRAIN,
                 LogFormat.PLAIN,
                 false,
                 Optional.empty(),
@@ -158,9 +162,9 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
                 own.state(),
                 own.run(),
                 Optional.empty(),
-                AccountRule.NONE,
+                SystemAccountMapping.NONE,
                 Optional.empty(),
-                Optional.of(ReplicaLimits.USUAL),
+                Optional.of(ReplicaLimits.DEFAULT),
                 apps,
                 List.of(machine()),
                 GroupRules.NONE,
@@ -168,9 +172,9 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
                 NotifySettings.NONE,
                 Optional.empty(),
                 Optional.empty(),
-                PublishingRules.USUAL.alsoFor(new UserId("ben")),
-                SessionLogSettings.USUAL,
-                Branding.USUAL,
+                PublishingRules.DEFAULT.withPublisher(new UserId("ben")),
+                SessionLogSettings.DEFAULT,
+                Branding.DEFAULT,
                 List.of());
         return new DemoSettings(
                 settings,
@@ -190,7 +194,8 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
                 Audience.EVERYBODY);
     }
 
-    /// For the app above, the older pool service's commands, and the page of pools.
+    /// Returns the simulated pool, which is used by the demo's machine app, the legacy pool service's commands and
+    /// the pools page.
     private static PoolSettings pool() {
         PoolRules rules = new PoolRules(
                 POOL,
@@ -202,8 +207,8 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
                 PoolRules.Pace.DEFAULT,
                 PoolRules.Cost.NONE,
                 IdlePolicy.DEFAULT,
-                EngineGuarantees.EC2.behind(EngineGuarantees.LEAST_LAG));
-        Rental rental = new Rental(
+                EngineGuarantees.EC2.withLag(EngineGuarantees.MIN_LAG));
+        MachineTemplate rental = new MachineTemplate(
                 rules.name(),
                 "RStudio",
                 "",
@@ -224,23 +229,24 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
         return new PoolSettings(rules, rental, true);
     }
 
-    /// @param places of this user
+    /// @param defaultPaths the current user's default paths
     public static Path usersFile(DefaultPaths defaultPaths) {
-        return defaultPaths.demo(FIRST).settings().resolve("users");
+        return defaultPaths.demo(FIRST_NODE).settings().resolve("users");
     }
 
-    /// Where `LiveAppCatalog` reads: no file of the user's, only the demo's apps directory.
+    /// Returns the configuration for `LiveAppCatalog`, which reads only the demo's apps directory and none of the
+    /// user's files.
     public Configuration configuration(AppKinds kinds, MachineSize machine) {
         Path state = settings.stateDirectory();
         return Configuration.fixed(settings, state.resolve("carrel.yaml"), kinds, machine);
     }
 
-    /// Puts the apps that come with Carrel where the demo runs them. Apps that the user dropped there stay.
-    /// @param shipped `demo/apps` of the checkout
+    /// Copies the apps that ship with Carrel to the demo's apps directory. Apps that the user added are kept.
+    /// @param shipped the `demo/apps` directory of the checkout
     public void copyApps(Path shipped) throws IOException {
         Path target = settings.appsDirectory();
         Files.createDirectories(target);
-        readable(target);
+        makeReadable(target);
         if (!Files.isDirectory(shipped)) return;
         try (Stream<Path> all = Files.walk(shipped, 3)) {
             for (Path from : (Iterable<Path>) all::iterator) {
@@ -248,12 +254,12 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
                 if (Files.isDirectory(from)) Files.createDirectories(to);
                 else if (!Files.exists(to) || Files.mismatch(from, to) >= 0)
                     Files.copy(from, to, StandardCopyOption.REPLACE_EXISTING);
-                readable(to);
+                makeReadable(to);
             }
         }
     }
 
-    private static void readable(Path path) throws IOException {
+    private static void makeReadable(Path path) throws IOException {
         Files.setPosixFilePermissions(
                 path, PosixFilePermissions.fromString(Files.isDirectory(path) ? "rwxr-xr-x" : "rw-r--r--"));
     }
@@ -295,14 +301,14 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
                 App.DEFAULT_START_TIMEOUT);
     }
 
-    /// four random words
+    /// Generates a password of four random words.
     public static String newPassword() {
-        return words(new SecureRandom());
+        return generatePassword(new SecureRandom());
     }
 
-    static String words(SecureRandom random) {
+    static String generatePassword(SecureRandom random) {
         List<String> chosen = new ArrayList<>();
-        for (int i = 0; i < PASSWORD_WORDS; i++) chosen.add(WORDS.get(random.nextInt(WORDS.size())));
+        for (int i = 0; i < PASSWORD_WORD_COUNT; i++) chosen.add(WORD_LIST.get(random.nextInt(WORD_LIST.size())));
         return String.join("-", chosen);
     }
 }

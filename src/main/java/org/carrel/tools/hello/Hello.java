@@ -14,16 +14,17 @@ import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The built-in app: one small web server that needs no R. It shows who its user is and where it runs, echoes over
-/// a WebSocket, and keeps a counter that lives in this process, so that a lost process shows.
+/// The built-in test app, a small web server that does not need R. It shows its user and where it runs, and echoes
+/// WebSocket messages. It also keeps an in-memory counter, which reveals when the process has been replaced.
 ///
-/// Runs as a process of its own, like every session. One virtual thread per connection, at most `MAX_CONNECTIONS`.
+/// Like every session, it runs as a separate process. It uses one virtual thread for each of at most `MAX_CONNECTIONS`
+/// connections.
 public final class Hello {
     static final int MAX_CONNECTIONS = 256;
 
     private final ServerSocketChannel listener;
     private final AtomicLong counter = new AtomicLong();
-    private final Semaphore room = new Semaphore(MAX_CONNECTIONS);
+    private final Semaphore connectionPermits = new Semaphore(MAX_CONNECTIONS);
 
     private Hello(ServerSocketChannel listener) {
         this.listener = listener;
@@ -66,20 +67,20 @@ public final class Hello {
     void serve() throws IOException {
         try (listener) {
             while (true) {
-                room.acquireUninterruptibly();
+                connectionPermits.acquireUninterruptibly();
                 SocketChannel client = listener.accept();
                 Thread.ofVirtual().start(() -> {
                     try (client) {
                         new HelloConnection(client, counter, page()).run();
                     } catch (IOException gone) {
-                        // the browser went away: nobody is left to be told
+                        // The browser has disconnected, so no error response can be sent.
                     } finally {
-                        room.release();
+                        connectionPermits.release();
                     }
                 });
             }
         } catch (ClosedChannelException closed) {
-            // close() ends it
+            // The server was stopped by close().
         }
     }
 

@@ -20,8 +20,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// One connection of the built-in app: enough HTTP/1.1 for a gateway in front, requests in turn, then perhaps a
-/// WebSocket.
+/// Serves one connection of the built-in app. It implements only as much HTTP/1.1 as the gateway needs: sequential
+/// requests and a WebSocket upgrade.
 final class HelloConnection {
     private static final int MAX_LINE = 16 * 1024;
     private static final int MAX_HEADERS = 200;
@@ -34,7 +34,7 @@ final class HelloConnection {
     private final byte[] page;
 
     HelloConnection(SocketChannel client, AtomicLong counter, byte[] page) {
-        // one stream for each direction: a channel's own streams share a lock, and an echo would wait for a read
+        // A channel's standard streams share a lock, which would make a write wait for a blocked read.
         this.in = new BufferedInputStream(Channels.newInputStream(client));
         this.out = new ChannelOutput(client);
         this.counter = counter;
@@ -43,32 +43,32 @@ final class HelloConnection {
 
     void run() throws IOException {
         while (true) {
-            String line = line();
+            String line = readLine();
             if (line.isEmpty()) return;
-            String[] words = line.split(" ");
-            Map<String, String> headers = headers();
+            String[] requestLine = line.split(" ");
+            Map<String, String> headers = readHeaders();
             skipBody(headers);
-            if (words.length != 3) {
-                answer(400, "text/plain", bytes("bad request"), "GET");
+            if (requestLine.length != 3) {
+                respond(400, "text/plain", bytes("bad request"), "GET");
                 return;
             }
-            String path = words[1].split("\\?", 2)[0];
+            String path = requestLine[1].split("\\?", 2)[0];
             if (path.equals("/echo") && headers.getOrDefault("upgrade", "").equalsIgnoreCase("websocket")) {
                 echo(headers);
                 return;
             }
             if (path.equals("/ticks")) {
-                ticks();
+                streamCounter();
                 return;
             }
             switch (path) {
-                case "/" -> answer(200, "text/html; charset=utf-8", page, words[0]);
-                case "/who" -> answer(200, "application/json", bytes(who(headers)), words[0]);
+                case "/" -> respond(200, "text/html; charset=utf-8", page, requestLine[0]);
+                case "/who" -> respond(200, "application/json", bytes(who(headers)), requestLine[0]);
                 case "/count" -> {
-                    long now = words[0].equals("POST") ? counter.incrementAndGet() : counter.get();
-                    answer(200, "application/json", bytes("{\"count\":" + now + "}"), words[0]);
+                    long now = requestLine[0].equals("POST") ? counter.incrementAndGet() : counter.get();
+                    respond(200, "application/json", bytes("{\"count\":" + now + "}"), requestLine[0]);
                 }
-                default -> answer(404, "text/plain", bytes("not found"), words[0]);
+                default -> respond(404, "text/plain", bytes("not found"), requestLine[0]);
             }
         }
     }
@@ -85,8 +85,8 @@ final class HelloConnection {
         return "\"" + text.replaceAll("[\\\\\"]", "\\\\$0").replaceAll("\\p{Cntrl}", " ") + "\"";
     }
 
-    /// Server-sent events: the counter once a second, until the browser goes.
-    private void ticks() throws IOException {
+    /// Sends the counter as a server-sent event once per second, until the browser disconnects.
+    private void streamCounter() throws IOException {
         write(
                 "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nCache-Control: no-store\r\nConnection: close\r\n\r\n");
         try {
@@ -99,7 +99,7 @@ final class HelloConnection {
         }
     }
 
-    /// Source: RFC 6455, sections 4.2.2 and 5.2.
+    /// Accepts a WebSocket and echoes its messages. Source: RFC 6455, sections 4.2.2 and 5.2.
     private void echo(Map<String, String> headers) throws IOException {
         write("HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: "
                 + accept(headers.getOrDefault("sec-websocket-key", "")) + "\r\n\r\n");
@@ -154,7 +154,7 @@ final class HelloConnection {
         }
     }
 
-    private void answer(int status, String type, byte[] body, String method) throws IOException {
+    private void respond(int status, String type, byte[] body, String method) throws IOException {
         ByteArrayOutputStream whole = new ByteArrayOutputStream();
         whole.writeBytes(bytes("HTTP/1.1 " + status + (status == 200 ? " OK" : " Error") + "\r\nContent-Type: " + type
                 + "\r\nContent-Length: " + body.length + "\r\nCache-Control: no-store\r\n\r\n"));
@@ -162,10 +162,10 @@ final class HelloConnection {
         out.write(whole.toByteArray());
     }
 
-    private Map<String, String> headers() throws IOException {
+    private Map<String, String> readHeaders() throws IOException {
         Map<String, String> headers = new HashMap<>();
         while (true) {
-            String line = line();
+            String line = readLine();
             if (line.isEmpty()) return headers;
             int colon = line.indexOf(':');
             if (colon < 1 || headers.size() >= MAX_HEADERS) throw new ProtocolException("bad header");
@@ -183,8 +183,8 @@ final class HelloConnection {
         in.skipNBytes(length);
     }
 
-    /// @return without its end; empty at the end of the stream too
-    private String line() throws IOException {
+    /// Returns the next line without its terminator, or an empty string at the end of the stream.
+    private String readLine() throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         for (int b = in.read(); b >= 0 && b != '\n'; b = in.read()) {
             if (line.size() >= MAX_LINE) throw new ProtocolException("line too long");
@@ -201,7 +201,8 @@ final class HelloConnection {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /// Writes straight to the channel, without the lock that `Channels.newOutputStream` shares with the reading side.
+    /// Writes directly to the channel, without the lock that `Channels.newOutputStream` shares with the input
+    /// stream.
     private static final class ChannelOutput extends OutputStream {
         private final SocketChannel channel;
 

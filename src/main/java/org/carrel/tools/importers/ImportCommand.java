@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/// Each system whose settings are understood is a command below this one.
+/// Implements `carrel import`, which has a subcommand for each system whose configuration Carrel can convert.
 @Command(
         name = "import",
         description = "Convert the configuration of another system to Carrel settings.",

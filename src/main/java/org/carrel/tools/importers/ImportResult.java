@@ -11,21 +11,22 @@ import java.util.stream.Collectors;
 import org.carrel.base.yaml.SourcePosition;
 import org.carrel.domain.user.UserId;
 
-/// What the settings of another system come to here.
-/// @param settings text of a `carrel.yaml`, without any secret
-/// @param apps     how many there are in it
-/// @param people   who could sign in there
-/// @param notes    all that isn't carried over, or means something else, with what to do
+/// The result of converting another system's configuration to Carrel settings.
+/// @param settings the text of a `carrel.yaml` file, which contains no secrets
+/// @param apps the number of apps in the settings
+/// @param people the users who could sign in to the other system
+/// @param notes advice about everything that was not imported or that behaves differently in Carrel
 public record ImportResult(String settings, int apps, List<Person> people, List<Note> notes) {
-    /// Bytes that are kept free for a session where nothing was kept free before. Hardly an R takes less.
-    static final long COUNTED = 100L << 20;
+    /// The memory in bytes to reserve for a session if the other system reserved none. An R process rarely uses
+    /// less.
+    static final long DEFAULT_RESERVED_MEMORY = 100L << 20;
 
     public ImportResult {
         people = List.copyOf(people);
         notes = List.copyOf(notes);
     }
 
-    /// @param password as it stood there
+    /// @param password the password as written in the imported file
     public record Person(UserId user, String password, Set<String> groups) {
         @Override
         public String toString() {
@@ -33,11 +34,12 @@ public record ImportResult(String settings, int apps, List<Person> people, List<
         }
     }
 
-    private static final int LINES_MOST = 20;
+    private static final int MAX_LISTED_LINES = 20;
 
-    /// @param lines of the file it is about, in their order; none: it is about all
-    public record Note(String source, List<Integer> lines, String what) {
-        /// `application.yml:12: …`, as compilers write it
+    /// @param lines the numbers of the affected lines in ascending order, or empty if the note applies to the whole
+    ///     file
+    public record Note(String source, List<Integer> lines, String message) {
+        /// Formats the note like a compiler message: `application.yml:12: …`.
         @Override
         public String toString() {
             String first = lines.isEmpty() ? source : source + ":" + lines.getFirst();
@@ -46,16 +48,18 @@ public record ImportResult(String settings, int apps, List<Person> people, List<
                     : (lines.size() == 2 ? " (also on line " : " (also on lines ")
                             + lines.stream()
                                     .skip(1)
-                                    .limit(LINES_MOST)
+                                    .limit(MAX_LISTED_LINES)
                                     .map(String::valueOf)
                                     .collect(Collectors.joining(", "))
-                            + (lines.size() > LINES_MOST + 1 ? " and " + (lines.size() - LINES_MOST - 1) + " more" : "")
+                            + (lines.size() > MAX_LISTED_LINES + 1
+                                    ? " and " + (lines.size() - MAX_LISTED_LINES - 1) + " more"
+                                    : "")
                             + ")";
-            return first + ": " + what + more;
+            return first + ": " + message + more;
         }
     }
 
-    /// Collects notes; the same one on several lines is said once.
+    /// Collects notes, and merges identical notes about several lines into one.
     static final class Notes {
         private final Map<String, Set<Integer>> linesOf = new LinkedHashMap<>();
         private final String source;
@@ -64,14 +68,14 @@ public record ImportResult(String settings, int apps, List<Person> people, List<
             this.source = source;
         }
 
-        void add(SourcePosition sourcePosition, String what) {
-            linesOf.computeIfAbsent(what, _ -> new TreeSet<>()).add(sourcePosition.line());
+        void add(SourcePosition sourcePosition, String message) {
+            linesOf.computeIfAbsent(message, _ -> new TreeSet<>()).add(sourcePosition.line());
         }
 
-        /// by line
+        /// Returns the notes sorted by line number.
         List<Note> all() {
             List<Note> notes = new ArrayList<>();
-            linesOf.forEach((what, lines) -> notes.add(new Note(source, List.copyOf(lines), what)));
+            linesOf.forEach((message, lines) -> notes.add(new Note(source, List.copyOf(lines), message)));
             notes.sort(Comparator.comparing(note -> note.lines().getFirst()));
             return notes;
         }

@@ -37,7 +37,7 @@ final class ImportShinyProxyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        target.put(ShinyProxyFile.read(file, profiles));
+        target.emit(ShinyProxyImporter.read(file, profiles));
         return 0;
     }
 }

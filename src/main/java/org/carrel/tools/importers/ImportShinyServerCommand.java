@@ -26,7 +26,7 @@ final class ImportShinyServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        target.put(ShinyServerFile.read(file));
+        target.emit(ShinyServerImporter.read(file));
         return 0;
     }
 }

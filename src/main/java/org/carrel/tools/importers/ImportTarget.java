@@ -11,15 +11,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.carrel.auth.file.PasswordHash;
-import org.carrel.auth.file.UserLines;
+import org.carrel.auth.file.UsersFileContent;
 import org.carrel.tools.importers.ImportResult.Person;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Where an import leaves what it made: on standard output, or in a file with the users beside it.
+/// Writes the result of an import, either to standard output or to a settings file with a users file next to it.
 public final class ImportTarget {
-    /// The group is the one Carrel runs as: it is given the file at the next start.
-    private static final FileAttribute<?> FOR_ITS_GROUP =
+    /// Makes the users file readable by its group. At the next start, the file is assigned to the group that Carrel
+    /// runs as.
+    private static final FileAttribute<?> GROUP_READABLE =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----"));
 
     @Option(
@@ -32,28 +33,28 @@ public final class ImportTarget {
             })
     private @Nullable Path output;
 
-    void put(ImportResult importResult) throws IOException {
+    void emit(ImportResult importResult) throws IOException {
         Path target = output;
         if (target == null) System.out.print(importResult.settings());
         else write(importResult, target.toAbsolutePath());
         importResult.notes().forEach(System.err::println);
-        if (target != null) System.err.println("Next: " + next(importResult, target));
+        if (target != null) System.err.println("Next: " + nextSteps(importResult, target));
         else if (!importResult.people().isEmpty())
-            System.err.println(amount(importResult.people().size(), "user")
+            System.err.println(pluralize(importResult.people().size(), "user")
                     + " not printed. Use -o carrel.yaml to write users and their"
                     + " password hashes to a file named `users` in the same directory.");
     }
 
-    private static String next(ImportResult importResult, Path settings) {
+    private static String nextSteps(ImportResult importResult, Path settings) {
         String hosts = importResult.settings().contains("\nhosts:")
                 ? ""
                 : "in the setting `hosts`, add the host name that users enter in their"
                         + " browser; requests for other host names are refused.\nThen: ";
-        String somebody = importResult.people().isEmpty()
+        String addUsersHint = importResult.people().isEmpty()
                 ? "\nThen: add users with `carrel user add NAME`. To"
                         + " create an administrator, append `--group admin`."
                 : "";
-        return hosts + checkAndStart(settings) + somebody;
+        return hosts + checkAndStart(settings) + addUsersHint;
     }
 
     public static String checkAndStart(Path settings) {
@@ -61,8 +62,9 @@ public final class ImportTarget {
                 + "` (or `systemctl restart carrel` if it runs as a service).";
     }
 
-    /// @throws IOException when any of them exists; the message has the commands that move them away
-    public static void mustBeNew(List<Path> files) throws IOException {
+    /// Checks that none of the files exists.
+    /// @throws IOException if any file exists. The message includes commands that rename the existing files
+    public static void requireAbsent(List<Path> files) throws IOException {
         List<String> existing =
                 files.stream().filter(Files::exists).map(Path::toString).toList();
         if (existing.isEmpty()) return;
@@ -81,17 +83,17 @@ public final class ImportTarget {
         if (!Files.isDirectory(directory))
             throw new IOException(
                     "the directory " + directory + " does not exist; create it, or choose another location with -o");
-        mustBeNew(importResult.people().isEmpty() ? List.of(settings) : List.of(settings, users));
+        requireAbsent(importResult.people().isEmpty() ? List.of(settings) : List.of(settings, users));
         try {
             List<String> lines = lines(importResult.people());
-            // without one nothing starts, though all apps may be open to visitors
+            // Carrel does not start without a users file, even if all apps are open to anonymous visitors.
             if (!importResult.people().isEmpty() || Files.notExists(users))
-                create(users, "# name:hash:groups\n" + String.join("", lines), FOR_ITS_GROUP);
+                create(users, "# name:hash:groups\n" + String.join("", lines), GROUP_READABLE);
             create(settings, importResult.settings());
-            System.err.println("Wrote " + settings + " (" + amount(importResult.apps(), "app") + ")"
+            System.err.println("Wrote " + settings + " (" + pluralize(importResult.apps(), "app") + ")"
                     + (importResult.people().isEmpty()
                             ? ""
-                            : " and " + users + " (" + amount(lines.size(), "user") + ")")
+                            : " and " + users + " (" + pluralize(lines.size(), "user") + ")")
                     + ".");
         } catch (FileAlreadyExistsException justNow) {
             throw new IOException(
@@ -101,15 +103,16 @@ public final class ImportTarget {
         }
     }
 
-    private static String amount(int count, String word) {
-        return count + " " + word + (count == 1 ? "" : "s");
+    private static String pluralize(int count, String noun) {
+        return count + " " + noun + (count == 1 ? "" : "s");
     }
 
     private static List<String> lines(List<Person> people) {
         List<String> lines = new ArrayList<>();
         for (Person person : people)
             try {
-                lines.add(UserLines.line(person.user(), PasswordHash.of(person.password()), person.groups()) + "\n");
+                lines.add(UsersFileContent.line(person.user(), PasswordHash.of(person.password()), person.groups())
+                        + "\n");
             } catch (IllegalArgumentException refused) {
                 System.err.println("Skipped user " + person.user() + ": " + refused.getMessage());
             }

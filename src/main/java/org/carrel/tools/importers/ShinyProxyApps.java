@@ -25,33 +25,35 @@ import org.carrel.domain.app.Container;
 import org.carrel.domain.user.UserId;
 import org.carrel.tools.importers.ImportResult.Notes;
 
-/// The apps of ShinyProxy's settings, `proxy.specs`, said in ours.
+/// Converts the apps in ShinyProxy's `proxy.specs` to Carrel settings.
 final class ShinyProxyApps {
     static final String ADMIN = Audience.ADMINISTRATORS;
 
-    private static final String NO_ADMINS = "admin-group";
-    static final String GROUP = "one of this user's groups was not imported: group names must"
+    private static final String RENAMED_ADMIN_GROUP = "admin-group";
+    static final String INVALID_GROUP_NOTE = "one of this user's groups was not imported: group names must"
             + " have 1 to 64 characters (letters, digits and _ . @ -)";
-    static final String HEARTBEAT =
+    static final String HEARTBEAT_NOTE =
             "heartbeat-timeout was not imported. In Carrel, a session keeps running after the user closes all of"
                     + " the app's browser tabs. The session stops after 2 hours without user activity or"
                     + " computation. To change this timeout, set `idle` for the app. Example: idle: 30m";
-    static final String VISITORS_HEARTBEAT = "heartbeat-timeout was not imported. In Carrel, an anonymous visitor's"
-            + " session stops"
-            + " one minute after the visitor closes all of the app's browser tabs. The"
-            + " session also stops after 15 minutes of inactivity. To change the"
-            + " inactivity timeout, set `idle` for the app. Example: idle: 1h";
+    static final String VISITORS_HEARTBEAT_NOTE =
+            "heartbeat-timeout was not imported. In Carrel, an anonymous visitor's"
+                    + " session stops"
+                    + " one minute after the visitor closes all of the app's browser tabs. The"
+                    + " session also stops after 15 minutes of inactivity. To change the"
+                    + " inactivity timeout, set `idle` for the app. Example: idle: 1h";
 
     private static final String EXPRESSION_OF_USER =
             "#\\{\\s*proxy\\.(userId|getRuntimeValue\\(['\"]SHINYPROXY_USERNAME['\"]\\))\\s*}";
     private static final Pattern SECRET_VALUE = Pattern.compile("(?i).*://[^/\\s]*:[^/\\s]*@.*|.*password=.*");
-    /// a comment that was a setting once says nothing to who reads the new file
+    /// Matches a commented-out setting, which would be meaningless in the new file.
     private static final Pattern OLD_SETTING = Pattern.compile("#+\\s*(- )?\\s*[\\w.-]+:(\\s.*)?");
-    private static final long LEAST_MEMORY = 16L << 20;
+    private static final long MIN_MEMORY = 16L << 20;
 
-    private static final String REGISTRY = "was not imported. To use a private registry, run `docker login`, then set"
-            + " node.docker.login to the file that `docker login` writes";
-    private static final String PERSONAL =
+    private static final String REGISTRY_NOTE =
+            "was not imported. To use a private registry, run `docker login`, then set"
+                    + " node.docker.login to the file that `docker login` writes";
+    private static final String PERSONAL_VOLUME_NOTE =
             "was not imported: the app has a per-user volume, so each user needs a separate container";
     private static final String NOT_NEEDED = "";
 
@@ -79,17 +81,17 @@ final class ShinyProxyApps {
                     "was not imported. Copy the file's variables to the app's `env` setting, except for secrets"),
             Map.entry(
                     "container-privileged", "is not supported: containers never run as root or with extra privileges"),
-            Map.entry("docker-registry-domain", REGISTRY),
-            Map.entry("docker-registry-username", REGISTRY),
-            Map.entry("docker-registry-password", REGISTRY),
+            Map.entry("docker-registry-domain", REGISTRY_NOTE),
+            Map.entry("docker-registry-username", REGISTRY_NOTE),
+            Map.entry("docker-registry-password", REGISTRY_NOTE),
             Map.entry(
                     "http-headers",
                     "was not imported: Carrel cannot add custom headers. Apps still receive the"
                             + " headers X-SP-UserId and X-SP-UserGroups"),
             Map.entry("add-default-http-headers", NOT_NEEDED),
             Map.entry("stop-on-logout", "is not supported: sessions keep running after the user signs out"),
-            Map.entry("seats-per-container", PERSONAL),
-            Map.entry("minimum-seats-available", PERSONAL),
+            Map.entry("seats-per-container", PERSONAL_VOLUME_NOTE),
+            Map.entry("minimum-seats-available", PERSONAL_VOLUME_NOTE),
             Map.entry("allow-container-re-use", "is not supported: Carrel never reuses a session for another user"),
             Map.entry(
                     "scale-down-delay",
@@ -98,15 +100,15 @@ final class ShinyProxyApps {
             Map.entry("track-app-url", NOT_NEEDED),
             Map.entry("cache-headers-mode", NOT_NEEDED));
 
-    /// sessions of one app that a user has, where nothing is said (shinyproxy, `ShinyProxySpecProvider`)
-    static final String ONE = "1";
+    /// ShinyProxy's default number of sessions of one app per user. Source: shinyproxy, `ShinyProxySpecProvider`.
+    static final String DEFAULT_MAX_INSTANCES = "1";
 
-    /// What holds for apps that say nothing else.
-    /// @param anybody nobody signs in
-    /// @param stays   no session ends by itself
-    record Usual(
-            boolean anybody,
-            boolean stays,
+    /// The global ShinyProxy settings that apply unless an app overrides them.
+    /// @param isAnonymous whether authentication is turned off
+    /// @param isNeverIdle whether the heartbeat timeout is turned off, so that idle sessions keep running
+    record Defaults(
+            boolean isAnonymous,
+            boolean isNeverIdle,
             Optional<String> maxLifeMinutes,
             String perUser,
             Optional<String> waitMillis,
@@ -115,99 +117,100 @@ final class ShinyProxyApps {
 
     private final Notes notes;
     private final List<String> lines;
-    private final ShinyProxyLooks looks;
-    private final Usual usual;
+    private final ShinyProxyBranding branding;
+    private final Defaults defaults;
     private final Set<AppId> written = new HashSet<>();
     private final Set<String> groups = new HashSet<>();
 
-    /// @param lines of the file
-    ShinyProxyApps(Notes notes, List<String> lines, ShinyProxyLooks looks, Usual usual) {
+    /// @param lines the lines of the imported file
+    ShinyProxyApps(Notes notes, List<String> lines, ShinyProxyBranding branding, Defaults defaults) {
         this.notes = notes;
         this.lines = lines;
-        this.looks = looks;
-        this.usual = usual;
+        this.branding = branding;
+        this.defaults = defaults;
     }
 
     int count() {
         return written.size();
     }
 
-    /// Groups differ in more than their letters' size there.
+    /// Converts a ShinyProxy group name, which is case-insensitive, to a Carrel group name. Returns empty if the
+    /// name is invalid.
     static Optional<String> group(String name) {
         String group = name.toLowerCase(Locale.ROOT);
         if (!group.matches("[a-z0-9_][a-z0-9_.@-]{0,63}")) return Optional.empty();
-        // being in a group of this name made nobody an administrator there
-        return Optional.of(group.equals(ADMIN) ? NO_ADMINS : group);
+        // Rename a group called "admin", because that name gave no administrator rights in ShinyProxy.
+        return Optional.of(group.equals(ADMIN) ? RENAMED_ADMIN_GROUP : group);
     }
 
-    /// What a group that `group` named was called.
-    static String nameThere(String group) {
-        return group.equals(NO_ADMINS) ? ADMIN : group;
+    /// Returns the ShinyProxy name of a group that `group` converted.
+    static String originalGroupName(String group) {
+        return group.equals(RENAMED_ADMIN_GROUP) ? ADMIN : group;
     }
 
-    /// All that apps name, as they are called here.
+    /// Returns the Carrel names of all groups that the apps refer to.
     Set<String> groups() {
         return groups;
     }
 
-    void write(YamlText yaml, List<SpringSection> specs) {
+    void write(YamlWriter yaml, List<SpringSection> specs) {
         yaml.open("apps");
         for (SpringSection spec : specs) write(yaml, spec);
         yaml.close();
     }
 
-    private void write(YamlText yaml, SpringSection given) {
+    private void write(YamlWriter yaml, SpringSection given) {
         ShinyProxyParameters parameters = new ShinyProxyParameters(given.section("parameters"), notes);
-        SpringSection spec = parameters.usual(given);
+        SpringSection spec = parameters.withDefaults(given);
         SourcePosition where = spec.where();
         String name = spec.text("id").orElse("");
-        Optional<AppId> id = AppId.nearest(name).map(wanted -> wanted.unlike(written));
-        if (id.isEmpty() || spec.has("external-url") || written.size() == SettingsReader.APPS_MOST) {
+        Optional<AppId> id = AppId.nearest(name).map(wanted -> wanted.uniqueAmong(written));
+        if (id.isEmpty() || spec.has("external-url") || written.size() == SettingsReader.MAX_APPS) {
             notes.add(
                     where,
                     id.isEmpty()
-                            ? "the app " + SettingsTree.shown(name) + " was not imported: it has no `id`"
+                            ? "the app " + SettingsTree.forDisplay(name) + " was not imported: it has no `id`"
                             : spec.has("external-url")
                                     ? "the app " + id.get() + " was not imported: it is only a link to another site"
-                                    : "this app was not imported: Carrel supports at most " + SettingsReader.APPS_MOST
+                                    : "this app was not imported: Carrel supports at most " + SettingsReader.MAX_APPS
                                             + " apps");
             return;
         }
         if (!id.equals(AppId.nearest(name)))
             notes.add(
                     where,
-                    "the app " + SettingsTree.shown(name) + " was renamed to " + id.get()
+                    "the app " + SettingsTree.forDisplay(name) + " was renamed to " + id.get()
                             + ", because another app has the same name");
         written.add(id.get());
         comments(where).forEach(yaml::comment);
         yaml.open(id.get().value());
-        image(yaml, spec, id.get());
-        boolean personal = container(yaml, spec);
+        writeImage(yaml, spec, id.get());
+        boolean personal = writeContainer(yaml, spec);
         List<String> command = spec.texts("container-cmd");
         if (!command.isEmpty()) yaml.list("command", command);
         spec.text("display-name")
-                .map(title -> cut(title, 80))
+                .map(title -> toPlainLine(title, 80))
                 .filter(title -> !title.isEmpty())
                 .ifPresent(title -> yaml.value("title", title));
-        spec.text("description").ifPresent(words -> yaml.value("description", cut(words, 400)));
-        spec.text("template-group").flatMap(looks::category).ifPresent(words -> yaml.value("category", words));
-        boolean open = audience(yaml, spec);
-        environment(yaml, spec);
-        amounts(yaml, spec, open);
-        if (!personal) seats(yaml, spec);
-        life(yaml, spec, open);
+        spec.text("description").ifPresent(text -> yaml.value("description", toPlainLine(text, 400)));
+        spec.text("template-group").flatMap(branding::category).ifPresent(text -> yaml.value("category", text));
+        boolean open = writeAudience(yaml, spec);
+        writeEnvironment(yaml, spec);
+        writeLimits(yaml, spec, open);
+        if (!personal) writeSeats(yaml, spec);
+        writeTimeouts(yaml, spec, open);
         parameters.write(yaml, given);
-        spec.dropUsual("scale-down-delay", "2");
-        spec.rest(ADVICE, "is not supported");
+        spec.dropIfDefault("scale-down-delay", "2");
+        spec.reportUnread(ADVICE, "is not supported");
         yaml.close();
     }
 
-    /// One that can't be known is left to be completed, in a name that no registry has.
-    private void image(YamlText yaml, SpringSection spec, AppId id) {
+    /// Writes the app's image. If the image cannot be determined, writes a placeholder that no registry can
+    /// resolve.
+    private void writeImage(YamlWriter yaml, SpringSection spec, AppId id) {
         SourcePosition where = spec.where("container-image");
-        String image = spec.unfinishedText("container-image")
-                .map(SettingsTree.Text::value)
-                .orElse("");
+        String image =
+                spec.rawText("container-image").map(SettingsTree.Text::value).orElse("");
         if (Container.isImage(image)) {
             yaml.value("image", image);
             return;
@@ -217,13 +220,14 @@ final class ShinyProxyApps {
                 "set the image of " + id + " in the new settings file: "
                         + (image.isEmpty()
                                 ? "this file does not specify an image"
-                                : "\"" + SettingsTree.shown(image)
+                                : "\"" + SettingsTree.forDisplay(image)
                                         + "\" is not a valid image name. Check the name for typos and undefined variables"));
-        if (!image.isEmpty()) yaml.comment("image: " + SettingsTree.shown(image));
-        yaml.value("image", ContainerReader.TO_BE_COMPLETED + id);
+        if (!image.isEmpty()) yaml.comment("image: " + SettingsTree.forDisplay(image));
+        yaml.value("image", ContainerReader.PLACEHOLDER_PREFIX + id);
     }
 
-    /// What stands right above it, if it is for people.
+    /// Returns the comment lines directly above the position, unless they contain a commented-out setting or a
+    /// secret.
     private List<String> comments(SourcePosition where) {
         List<String> comments = new ArrayList<>();
         for (int line = where.line() - 2; line >= 0 && line < lines.size(); line--) {
@@ -235,23 +239,24 @@ final class ShinyProxyApps {
         return comments;
     }
 
-    /// @return whether each user has files of their own in it
-    private boolean container(YamlText yaml, SpringSection spec) {
+    /// Writes the `writeContainer` section.
+    /// @return whether the container has a per-user volume
+    private boolean writeContainer(YamlWriter yaml, SpringSection spec) {
         Map<String, String> more = new LinkedHashMap<>();
         spec.text("port").filter(port -> port.matches("\\d{1,5}")).ifPresent(port -> more.put("port", port));
-        usual.pull()
+        defaults.pull()
                 .map(policy -> policy.toLowerCase(Locale.ROOT))
                 .filter(policy -> policy.equals("always") || policy.equals("never"))
                 .ifPresent(policy -> more.put("pull", policy));
         SourcePosition network = spec.where("container-network");
-        String wanted = spec.text("container-network").or(usual::network).orElse("bridge");
-        boolean isOne = Container.isNetwork(wanted);
-        if (!isOne)
+        String wanted = spec.text("container-network").or(defaults::network).orElse("bridge");
+        boolean isValidNetwork = Container.isNetwork(wanted);
+        if (!isValidNetwork)
             notes.add(
                     network,
-                    (wanted.equals("host") ? "the host network" : SettingsTree.shown(wanted))
+                    (wanted.equals("host") ? "the host network" : SettingsTree.forDisplay(wanted))
                             + " cannot be used as an app's network; the app now uses the bridge network");
-        more.put("network", isOne ? wanted : "bridge");
+        more.put("network", isValidNetwork ? wanted : "bridge");
         List<String> volumes = volumes(spec);
         Map<String, String> labels = labels(spec);
         if (volumes.isEmpty() && labels.isEmpty()) yaml.map("container", more);
@@ -274,18 +279,19 @@ final class ShinyProxyApps {
 
     private Map<String, String> labels(SpringSection spec) {
         Map<String, String> labels = new LinkedHashMap<>();
-        spec.named("labels").forEach((key, value) -> {
-            String name = key.replaceFirst("^\\[(.*)]$", "$1"); // so Spring wants names with a /
+        spec.namedTexts("labels").forEach((key, value) -> {
+            // Spring requires brackets around names that contain a slash.
+            String name = key.replaceFirst("^\\[(.*)]$", "$1");
             String text = value.value();
             if (text.contains("#{") || text.contains("${"))
                 notes.add(
                         value.where(),
-                        "the label " + SettingsTree.shown(name) + " was not imported: it contains an expression");
-            else if (!Container.isLabel(name, text) || labels.size() == Container.LABELS_MOST)
+                        "the label " + SettingsTree.forDisplay(name) + " was not imported: it contains an expression");
+            else if (!Container.isLabel(name, text) || labels.size() == Container.MAX_LABELS)
                 notes.add(
                         value.where(),
-                        "the label " + SettingsTree.shown(name) + " was not imported: an app can have at most "
-                                + Container.LABELS_MOST
+                        "the label " + SettingsTree.forDisplay(name) + " was not imported: an app can have at most "
+                                + Container.MAX_LABELS
                                 + " labels, and each label must be valid (for example, label names cannot contain spaces)");
             else labels.put(name, text);
         });
@@ -294,7 +300,7 @@ final class ShinyProxyApps {
 
     private List<String> volumes(SpringSection spec) {
         List<String> volumes = new ArrayList<>();
-        for (SettingsTree.Text text : spec.unfinished("container-volumes")) {
+        for (SettingsTree.Text text : spec.rawTexts("container-volumes")) {
             String volume = volume(text.value().replaceAll(EXPRESSION_OF_USER, "{user}"));
             if (isVolume(volume)) volumes.add(volume);
             else
@@ -312,7 +318,7 @@ final class ShinyProxyApps {
         return volumes;
     }
 
-    /// Without what only SELinux or Docker's own ways of mounting ask for.
+    /// Removes SELinux and Docker-specific mount options from a volume, and keeps only `ro`.
     private static String volume(String text) {
         String[] parts = text.split(":", -1);
         if (parts.length != 3) return text;
@@ -329,10 +335,10 @@ final class ShinyProxyApps {
         }
     }
 
-    /// Whoever can't be named here is shut out, not let in.
-    /// @return whether it is open to visitors
-    private boolean audience(YamlText yaml, SpringSection spec) {
-        // what also must hold, beside all others
+    /// Writes who may use the app. An access rule that cannot be converted denies access instead of granting it.
+    /// @return whether the app is open to anonymous visitors
+    private boolean writeAudience(YamlWriter yaml, SpringSection spec) {
+        // ShinyProxy applies the strict expression in addition to all other access rules.
         SourcePosition strict = spec.where("access-strict-expression");
         if (spec.take("access-strict-expression").isPresent()) {
             List.of("access-groups", "access-users", "access-expression").forEach(spec::take);
@@ -353,9 +359,9 @@ final class ShinyProxyApps {
                     expression,
                     "access-expression was not imported. Set `users` or"
                             + " `groups` to control who can start the app");
-        List<String> named = named(spec, "access-groups", "group", ShinyProxyApps::group);
+        List<String> named = convertNames(spec, "access-groups", "group", ShinyProxyApps::group);
         groups.addAll(named);
-        List<String> users = named(
+        List<String> users = convertNames(
                 spec,
                 "access-users",
                 "user",
@@ -363,10 +369,10 @@ final class ShinyProxyApps {
         if (!users.isEmpty()) yaml.list("users", users);
         if (!named.isEmpty()) yaml.list("groups", named);
         if (limited.isEmpty()) {
-            if (usual.anybody()) yaml.value("visitors", "true");
-            return usual.anybody();
+            if (defaults.isAnonymous()) yaml.value("visitors", "true");
+            return defaults.isAnonymous();
         }
-        if (usual.anybody())
+        if (defaults.isAnonymous())
             notes.add(
                     limited.get(),
                     "Carrel enforces this access rule, so users must sign in. To open the app to everyone, set"
@@ -381,15 +387,16 @@ final class ShinyProxyApps {
         return false;
     }
 
-    private List<String> named(SpringSection spec, String key, String what, Function<String, Optional<String>> name) {
+    private List<String> convertNames(
+            SpringSection spec, String key, String what, Function<String, Optional<String>> name) {
         List<String> named = new ArrayList<>();
-        for (SettingsTree.Text text : spec.unfinished(key)) {
+        for (SettingsTree.Text text : spec.rawTexts(key)) {
             Optional<String> fits = name.apply(text.value());
             if (fits.isPresent() && !named.contains(fits.get())) named.add(fits.get());
             if (fits.isEmpty())
                 notes.add(
                         text.where(),
-                        "the " + what + " \"" + SettingsTree.shown(text.value())
+                        "the " + what + " \"" + SettingsTree.forDisplay(text.value())
                                 + "\" can no longer start this app, because the name is not valid in Carrel. Rename the "
                                 + what + ", using 1 to 64 characters (letters, digits and _"
                                 + " . @ -). The name must start with a letter");
@@ -397,20 +404,20 @@ final class ShinyProxyApps {
         return named;
     }
 
-    private void environment(YamlText yaml, SpringSection spec) {
+    private void writeEnvironment(YamlWriter yaml, SpringSection spec) {
         Map<String, String> environment = new LinkedHashMap<>();
-        spec.named("container-env").forEach((name, value) -> {
+        spec.namedTexts("container-env").forEach((name, value) -> {
             String text = value.value();
             if (isSecret(name, text))
                 notes.add(
                         value.where(),
-                        SettingsTree.shown(name)
+                        SettingsTree.forDisplay(name)
                                 + " looks like a secret and was not imported. Other accounts on the machine can read"
                                 + " environment variables. Change the app to read the secret from a file in a volume");
             else if (text.matches(EXPRESSION_OF_USER))
                 notes.add(
                         value.where(),
-                        SettingsTree.shown(name)
+                        SettingsTree.forDisplay(name)
                                 + " was not imported. Change the app to read the user name from SHINYPROXY_USERNAME");
             else if (text.contains("#{") || text.contains("${"))
                 notes.add(
@@ -420,7 +427,7 @@ final class ShinyProxyApps {
             else if (!AppReader.isVariable(name))
                 notes.add(
                         value.where(),
-                        SettingsTree.shown(name)
+                        SettingsTree.forDisplay(name)
                                 + " was not imported: variable names can only contain letters, digits and `_`");
             else environment.put(name, text);
         });
@@ -431,21 +438,22 @@ final class ShinyProxyApps {
     }
 
     static boolean isSecret(String name, String value) {
-        return SpringAnswers.SECRET.matcher(name).matches()
+        return SpringPlaceholders.SECRET.matcher(name).matches()
                 || SECRET_VALUE.matcher(value).matches();
     }
 
-    /// A limit bounded one container and kept nothing free: as many start as before.
-    private void amounts(YamlText yaml, SpringSection spec, boolean open) {
+    /// Writes the resource and session limits. A ShinyProxy memory limit reserved no memory, so it does not become
+    /// a reservation, and as many sessions can start as before.
+    private void writeLimits(YamlWriter yaml, SpringSection spec, boolean open) {
         SourcePosition limitAt =
                 spec.where(spec.has("container-memory-limit") ? "container-memory-limit" : "container-memory");
         Optional<String> limit = first(spec, "container-memory-limit", "container-memory");
         SourcePosition requestAt = spec.where("container-memory-request");
         Optional<Long> request = spec.text("container-memory-request").flatMap(text -> memory(text, requestAt));
-        Optional<Long> most = limit.flatMap(text -> memory(text, limitAt));
-        yaml.value("memory", Quantities.words(counted(request, most)));
-        yaml.value("memory-limit", most.map(Quantities::words).orElse("unlimited"));
-        if (most.isEmpty())
+        Optional<Long> limitBytes = limit.flatMap(text -> memory(text, limitAt));
+        yaml.value("memory", Quantities.format(reservedMemory(request, limitBytes)));
+        yaml.value("memory-limit", limitBytes.map(Quantities::format).orElse("unlimited"));
+        if (limitBytes.isEmpty())
             notes.add(
                     limitAt,
                     "this app had no memory limit in ShinyProxy and has none in Carrel, so one session can use"
@@ -455,17 +463,18 @@ final class ShinyProxyApps {
         spec.text("container-cpu-limit")
                 .flatMap(ShinyProxyApps::cores)
                 .ifPresent(ceiling -> yaml.value("cpu-limit", ceiling));
-        String perUser = spec.text("max-instances").orElse(usual.perUser());
-        // a visitor has one in any case
-        if (!open) whole(Optional.of(perUser)).ifPresent(number -> yaml.value("per-user", number));
-        whole(spec.text("max-total-instances")).ifPresent(number -> yaml.value("sessions", number));
+        String perUser = spec.text("max-instances").orElse(defaults.perUser());
+        // A visitor is always limited to one session.
+        if (!open) positiveNumber(Optional.of(perUser)).ifPresent(number -> yaml.value("per-user", number));
+        positiveNumber(spec.text("max-total-instances")).ifPresent(number -> yaml.value("sessions", number));
     }
 
-    private void seats(YamlText yaml, SpringSection spec) {
-        Optional<String> shared = whole(spec.text("seats-per-container")).filter(number -> !number.equals("1"));
+    private void writeSeats(YamlWriter yaml, SpringSection spec) {
+        Optional<String> shared =
+                positiveNumber(spec.text("seats-per-container")).filter(number -> !number.equals("1"));
         shared.ifPresent(number -> yaml.value("seats", number));
         int seats = shared.map(Integer::parseInt).orElse(1);
-        whole(spec.text("minimum-seats-available"))
+        positiveNumber(spec.text("minimum-seats-available"))
                 .map(free -> Math.ceilDiv(Integer.parseInt(free), seats))
                 .ifPresent(free -> yaml.map("warm", Map.of("min-free", Integer.toString(free))));
     }
@@ -481,25 +490,25 @@ final class ShinyProxyApps {
 
     private Optional<Long> memory(String text, SourcePosition where) {
         Optional<Long> bytes = bytes(text);
-        if (bytes.isEmpty()) notes.add(where, "invalid memory size: " + SettingsTree.shown(text));
+        if (bytes.isEmpty()) notes.add(where, "invalid memory size: " + SettingsTree.forDisplay(text));
         return bytes;
     }
 
     static Optional<Long> bytes(String text) {
         try {
-            return Optional.of(Math.max(LEAST_MEMORY, Quantities.bytes(text)));
+            return Optional.of(Math.max(MIN_MEMORY, Quantities.bytes(text)));
         } catch (IllegalArgumentException unknown) {
             return Optional.empty();
         }
     }
 
-    /// What is kept free for a session.
-    static long counted(Optional<Long> request, Optional<Long> limit) {
-        long counted = request.orElse(ImportResult.COUNTED);
-        return Math.min(counted, limit.orElse(counted));
+    /// Returns the memory to reserve for a session.
+    static long reservedMemory(Optional<Long> request, Optional<Long> limit) {
+        long reservedMemory = request.orElse(ImportResult.DEFAULT_RESERVED_MEMORY);
+        return Math.min(reservedMemory, limit.orElse(reservedMemory));
     }
 
-    /// `2`, `0.5`, `500m`
+    /// Converts a CPU amount such as `2`, `0.5` or `500m` to a number of cores.
     static Optional<String> cores(String text) {
         if (text.matches("\\d{1,4}(\\.\\d{1,3})?")) return Optional.of(text);
         return text.matches("\\d{1,6}m")
@@ -507,32 +516,33 @@ final class ShinyProxyApps {
                 : Optional.empty();
     }
 
-    /// -1 means any number
-    private static Optional<String> whole(Optional<String> number) {
+    /// Keeps only a number from 1 to 999. ShinyProxy uses -1 for "unlimited".
+    private static Optional<String> positiveNumber(Optional<String> number) {
         return number.filter(text -> text.matches("[1-9]\\d{0,2}"));
     }
 
-    private void life(YamlText yaml, SpringSection spec, boolean open) {
+    private void writeTimeouts(YamlWriter yaml, SpringSection spec, boolean open) {
         SourcePosition where = spec.where("heartbeat-timeout");
         Optional<String> heartbeat = spec.text("heartbeat-timeout");
-        if (heartbeat.equals(Optional.of("-1")) || heartbeat.isEmpty() && usual.stays()) yaml.value("idle", "never");
-        else if (heartbeat.isPresent()) notes.add(where, open ? VISITORS_HEARTBEAT : HEARTBEAT);
+        if (heartbeat.equals(Optional.of("-1")) || heartbeat.isEmpty() && defaults.isNeverIdle())
+            yaml.value("idle", "never");
+        else if (heartbeat.isPresent()) notes.add(where, open ? VISITORS_HEARTBEAT_NOTE : HEARTBEAT_NOTE);
         spec.text("max-lifetime")
-                .or(usual::maxLifeMinutes)
+                .or(defaults::maxLifeMinutes)
                 .filter(text -> text.matches("[1-9]\\d{0,5}"))
                 .ifPresent(minutes ->
-                        yaml.value("max-life", Quantities.words(Duration.ofMinutes(Integer.parseInt(minutes)))));
-        usual.waitMillis()
+                        yaml.value("max-life", Quantities.format(Duration.ofMinutes(Integer.parseInt(minutes)))));
+        defaults.waitMillis()
                 .filter(text -> text.matches("[1-9]\\d{0,8}"))
                 .map(text -> Duration.ofMillis(Integer.parseInt(text)))
                 .filter(wait -> wait.compareTo(App.DEFAULT_START_TIMEOUT) > 0)
                 .map(wait -> wait.compareTo(Duration.ofHours(1)) > 0 ? Duration.ofHours(1) : wait)
-                .ifPresent(wait -> yaml.value("start-timeout", Quantities.words(wait)));
+                .ifPresent(wait -> yaml.value("start-timeout", Quantities.format(wait)));
     }
 
-    /// One line of text: descriptions may hold HTML there.
-    static String cut(String text, int most) {
+    /// Converts text, which may contain HTML in ShinyProxy, to one line of plain text and truncates it.
+    static String toPlainLine(String text, int maxLength) {
         String plain = text.replaceAll("<[^>]*>", " ").replaceAll("\\s+", " ").strip();
-        return plain.length() <= most ? plain : plain.substring(0, most - 1) + "…";
+        return plain.length() <= maxLength ? plain : plain.substring(0, maxLength - 1) + "…";
     }
 }

@@ -21,18 +21,18 @@ import org.carrel.domain.app.Choices;
 import org.carrel.domain.app.Container;
 import org.carrel.tools.importers.ImportResult.Notes;
 
-/// What users choose there when an app starts, its `parameters`, said as our `choices`. An app's settings hold them as
-/// expressions; what these come to for a value stands at its option here. Source: ShinyProxy documentation, "App
-/// Parameters".
+/// Converts the `parameters` of a ShinyProxy app to Carrel's `choices`. ShinyProxy's settings refer to parameters
+/// through expressions. These are evaluated for each value, and the results become the settings of the corresponding
+/// option. Source: ShinyProxy documentation, "App Parameters".
 final class ShinyProxyParameters {
-    private static final Pattern CHOSEN = Pattern.compile("#\\{\\s*proxy\\.getRuntimeObject\\(['\"]"
+    private static final Pattern PARAMETER_EXPRESSION = Pattern.compile("#\\{\\s*proxy\\.getRuntimeObject\\(['\"]"
             + "SHINYPROXY_PARAMETERS['\"]\\)\\.getValue\\(['\"]([^'\"]+)['\"]\\)\\s*}");
-    private static final String ENV = "env ";
+    private static final String ENV_PREFIX = "env ";
 
-    /// @param value  as the app's settings use it there
-    /// @param groups who may take it; with no user either: everybody
+    /// @param value the text that is substituted into the ShinyProxy app's settings
+    /// @param groups the groups that may select the value; everybody may if both `groups` and `users` are empty
     private record Value(String value, String title, Set<String> groups, Set<String> users) {
-        boolean isEverybodys() {
+        boolean isUnrestricted() {
             return groups.isEmpty() && users.isEmpty();
         }
 
@@ -42,13 +42,13 @@ final class ShinyProxyParameters {
         }
     }
 
-    /// @param values the first one is everybody's
+    /// @param values the values, of which the first is available to all users
     private record Parameter(String id, String name, String title, List<Value> values) {}
 
     private final List<Parameter> parameters = new ArrayList<>();
     private final Notes notes;
 
-    /// @param section `parameters` of an app
+    /// @param section the app's `parameters` section
     ShinyProxyParameters(SpringSection section, Notes notes) {
         this.notes = notes;
         List<SpringSection> definitions = section.sections("definitions");
@@ -67,31 +67,35 @@ final class ShinyProxyParameters {
         List<Value> values = new ArrayList<>();
         for (Value value : allowed.getOrDefault(id, Map.of()).values()) {
             String title = titles.getOrDefault(value.value(), value.value());
-            Value titled = new Value(value.value(), ShinyProxyApps.cut(title, 80), value.groups(), value.users());
+            Value titled =
+                    new Value(value.value(), ShinyProxyApps.toPlainLine(title, 80), value.groups(), value.users());
             boolean isFirst = first.map(value.value()::equals).orElse(values.isEmpty());
-            if (titled.isEverybodys()
-                    && (isFirst || !values.isEmpty() && !values.getFirst().isEverybodys())) values.addFirst(titled);
+            if (titled.isUnrestricted()
+                    && (isFirst || !values.isEmpty() && !values.getFirst().isUnrestricted())) values.addFirst(titled);
             else values.add(titled);
         }
-        boolean fits = Choice.isName(name)
-                && parameters.size() < Choices.MOST
+        boolean isValid = Choice.isName(name)
+                && parameters.size() < Choices.MAX_CHOICES
                 && !values.isEmpty()
-                && values.size() <= Choice.OPTIONS_MOST
-                && values.getFirst().isEverybodys()
+                && values.size() <= Choice.MAX_OPTIONS
+                && values.getFirst().isUnrestricted()
                 && values.stream().map(Value::option).distinct().allMatch(Choice::isOption)
                 && values.stream().map(Value::option).distinct().count() == values.size();
-        if (fits)
+        if (isValid)
             parameters.add(new Parameter(
-                    id, name, ShinyProxyApps.cut(definition.text("display-name").orElse(id), 80), values));
+                    id,
+                    name,
+                    ShinyProxyApps.toPlainLine(definition.text("display-name").orElse(id), 80),
+                    values));
         else
             notes.add(
                     where,
-                    "the parameter " + SettingsTree.shown(id)
+                    "the parameter " + SettingsTree.forDisplay(id)
                             + " was not imported. Add it to the app's `choices` setting. In that"
                             + " setting, the first option must be available to all users");
     }
 
-    /// By the id of the parameter and by value, in their order.
+    /// Returns the allowed values, keyed by parameter ID and then by value, in file order.
     private Map<String, Map<String, Value>> allowed(List<SpringSection> sets, List<SpringSection> definitions) {
         Map<String, Map<String, Value>> allowed = new HashMap<>();
         if (sets.size() > 1 && definitions.size() > 1)
@@ -105,20 +109,20 @@ final class ShinyProxyParameters {
             Set<String> groups = new LinkedHashSet<>();
             access.texts("groups").forEach(group -> ShinyProxyApps.group(group).ifPresent(groups::add));
             Set<String> users = new LinkedHashSet<>(access.texts("users"));
-            // whoever can't be named is shut out, not let in
+            // If the access rule cannot be converted, allow only administrators.
             if (isLimited && groups.isEmpty() && users.isEmpty()) groups.add(ShinyProxyApps.ADMIN);
-            set.sectionOfNames("values").forEach((id, values) -> {
+            set.namedLists("values").forEach((id, values) -> {
                 for (String value : values)
                     allowed.computeIfAbsent(id, _ -> new LinkedHashMap<>())
-                            .merge(value, new Value(value, value, groups, users), ShinyProxyParameters::either);
+                            .merge(value, new Value(value, value, groups, users), ShinyProxyParameters::union);
             });
         }
         return allowed;
     }
 
-    private static Value either(Value one, Value other) {
-        if (one.isEverybodys()) return one;
-        if (other.isEverybodys()) return other;
+    private static Value union(Value one, Value other) {
+        if (one.isUnrestricted()) return one;
+        if (other.isUnrestricted()) return other;
         Set<String> groups = new LinkedHashSet<>(one.groups());
         groups.addAll(other.groups());
         Set<String> users = new LinkedHashSet<>(one.users());
@@ -126,13 +130,14 @@ final class ShinyProxyParameters {
         return new Value(one.value(), one.title(), groups, users);
     }
 
-    /// The app as it is where nobody chooses.
-    SpringSection usual(SpringSection spec) {
-        return spec.with(text -> filled(text, Map.of()), notes);
+    /// Returns the app's settings with every parameter set to its default value.
+    SpringSection withDefaults(SpringSection spec) {
+        return spec.with(text -> substitute(text, Map.of()), notes);
     }
 
-    private String filled(String text, Map<String, String> chosen) {
-        return CHOSEN.matcher(text)
+    private String substitute(String text, Map<String, String> chosen) {
+        return PARAMETER_EXPRESSION
+                .matcher(text)
                 .replaceAll(found -> Matcher.quoteReplacement(parameters.stream()
                         .filter(parameter -> parameter.id().equals(found.group(1)))
                         .map(parameter -> chosen.getOrDefault(
@@ -141,10 +146,10 @@ final class ShinyProxyParameters {
                         .orElse(found.group())));
     }
 
-    /// @param spec as it stands there
-    void write(YamlText yaml, SpringSection spec) {
+    /// @param spec the app's original settings, with unresolved parameter expressions
+    void write(YamlWriter yaml, SpringSection spec) {
         if (parameters.isEmpty()) return;
-        Map<String, String> usual = settings(spec, Map.of());
+        Map<String, String> defaults = settings(spec, Map.of());
         yaml.open("choices");
         for (Parameter parameter : parameters) {
             yaml.open(parameter.name()).value("title", parameter.title()).open("options");
@@ -153,7 +158,7 @@ final class ShinyProxyParameters {
                 if (!value.groups().isEmpty()) yaml.list("groups", value.groups());
                 if (!value.users().isEmpty()) yaml.list("users", value.users());
                 Map<String, String> changed = settings(spec, Map.of(parameter.id(), value.value()));
-                changed.entrySet().removeAll(usual.entrySet());
+                changed.entrySet().removeAll(defaults.entrySet());
                 write(yaml, changed);
                 yaml.close();
             }
@@ -162,40 +167,41 @@ final class ShinyProxyParameters {
         yaml.close();
     }
 
-    private static void write(YamlText yaml, Map<String, String> changed) {
+    private static void write(YamlWriter yaml, Map<String, String> changed) {
         Map<String, String> environment = new LinkedHashMap<>();
         changed.forEach((key, value) -> {
-            if (key.startsWith(ENV)) environment.put(key.substring(ENV.length()), value);
+            if (key.startsWith(ENV_PREFIX)) environment.put(key.substring(ENV_PREFIX.length()), value);
             else yaml.value(key, value);
         });
         if (!environment.isEmpty()) yaml.map("env", environment);
     }
 
-    /// What an option can change here, by our keys; variables behind `env `.
+    /// Returns the settings that an option can change, under Carrel's keys. Environment variables have the prefix
+    /// `env `.
     private Map<String, String> settings(SpringSection spec, Map<String, String> chosen) {
-        // what is wrong with them is told once, of the app
-        SpringSection with = spec.with(text -> filled(text, chosen), new Notes(""));
+        // Discard the notes, because the same problems are already reported for the app itself.
+        SpringSection with = spec.with(text -> substitute(text, chosen), new Notes(""));
         Map<String, String> settings = new LinkedHashMap<>();
-        with.unfinishedText("container-image")
+        with.rawText("container-image")
                 .map(Text::value)
                 .filter(Container::isImage)
                 .ifPresent(image -> settings.put("image", image));
-        Optional<Long> most = with.text("container-memory-limit")
+        Optional<Long> memoryLimit = with.text("container-memory-limit")
                 .or(() -> with.text("container-memory"))
                 .flatMap(ShinyProxyApps::bytes);
         Optional<Long> request = with.text("container-memory-request").flatMap(ShinyProxyApps::bytes);
-        settings.put("memory", Quantities.words(ShinyProxyApps.counted(request, most)));
-        most.ifPresent(limit -> settings.put("memory-limit", Quantities.words(limit)));
+        settings.put("memory", Quantities.format(ShinyProxyApps.reservedMemory(request, memoryLimit)));
+        memoryLimit.ifPresent(limit -> settings.put("memory-limit", Quantities.format(limit)));
         with.text("container-cpu-request")
                 .flatMap(ShinyProxyApps::cores)
                 .ifPresent(share -> settings.put("cpu", share));
         with.text("container-cpu-limit")
                 .flatMap(ShinyProxyApps::cores)
                 .ifPresent(limit -> settings.put("cpu-limit", limit));
-        with.named("container-env").forEach((name, text) -> {
+        with.namedTexts("container-env").forEach((name, text) -> {
             String value = text.value();
             boolean isOpen = !value.contains("#{") && !value.contains("${") && !ShinyProxyApps.isSecret(name, value);
-            if (isOpen && AppReader.isVariable(name)) settings.put(ENV + name, value);
+            if (isOpen && AppReader.isVariable(name)) settings.put(ENV_PREFIX + name, value);
         });
         return settings;
     }

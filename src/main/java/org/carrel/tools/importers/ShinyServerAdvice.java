@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.base.yaml.SettingsTree;
-import org.carrel.tools.importers.ShinyServerText.Directive;
+import org.carrel.tools.importers.ShinyServerParser.Directive;
 
-/// What is told of each directive that isn't carried over, or not wholly.
+/// The notes shown for Shiny Server directives that are not imported, or are imported only in part.
 final class ShinyServerAdvice {
     static final String NO_LIST = "apps have new URLs (/app/NAME). Anonymous visitors do not see a list of apps. Give"
             + " your visitors the new links, or redirect the old URLs in a reverse proxy";
@@ -26,8 +26,9 @@ final class ShinyServerAdvice {
     private static final String SIGN_IN =
             "was not imported. Add users with `carrel user add NAME`, or set up sign-in.providers";
 
-    /// what has its place in the new settings, is told where that is written, or is missed by nobody
-    private static final Set<String> CARRIED = Set.of(
+    /// The directives that need no general note, because they are imported, get a note during conversion, or do not
+    /// matter.
+    private static final Set<String> HANDLED = Set.of(
             "server",
             "location",
             "site_dir",
@@ -95,8 +96,8 @@ final class ShinyServerAdvice {
             Map.entry("directory_index", NO_LIST),
             Map.entry("sanitize_errors", ERRORS));
 
-    /// where these say what holds here anyway
-    private static final Map<String, Boolean> AS_HERE = Map.of(
+    /// For each of these directives, the value that matches Carrel's behavior and therefore needs no note.
+    private static final Map<String, Boolean> CARREL_BEHAVIOR = Map.of(
             "directory_index", false,
             "sanitize_errors", false,
             "disable_websockets", false,
@@ -104,33 +105,33 @@ final class ShinyServerAdvice {
             "preserve_logs", false,
             "log_as_user", false);
 
-    /// of all directives that are known
+    /// The names of all known directives.
     static final Set<String> NAMES =
-            Stream.concat(CARRIED.stream(), ADVICE.keySet().stream()).collect(Collectors.toUnmodifiableSet());
+            Stream.concat(HANDLED.stream(), ADVICE.keySet().stream()).collect(Collectors.toUnmodifiableSet());
 
     private ShinyServerAdvice() {}
 
-    /// @return a whole sentence; empty where there is nothing to tell
-    static Optional<String> of(Directive said) {
-        String name = said.name();
-        if (CARRIED.contains(name) || isAsHere(said)) return Optional.empty();
+    /// Returns the note for a directive as a complete sentence, or empty if no note is needed.
+    static Optional<String> of(Directive directive) {
+        String name = directive.name();
+        if (HANDLED.contains(name) || matchesCarrel(directive)) return Optional.empty();
         if (name.startsWith("auth_")) return Optional.of(name + " " + SIGN_IN);
         String advice = ADVICE.get(name);
         if (advice == null)
             return Optional.of(
-                    SettingsTree.shown(name) + " was not imported: it is not a documented Shiny Server directive");
+                    SettingsTree.forDisplay(name) + " was not imported: it is not a documented Shiny Server directive");
         boolean whole = List.of(NO_LIST, ERRORS).contains(advice);
         return Optional.of(whole ? advice : name + " " + advice);
     }
 
-    private static boolean isAsHere(Directive said) {
-        Boolean here = AS_HERE.get(said.name());
-        return here != null && here == isOn(said)
-                || said.is("app_idle_timeout") && said.first().matches("[1-9]|[1-5]\\d|60");
+    private static boolean matchesCarrel(Directive directive) {
+        Boolean carrelValue = CARREL_BEHAVIOR.get(directive.name());
+        return carrelValue != null && carrelValue == isOn(directive)
+                || directive.is("app_idle_timeout") && directive.first().matches("[1-9]|[1-5]\\d|60");
     }
 
-    /// One without a word is on.
-    static boolean isOn(Directive said) {
-        return !List.of("off", "false", "no").contains(said.first().toLowerCase(Locale.ROOT));
+    /// Returns whether a boolean directive is on. A directive without an argument is on.
+    static boolean isOn(Directive directive) {
+        return !List.of("off", "false", "no").contains(directive.first().toLowerCase(Locale.ROOT));
     }
 }

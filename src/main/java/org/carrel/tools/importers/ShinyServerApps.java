@@ -22,31 +22,32 @@ import org.carrel.domain.app.Launching;
 import org.carrel.domain.app.Visitors;
 import org.carrel.domain.user.UserId;
 import org.carrel.tools.importers.ImportResult.Notes;
-import org.carrel.tools.importers.ShinyServerText.Directive;
+import org.carrel.tools.importers.ShinyServerParser.Directive;
 
-/// The apps of a `shiny-server.conf`. Locations are asked in their order, inner ones first, and the first that has an
-/// address serves it (rstudio/shiny-server, `lib/router/config-router.js`).
+/// Converts the apps of a `shiny-server.conf` file to Carrel settings. Locations are matched in order, nested locations
+/// first, and the first match serves a URL. Source: rstudio/shiny-server, `lib/router/config-router.js`.
 final class ShinyServerApps {
-    private static final int USUAL_SEATS = 100;
-    private static final int USUAL_START = 60;
-    private static final int START_MOST = 3600;
-    private static final int SESSIONS_MOST = 100_000;
-    /// Nobody was sent away there while a page was open; browsers that run no script never say that it is closed.
-    private static final String UNUSED_PAGES = "1d";
+    private static final int DEFAULT_SEATS = 100;
+    private static final int DEFAULT_START_SECONDS = 60;
+    private static final int MAX_START_SECONDS = 3600;
+    private static final int MAX_SESSIONS = 100_000;
+    /// The idle timeout for anonymous visitors. Shiny Server never stopped the session of an open page, but a limit
+    /// is needed because browsers without JavaScript never report that a page was closed.
+    private static final String VISITOR_IDLE_TIMEOUT = "1d";
 
-    /// What an entry says that others might say too.
-    private record Made(String address, Path path, boolean open) {}
+    /// Identifies an imported app, so that duplicates are skipped.
+    private record ImportedApp(String address, Path path, boolean open) {}
 
-    private final String named;
+    private final String fileName;
     private final Notes notes;
-    private final YamlText yaml = new YamlText().open("apps");
+    private final YamlWriter yaml = new YamlWriter().open("apps");
     private final Set<AppId> written = new HashSet<>();
-    private final Set<Made> made = new HashSet<>();
+    private final Set<ImportedApp> imported = new HashSet<>();
     private final Set<String> served = new HashSet<>();
-    private Optional<Path> absent = Optional.empty();
+    private Optional<Path> missingDirectory = Optional.empty();
 
-    ShinyServerApps(String named, Notes notes) {
-        this.named = named;
+    ShinyServerApps(String fileName, Notes notes) {
+        this.fileName = fileName;
         this.notes = notes;
     }
 
@@ -54,12 +55,12 @@ final class ShinyServerApps {
         return written.size();
     }
 
-    /// The first directory of apps that isn't on this machine.
-    Optional<Path> absent() {
-        return absent;
+    /// Returns the first `site_dir` that does not exist on this machine, if any.
+    Optional<Path> missingDirectory() {
+        return missingDirectory;
     }
 
-    String written() {
+    String toYaml() {
         return written.isEmpty() ? "" : yaml.toString();
     }
 
@@ -70,41 +71,43 @@ final class ShinyServerApps {
     }
 
     private void locations(ShinyServerScope scope) {
-        for (Directive inner : scope.self().inner()) if (inner.is("location")) locations(scope.below(inner));
-        if (scope.isVain())
+        for (Directive inner : scope.self().inner()) if (inner.is("location")) locations(scope.child(inner));
+        if (scope.isEmptyLocation())
             note(scope.self(), "this `location` block has no apps, because it has neither `site_dir` nor `app_dir`");
-        scope.own("app_dir").ifPresent(said -> path(said).ifPresent(path -> app(scope, said, path, scope.path())));
-        scope.own("site_dir").ifPresent(said -> path(said).ifPresent(root -> site(scope, said, root)));
+        scope.findOwn("app_dir")
+                .ifPresent(directive -> path(directive).ifPresent(path -> app(scope, directive, path, scope.path())));
+        scope.findOwn("site_dir")
+                .ifPresent(directive -> path(directive).ifPresent(root -> site(scope, directive, root)));
     }
 
-    private Optional<Path> path(Directive said) {
-        Path path = Path.of(said.first()).normalize();
+    private Optional<Path> path(Directive directive) {
+        Path path = Path.of(directive.first()).normalize();
         if (path.isAbsolute()) return Optional.of(path);
-        note(said, said.name() + " was not imported: its path must be absolute");
+        note(directive, directive.name() + " was not imported: its path must be absolute");
         return Optional.empty();
     }
 
-    private void site(ShinyServerScope scope, Directive said, Path root) {
+    private void site(ShinyServerScope scope, Directive directive, Path root) {
         if (!Files.isDirectory(root)) {
-            if (absent.isEmpty()) absent = Optional.of(root);
+            if (missingDirectory.isEmpty()) missingDirectory = Optional.of(root);
             note(
-                    said,
+                    directive,
                     root + " does not exist on this machine, so its apps were not imported. Run this command again"
                             + " on the machine where Shiny Server runs"
-                            + (absent.get().equals(root)
+                            + (missingDirectory.get().equals(root)
                                     ? ". Until then, signed-in users can start any app that you put"
                                             + " in this directory (see the apps-directory setting)"
                                     : ""));
             return;
         }
         ShinyServerSite site = ShinyServerSite.of(root);
-        for (Path left : site.left())
+        for (Path left : site.skipped())
             note(
-                    said,
+                    directive,
                     left + " was not scanned, because it is not readable or is nested"
                             + " too deeply; add its apps to the `apps` section");
         note(
-                said,
+                directive,
                 (site.apps().isEmpty() ? root + " contains no apps yet; apps" : "apps")
                         + " that you add to this `site_dir` later are not detected automatically. List them in the"
                         + " `apps` section. To serve static files such as index.html, use a reverse proxy");
@@ -112,19 +115,19 @@ final class ShinyServerApps {
             String below = root.relativize(app).toString();
             String address =
                     scope.path().isEmpty() || below.isEmpty() ? scope.path() + below : scope.path() + "/" + below;
-            app(scope.about(address), said, app, address);
+            app(scope.scopeFor(address), directive, app, address);
         }
     }
 
-    private void app(ShinyServerScope scope, Directive said, Path path, String address) {
-        boolean open = !signsIn(scope);
-        if (!served.add(address) || !made.add(new Made(address, path, open))) return;
+    private void app(ShinyServerScope scope, Directive directive, Path path, String address) {
+        boolean open = !requiresSignIn(scope);
+        if (!served.add(address) || !imported.add(new ImportedApp(address, path, open))) return;
         Path last = path.getFileName();
         Optional<AppId> id = AppId.nearest(address.isEmpty() && last != null ? last.toString() : address)
-                .map(wanted -> wanted.unlike(written));
-        Optional<String> obstacle = obstacle(id);
-        if (id.isEmpty() || obstacle.isPresent()) {
-            note(said, path + " was not imported: " + obstacle.orElse(""));
+                .map(wanted -> wanted.uniqueAmong(written));
+        Optional<String> problem = problem(id);
+        if (id.isEmpty() || problem.isPresent()) {
+            note(directive, path + " was not imported: " + problem.orElse(""));
             return;
         }
         written.add(id.get());
@@ -136,74 +139,77 @@ final class ShinyServerApps {
                     case PYTHON, QUARTO -> "web";
                 });
         yaml.value("path", path.toString());
-        if (!open) audience(scope);
-        room(scope, open);
-        if (open) embed(scope, said);
-        life(scope, open);
-        yaml.value("memory", Quantities.words(ImportResult.COUNTED));
+        if (!open) writeAudience(scope);
+        writeCapacity(scope, open);
+        if (open) writeEmbedding(scope, directive);
+        writeTimeouts(scope, open);
+        yaml.value("memory", Quantities.format(ImportResult.DEFAULT_RESERVED_MEMORY));
         yaml.value("memory-limit", "unlimited");
         yaml.close();
     }
 
-    private Optional<String> obstacle(Optional<AppId> id) {
-        if (written.size() == SettingsReader.APPS_MOST)
-            return Optional.of("Carrel supports at most " + SettingsReader.APPS_MOST + " apps");
+    private Optional<String> problem(Optional<AppId> id) {
+        if (written.size() == SettingsReader.MAX_APPS)
+            return Optional.of("Carrel supports at most " + SettingsReader.MAX_APPS + " apps");
         if (id.isEmpty())
             return Optional.of("an app name must contain letters or digits; add the"
                     + " app to the `apps` section under a valid name");
         return Optional.empty();
     }
 
-    /// How many share one R, and how many there may be where the file says it.
-    private void room(ShinyServerScope scope, boolean open) {
-        Optional<Directive> said = scope.find("simple_scheduler", "utilization_scheduler");
-        int each = number(said, 0, USUAL_SEATS);
-        int processes = said.filter(it -> it.is("utilization_scheduler")).isPresent() ? number(said, 2, 0) : 1;
-        long most = said.isEmpty() ? 0 : (long) each * processes;
-        if (open) yaml.value("visitors", most == 0 ? "true" : Long.toString(Math.min(most, Visitors.MOST)));
-        else if (most > 0) yaml.value("sessions", Long.toString(Math.min(most, SESSIONS_MOST)));
-        yaml.value("seats", Integer.toString(each == 0 ? Launching.SEATS_MOST : Math.min(each, Launching.SEATS_MOST)));
+    /// Writes the number of users per R process, and the total number of users if the file limits it.
+    private void writeCapacity(ShinyServerScope scope, boolean open) {
+        Optional<Directive> directive = scope.find("simple_scheduler", "utilization_scheduler");
+        int each = number(directive, 0, DEFAULT_SEATS);
+        int processes =
+                directive.filter(it -> it.is("utilization_scheduler")).isPresent() ? number(directive, 2, 0) : 1;
+        long maxUsers = directive.isEmpty() ? 0 : (long) each * processes;
+        if (open)
+            yaml.value("visitors", maxUsers == 0 ? "true" : Long.toString(Math.min(maxUsers, Visitors.MAX_VISITORS)));
+        else if (maxUsers > 0) yaml.value("sessions", Long.toString(Math.min(maxUsers, MAX_SESSIONS)));
+        yaml.value("seats", Integer.toString(each == 0 ? Launching.MAX_SEATS : Math.min(each, Launching.MAX_SEATS)));
     }
 
-    private void embed(ShinyServerScope scope, Directive said) {
+    private void writeEmbedding(ShinyServerScope scope, Directive directive) {
         Optional<Directive> frames = scope.find("frame_options");
         String word = frames.map(Directive::first).orElse("allow").toLowerCase(Locale.ROOT);
         if (Set.of("deny", "sameorigin").contains(word)) return;
-        Optional<String> site = frames.filter(it -> it.words().size() > 1)
-                .map(it -> it.words().get(1).replaceAll("/+$", ""))
+        Optional<String> site = frames.filter(it -> it.arguments().size() > 1)
+                .map(it -> it.arguments().get(1).replaceAll("/+$", ""))
                 .filter(Embedding::isSite);
         site.ifPresentOrElse(
-                it -> yaml.list("embed", List.of(it)), () -> note(frames.orElse(said), ShinyServerAdvice.FRAMES));
+                it -> yaml.list("embed", List.of(it)), () -> note(frames.orElse(directive), ShinyServerAdvice.FRAMES));
     }
 
-    private void life(ShinyServerScope scope, boolean open) {
+    private void writeTimeouts(ShinyServerScope scope, boolean open) {
         int unused = number(scope.find("app_session_timeout"), 0, 0);
-        if (unused > 0) yaml.value("idle", Quantities.words(Duration.ofSeconds(unused)));
-        else if (open) yaml.value("idle", UNUSED_PAGES);
+        if (unused > 0) yaml.value("idle", Quantities.format(Duration.ofSeconds(unused)));
+        else if (open) yaml.value("idle", VISITOR_IDLE_TIMEOUT);
         Optional<Directive> start = scope.find("app_init_timeout");
         int wait = number(start, 0, 0);
-        if (wait > START_MOST) note(start.get(), "`app_init_timeout` was reduced to 1h, the maximum start timeout");
-        if (wait > 0 && wait != USUAL_START)
-            yaml.value("start-timeout", Quantities.words(Duration.ofSeconds(Math.min(wait, START_MOST))));
+        if (wait > MAX_START_SECONDS)
+            note(start.get(), "`app_init_timeout` was reduced to 1h, the maximum start timeout");
+        if (wait > 0 && wait != DEFAULT_START_SECONDS)
+            yaml.value("start-timeout", Quantities.format(Duration.ofSeconds(Math.min(wait, MAX_START_SECONDS))));
         if (scope.find("reconnect").filter(it -> !ShinyServerAdvice.isOn(it)).isPresent())
             yaml.value("resume-window", "never");
     }
 
-    /// Only those who had to, not all where people could: `auth_…` alone says how.
-    private static boolean signsIn(ShinyServerScope scope) {
-        if (scope.own("auth_none").isPresent()) return false;
-        return scope.own("required_user", "required_group").isPresent()
-                || scope.above().filter(ShinyServerApps::signsIn).isPresent();
+    /// Returns whether users must sign in. An `auth_…` directive alone only defines how they can sign in.
+    private static boolean requiresSignIn(ShinyServerScope scope) {
+        if (scope.findOwn("auth_none").isPresent()) return false;
+        return scope.findOwn("required_user", "required_group").isPresent()
+                || scope.parent().filter(ShinyServerApps::requiresSignIn).isPresent();
     }
 
-    private void audience(ShinyServerScope scope) {
+    private void writeAudience(ShinyServerScope scope) {
         Optional<Directive> users = scope.find("required_user");
         Optional<Directive> groups = scope.find("required_group");
         if (Stream.of(users, groups)
                 .flatMap(Optional::stream)
-                .anyMatch(it -> it.words().contains("*"))) return;
-        List<String> names = fitting(users, name -> Optional.of(name).filter(UserId::isWellFormed));
-        List<String> teams = fitting(groups, ShinyProxyApps::group);
+                .anyMatch(it -> it.arguments().contains("*"))) return;
+        List<String> names = convertNames(users, name -> Optional.of(name).filter(UserId::isWellFormed));
+        List<String> teams = convertNames(groups, ShinyProxyApps::group);
         if (!names.isEmpty()) yaml.list("users", names);
         if (!teams.isEmpty()) yaml.list("groups", teams);
         if (users.isPresent() && groups.isPresent())
@@ -215,29 +221,31 @@ final class ShinyServerApps {
                 "none of the users or groups could be imported, so only administrators can start these apps");
     }
 
-    private List<String> fitting(Optional<Directive> said, Function<String, Optional<String>> fit) {
+    private List<String> convertNames(Optional<Directive> directive, Function<String, Optional<String>> convert) {
         List<String> all = new ArrayList<>();
-        for (String word : said.map(Directive::words).orElse(List.of()))
-            fit.apply(word.toLowerCase(Locale.ROOT))
+        for (String word : directive.map(Directive::arguments).orElse(List.of()))
+            convert.apply(word.toLowerCase(Locale.ROOT))
                     .ifPresentOrElse(
                             all::add,
                             () -> note(
-                                    said.get(),
-                                    SettingsTree.shown(word) + " was not imported: names must have 1 to 64 characters"
+                                    directive.get(),
+                                    SettingsTree.forDisplay(word)
+                                            + " was not imported: names must have 1 to 64 characters"
                                             + " (letters, digits and _ . @ -) and start with a letter or `_`"));
         return all;
     }
 
-    /// @param otherwise where there is no such word, or no number
-    private static int number(Optional<Directive> said, int word, int otherwise) {
-        return said.filter(it -> it.words().size() > word)
-                .map(it -> it.words().get(word))
+    /// @param defaultValue the value to return if the argument is missing or is not a number
+    private static int number(Optional<Directive> directive, int index, int defaultValue) {
+        return directive
+                .filter(it -> it.arguments().size() > index)
+                .map(it -> it.arguments().get(index))
                 .filter(text -> text.matches("\\d{1,9}"))
                 .map(Integer::parseInt)
-                .orElse(otherwise);
+                .orElse(defaultValue);
     }
 
-    private void note(Directive said, String what) {
-        notes.add(new SourcePosition(named, said.line(), 1), what);
+    private void note(Directive directive, String message) {
+        notes.add(new SourcePosition(fileName, directive.line(), 1), message);
     }
 }

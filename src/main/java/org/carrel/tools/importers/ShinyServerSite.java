@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/// The apps in a `site_dir` of Shiny Server, each with the address of its directory. An app's own directories hold no
-/// others (rstudio/shiny-server, `lib/router/directory-router.js`).
-/// @param apps their directories
-/// @param left directories that weren't looked into: too deep, too many or closed to who asks
-record ShinyServerSite(List<Path> apps, List<Path> left) {
-    private static final int DEPTH_MOST = 5;
-    private static final int LOOKED_MOST = 10_000;
+/// The apps found in a `site_dir` of Shiny Server. An app's URL follows from its directory, and its subdirectories are
+/// not searched for further apps. Source: rstudio/shiny-server, `lib/router/directory-router.js`.
+/// @param apps the apps' directories
+/// @param skipped the directories that were not scanned because they are unreadable, too deeply nested or too numerous
+record ShinyServerSite(List<Path> apps, List<Path> skipped) {
+    private static final int MAX_DEPTH = 5;
+    private static final int MAX_DIRECTORIES = 10_000;
 
-    /// What Shiny Server runs in a directory, the first that fits.
+    /// The type of app that Shiny Server runs for a directory. The first matching type is used.
     enum Program {
         SHINY,
         PYTHON,
@@ -28,13 +28,13 @@ record ShinyServerSite(List<Path> apps, List<Path> left) {
 
     static ShinyServerSite of(Path root) {
         ShinyServerSite site = new ShinyServerSite(new ArrayList<>(), new ArrayList<>());
-        site.look(root, 0, new int[1]);
+        site.scan(root, 0, new int[1]);
         return site;
     }
 
-    private void look(Path directory, int depth, int[] looked) {
-        if (depth > DEPTH_MOST || ++looked[0] > LOOKED_MOST) {
-            left.add(directory);
+    private void scan(Path directory, int depth, int[] scanned) {
+        if (depth > MAX_DEPTH || ++scanned[0] > MAX_DIRECTORIES) {
+            skipped.add(directory);
             return;
         }
         try (Stream<Path> all = Files.list(directory)) {
@@ -45,9 +45,9 @@ record ShinyServerSite(List<Path> apps, List<Path> left) {
             else
                 for (Path child : here)
                     if (Files.isDirectory(child)
-                            && !child.getFileName().toString().startsWith(".")) look(child, depth + 1, looked);
-        } catch (IOException | UncheckedIOException closed) {
-            left.add(directory);
+                            && !child.getFileName().toString().startsWith(".")) scan(child, depth + 1, scanned);
+        } catch (IOException | UncheckedIOException unreadable) {
+            skipped.add(directory);
         }
     }
 

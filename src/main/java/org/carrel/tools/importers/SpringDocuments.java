@@ -15,37 +15,38 @@ import org.carrel.base.yaml.SettingsTree.Text;
 import org.carrel.base.yaml.SourcePosition;
 import org.carrel.tools.importers.ImportResult.Notes;
 
-/// The documents of one file of settings, laid over each other as Spring Boot does: later ones go over earlier ones key
-/// by key, a list as a whole, and one with `on-profile` counts for its profiles only (Spring Boot, "Externalized
-/// Configuration").
+/// Merges the YAML documents of one configuration file as Spring Boot does. Later documents override earlier ones key
+/// by key, and lists are replaced as a whole. A document with `on-profile` applies only to the profiles that it names.
+/// Source: Spring Boot, "Externalized Configuration".
 final class SpringDocuments {
-    /// sections laid over others; aliases could make any number of them
-    private static final int MERGES_MOST = 20_000;
+    /// The maximum number of section merges, which YAML aliases could otherwise make unbounded.
+    private static final int MAX_MERGES = 20_000;
 
     private final Set<String> profiles = new LinkedHashSet<>();
     private final Notes notes;
     private int merges;
 
-    /// @param chosen profiles; none: those the file itself makes active
+    /// @param chosen the active profiles, or empty for those that the file activates
     SpringDocuments(Set<String> chosen, Notes notes) {
         this.profiles.addAll(chosen);
         this.notes = notes;
     }
 
-    /// @param documents at least one
-    Fields together(List<Fields> documents) {
+    /// @param documents at least one document
+    Fields merge(List<Fields> documents) {
         if (profiles.isEmpty())
             for (Fields document : documents)
                 if (condition(document).isEmpty())
-                    words(at(document, "spring", "profiles", "active")).forEach(profiles::add);
+                    splitValues(at(document, "spring", "profiles", "active")).forEach(profiles::add);
         Fields all = Fields.empty(documents.getFirst().where());
         for (Fields document : documents) {
             Optional<SettingsTree> condition = condition(document);
-            if (condition.isEmpty() || holds(words(condition))) all = over(all, document);
+            if (condition.isEmpty() || matchesProfiles(splitValues(condition))) all = overlay(all, document);
             else
                 notes.add(
                         condition.get().where(),
-                        "the settings for the profile " + SettingsTree.shown(String.join(", ", words(condition)))
+                        "the settings for the profile "
+                                + SettingsTree.forDisplay(String.join(", ", splitValues(condition)))
                                 + " were not imported; use --profile NAME to include them");
         }
         return all;
@@ -56,9 +57,10 @@ final class SpringDocuments {
                 .or(() -> at(document, "spring", "profiles").filter(tree -> !(tree instanceof Fields)));
     }
 
-    /// @param words each `name`, `!name`, or several joined by `&` or `|`; one that holds is enough
-    private boolean holds(List<String> words) {
-        return words.stream()
+    /// Returns whether any of the profile expressions matches. An expression is `name`, `!name`, or several of
+    /// these joined by `&` or `|`.
+    private boolean matchesProfiles(List<String> expressions) {
+        return expressions.stream()
                 .flatMap(word -> List.of(word.split("\\|")).stream())
                 .anyMatch(all -> List.of(all.split("&")).stream()
                         .map(String::strip)
@@ -67,34 +69,34 @@ final class SpringDocuments {
                                 : profiles.contains(one)));
     }
 
-    private static List<String> words(Optional<SettingsTree> tree) {
-        List<String> words = new ArrayList<>();
+    private static List<String> splitValues(Optional<SettingsTree> tree) {
+        List<String> values = new ArrayList<>();
         for (SettingsTree part : tree.map(it -> it instanceof Items items ? items.items() : List.of(it))
                 .orElse(List.of()))
             if (part instanceof Text text)
-                for (String word : text.value().split(",")) if (!word.isBlank()) words.add(word.strip());
-        return words;
+                for (String word : text.value().split(",")) if (!word.isBlank()) values.add(word.strip());
+        return values;
     }
 
     private static Optional<SettingsTree> at(Fields document, String... path) {
-        return new SpringAnswers(document).find(String.join(".", path));
+        return new SpringPlaceholders(document).find(String.join(".", path));
     }
 
-    private Fields over(Fields low, Fields high) {
+    private Fields overlay(Fields low, Fields high) {
         Map<String, String> written = new HashMap<>();
         Map<String, SettingsTree> values = new LinkedHashMap<>();
-        Map<String, SourcePosition> places = new LinkedHashMap<>();
+        Map<String, SourcePosition> positions = new LinkedHashMap<>();
         for (Fields part : List.of(low, high))
             part.values().forEach((key, value) -> {
-                String name = written.computeIfAbsent(SpringSection.plain(key), _ -> key);
+                String name = written.computeIfAbsent(SpringSection.normalizeKey(key), _ -> key);
                 SettingsTree all = values.get(name) instanceof Fields before
                                 && value instanceof Fields more
-                                && ++merges < MERGES_MOST
-                        ? over(before, more)
+                                && ++merges < MAX_MERGES
+                        ? overlay(before, more)
                         : value;
                 values.put(name, all);
-                places.put(name, part.keyWhere().getOrDefault(key, value.where()));
+                positions.put(name, part.keyPositions().getOrDefault(key, value.where()));
             });
-        return new Fields(high.where(), values, places);
+        return new Fields(high.where(), values, positions);
     }
 }

@@ -14,31 +14,32 @@ import org.carrel.base.yaml.SettingsTree.Text;
 import org.carrel.base.yaml.SourcePosition;
 import org.carrel.tools.importers.ImportResult.Notes;
 
-/// A section of settings as Spring reads them: `displayName` and `display-name` are one key, and `docker.url` is `url`
-/// in `docker`. What nobody took is told at the end.
+/// Reads a section of a configuration with Spring's relaxed binding: `displayName` and `display-name` are the same key,
+/// and `docker.url` is the key `url` in the section `docker`. Reading a key consumes it, so that unread keys can be
+/// reported at the end.
 final class SpringSection {
     private record Entry(String key, SourcePosition where, SettingsTree value) {}
 
     private final Map<String, Entry> entries = new LinkedHashMap<>();
-    private final SpringAnswers answers;
+    private final SpringPlaceholders placeholders;
     private final Notes notes;
     private final SourcePosition where;
 
-    /// @param answers to what stands in it as `${…}`
-    SpringSection(Fields fields, SpringAnswers answers, Notes notes) {
-        this.answers = answers;
+    /// @param placeholders resolves the `${…}` placeholders in the section
+    SpringSection(Fields fields, SpringPlaceholders placeholders, Notes notes) {
+        this.placeholders = placeholders;
         this.notes = notes;
         this.where = fields.where();
         fields.values().forEach((key, value) -> {
             String[] path = key.split("\\.", 2);
-            SourcePosition at = fields.keyWhere().getOrDefault(key, value.where());
+            SourcePosition at = fields.keyPositions().getOrDefault(key, value.where());
             SettingsTree held =
                     path.length == 1 ? value : Fields.empty(value.where()).with(path[1], value);
-            entries.merge(plain(path[0]), new Entry(path[0], at, held), SpringSection::together);
+            entries.merge(normalizeKey(path[0]), new Entry(path[0], at, held), SpringSection::merge);
         });
     }
 
-    private static Entry together(Entry one, Entry other) {
+    private static Entry merge(Entry one, Entry other) {
         if (!(one.value() instanceof Fields first) || !(other.value() instanceof Fields second)) return one;
         Fields both = first;
         for (Map.Entry<String, SettingsTree> more : second.values().entrySet())
@@ -46,7 +47,7 @@ final class SpringSection {
         return new Entry(one.key(), one.where(), both);
     }
 
-    static String plain(String key) {
+    static String normalizeKey(String key) {
         return key.toLowerCase(Locale.ROOT).replaceAll("[-_]", "");
     }
 
@@ -54,18 +55,18 @@ final class SpringSection {
         return where;
     }
 
-    /// Where a key stands that hasn't been taken yet.
+    /// Returns the position of a key that has not been consumed yet, or otherwise the position of the section.
     SourcePosition where(String key) {
-        Entry entry = entries.get(plain(key));
+        Entry entry = entries.get(normalizeKey(key));
         return entry == null ? where : entry.where();
     }
 
     boolean has(String key) {
-        return entries.containsKey(plain(key));
+        return entries.containsKey(normalizeKey(key));
     }
 
     Optional<SettingsTree> take(String key) {
-        return Optional.ofNullable(entries.remove(plain(key))).map(Entry::value);
+        return Optional.ofNullable(entries.remove(normalizeKey(key))).map(Entry::value);
     }
 
     SpringSection section(String key) {
@@ -75,7 +76,7 @@ final class SpringSection {
                         .filter(Fields.class::isInstance)
                         .map(Fields.class::cast)
                         .orElse(Fields.empty(at)),
-                answers,
+                placeholders,
                 notes);
     }
 
@@ -83,49 +84,51 @@ final class SpringSection {
         List<SpringSection> sections = new ArrayList<>();
         if (take(key).orElse(null) instanceof Items items)
             for (SettingsTree item : items.items())
-                if (item instanceof Fields fields) sections.add(new SpringSection(fields, answers, notes));
+                if (item instanceof Fields fields) sections.add(new SpringSection(fields, placeholders, notes));
         return sections;
     }
 
-    /// A text as it will be used; one that only Spring can finish is told and not taken.
+    /// Returns a fully resolved value. If only Spring could evaluate the value, adds a note and returns empty.
     Optional<String> text(String key) {
         SourcePosition at = where(key);
-        return unfinishedText(key).flatMap(text -> finished(key, at, text.value()));
+        return rawText(key).flatMap(text -> ifResolved(key, at, text.value()));
     }
 
-    /// Filled in as far as the file has answers; expressions may be left.
-    Optional<Text> unfinishedText(String key) {
+    /// Returns a value with its placeholders resolved as far as the file allows. Expressions may remain.
+    Optional<Text> rawText(String key) {
         return take(key)
-                .flatMap(value ->
-                        value instanceof Text text && !text.isNothing() ? Optional.of(filled(text)) : Optional.empty());
+                .flatMap(value -> value instanceof Text text && !text.isNull()
+                        ? Optional.of(resolvePlaceholders(text))
+                        : Optional.empty());
     }
 
-    private Text filled(Text text) {
+    private Text resolvePlaceholders(Text text) {
         if (!text.value().contains("${")) return text;
-        return text.with(answers.fill(
+        return text.with(placeholders.resolve(
                 text.value(),
                 name -> notes.add(
                         text.where(),
-                        SettingsTree.shown(name)
+                        SettingsTree.forDisplay(name)
                                 + " is not set in this file, so the placeholder's default value was used")));
     }
 
     List<String> texts(String key) {
-        return unfinished(key).stream()
-                .flatMap(text -> finished(key, text.where(), text.value()).stream())
+        return rawTexts(key).stream()
+                .flatMap(text -> ifResolved(key, text.where(), text.value()).stream())
                 .toList();
     }
 
-    /// A list, or a text with commas, which Spring reads as one; with their expressions.
-    List<Text> unfinished(String key) {
+    /// Returns the items of a list or a comma-separated string. Expressions may remain in the items.
+    List<Text> rawTexts(String key) {
         List<Text> texts = new ArrayList<>();
         switch (take(key).orElse(null)) {
             case Items items -> {
-                for (SettingsTree item : items.items()) if (item instanceof Text text) texts.add(filled(text));
+                for (SettingsTree item : items.items())
+                    if (item instanceof Text text) texts.add(resolvePlaceholders(text));
             }
             case Text text
-            when !text.isNothing() -> {
-                for (String part : filled(text).value().split(","))
+            when !text.isNull() -> {
+                for (String part : resolvePlaceholders(text).value().split(","))
                     if (!part.isBlank()) texts.add(text.with(part.strip()));
             }
             case null, default -> {}
@@ -133,21 +136,21 @@ final class SpringSection {
         return texts;
     }
 
-    /// By name, each with its place; as they stand.
-    Map<String, Text> named(String key) {
+    /// Returns the values of a subsection and their positions, keyed by their names as written.
+    Map<String, Text> namedTexts(String key) {
         Map<String, Text> named = new LinkedHashMap<>();
         if (take(key).orElse(null) instanceof Fields fields)
             fields.values().forEach((name, value) -> {
-                if (value instanceof Text text) named.put(name, filled(text));
+                if (value instanceof Text text) named.put(name, resolvePlaceholders(text));
                 else
                     notes.add(
                             value.where(),
-                            SettingsTree.shown(name) + " was not imported: its value is not a simple string");
+                            SettingsTree.forDisplay(name) + " was not imported: its value is not a simple string");
             });
         return named;
     }
 
-    private Optional<String> finished(String key, SourcePosition at, String text) {
+    private Optional<String> ifResolved(String key, SourcePosition at, String text) {
         if (!text.contains("${") && !text.contains("#{")) return Optional.of(text);
         notes.add(
                 at,
@@ -156,19 +159,19 @@ final class SpringSection {
         return Optional.empty();
     }
 
-    /// Lists of a section, by names of the user's own.
-    Map<String, List<String>> sectionOfNames(String key) {
+    /// Returns the lists in a subsection whose keys are user-defined names.
+    Map<String, List<String>> namedLists(String key) {
         Map<String, List<String>> lists = new LinkedHashMap<>();
         if (take(key).orElse(null) instanceof Fields fields)
             for (String name : fields.values().keySet())
-                lists.put(name, new SpringSection(fields, answers, notes).texts(name));
+                lists.put(name, new SpringSection(fields, placeholders, notes).texts(name));
         return lists;
     }
 
-    /// A copy with texts made into others.
-    /// @param told of what is wrong with them
-    SpringSection with(UnaryOperator<String> change, Notes told) {
-        SpringSection copy = new SpringSection(Fields.empty(where), answers, told);
+    /// Returns a copy in which every text value has been transformed.
+    /// @param copyNotes receives the notes about the copy
+    SpringSection with(UnaryOperator<String> change, Notes copyNotes) {
+        SpringSection copy = new SpringSection(Fields.empty(where), placeholders, copyNotes);
         entries.forEach((key, entry) ->
                 copy.entries.put(key, new Entry(entry.key(), entry.where(), changed(entry.value(), change))));
         return copy;
@@ -192,21 +195,21 @@ final class SpringSection {
         };
     }
 
-    /// So that nothing is told of a value that would hold without being said.
-    void dropUsual(String key, String usual) {
-        Entry entry = entries.get(plain(key));
-        if (entry != null && entry.value() instanceof Text text && text.value().equals(usual))
-            entries.remove(plain(key));
+    /// Removes the key if it has its default value, so that the key produces no note.
+    void dropIfDefault(String key, String defaultValue) {
+        Entry entry = entries.get(normalizeKey(key));
+        if (entry != null && entry.value() instanceof Text text && text.value().equals(defaultValue))
+            entries.remove(normalizeKey(key));
     }
 
-    /// Tells what is left.
-    /// @param advice by key, what to do instead; empty: nothing is lost without it
-    void rest(Map<String, String> advice, String otherwise) {
+    /// Adds a note for every key that was not consumed.
+    /// @param advice the note for each key; an empty string means that the key can be dropped without a note
+    void reportUnread(Map<String, String> advice, String defaultAdvice) {
         Map<String, String> plain = new LinkedHashMap<>();
-        advice.forEach((key, words) -> plain.put(plain(key), words));
+        advice.forEach((key, message) -> plain.put(normalizeKey(key), message));
         entries.forEach((key, entry) -> {
-            String words = plain.getOrDefault(key, otherwise);
-            if (!words.isEmpty()) notes.add(entry.where(), SettingsTree.shown(entry.key()) + " " + words);
+            String message = plain.getOrDefault(key, defaultAdvice);
+            if (!message.isEmpty()) notes.add(entry.where(), SettingsTree.forDisplay(entry.key()) + " " + message);
         });
         entries.clear();
     }

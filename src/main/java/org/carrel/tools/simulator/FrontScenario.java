@@ -4,37 +4,37 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// Clients of some fronts that lead to the same copies, and what goes wrong meanwhile. Times in microseconds.
-/// @param seats    connections one copy takes at once
-/// @param load     how much of all seats the clients would fill, if none ever waited
-/// @param service  how long a connection lasts, on average; exponential
-/// @param patience of who stands in line
-/// @param hangingUp of a hundred, while they wait
-/// @param loss     of a thousand messages, after which their connection breaks
-/// @param ways     from the fronts to the copies take up to so long
+/// The workload and faults for a simulation of several fronts that share the same replicas. Times are in microseconds.
+/// @param seats the connection limit of each replica
+/// @param load the offered load, as a fraction of the total capacity
+/// @param meanDuration the mean of the exponentially distributed connection duration
+/// @param timeout the queue timeout
+/// @param disconnectPercent the percentage of clients that disconnect while waiting
+/// @param loss the number of messages per thousand that are lost, which breaks their connection
+/// @param maxLatency the maximum latency between a front and a replica
 record FrontScenario(
         long seed,
         int fronts,
-        int copies,
+        int replicas,
         int seats,
         double load,
-        long service,
+        long meanDuration,
         int clients,
-        long patience,
+        long timeout,
         int waiting,
-        int hangingUp,
+        int disconnectPercent,
         int loss,
-        long ways,
-        List<Trouble> troubles) {
-    /// @param what a word
-    /// @param whom the number of a front or a copy
-    record Trouble(long at, Kind what, int whom, long time) {
+        long maxLatency,
+        List<Fault> faults) {
+    /// A fault to inject.
+    /// @param target the index of the affected front or replica
+    record Fault(long at, Kind kind, int target, long time) {
         enum Kind {
-            /// all its connections end, and after a time there is another in its place
+            /// All of the replica's connections close, and a new replica replaces it after a delay.
             COPY_DIES,
-            /// no new clients for a time
+            /// The replica temporarily accepts no new clients.
             COPY_DRAINED,
-            /// nothing gets there nor comes back
+            /// All messages to and from the replica are lost.
             COPY_SILENT,
             FRONT_DIES
         }
@@ -43,40 +43,39 @@ record FrontScenario(
     private static final long SECOND = 1_000_000;
 
     FrontScenario {
-        troubles = List.copyOf(troubles);
+        faults = List.copyOf(faults);
     }
 
     static FrontScenario of(long seed) {
         SplittableRandom random = new SplittableRandom(seed * 31 + 17);
         int fronts = 1 + random.nextInt(4);
-        int copies = 1 + random.nextInt(5);
+        int replicas = 1 + random.nextInt(5);
         int seats = 1 + random.nextInt(4);
         double load = 0.5 + random.nextDouble();
-        // about 15 s, whatever the size
+        // Make each scenario last about 15 seconds, regardless of its size.
         int clients = 100 + random.nextInt(150);
-        long service = (long) (15 * SECOND * copies * seats * load / clients);
-        boolean isFair = random.nextInt(3) > 0;
-        List<Trouble> troubles = new ArrayList<>();
-        int many = random.nextInt(3) == 0 ? 0 : random.nextInt(5);
-        for (int i = 0; i < many; i++) {
-            Trouble.Kind kind = Trouble.Kind.values()[random.nextInt(Trouble.Kind.values().length)];
-            int whom = random.nextInt(kind == Trouble.Kind.FRONT_DIES ? fronts : copies);
-            troubles.add(
-                    new Trouble(random.nextLong(8 * SECOND), kind, whom, random.nextLong(SECOND / 10, 4 * SECOND)));
+        long meanDuration = (long) (15 * SECOND * replicas * seats * load / clients);
+        boolean isLossless = random.nextInt(3) > 0;
+        List<Fault> faults = new ArrayList<>();
+        int faultCount = random.nextInt(3) == 0 ? 0 : random.nextInt(5);
+        for (int i = 0; i < faultCount; i++) {
+            Fault.Kind kind = Fault.Kind.values()[random.nextInt(Fault.Kind.values().length)];
+            int target = random.nextInt(kind == Fault.Kind.FRONT_DIES ? fronts : replicas);
+            faults.add(new Fault(random.nextLong(8 * SECOND), kind, target, random.nextLong(SECOND / 10, 4 * SECOND)));
         }
         return new FrontScenario(
                 seed,
                 fronts,
-                copies,
+                replicas,
                 seats,
                 load,
-                service,
+                meanDuration,
                 clients,
                 (2 + random.nextInt(20)) * SECOND,
                 random.nextInt(4) == 0 ? 5 : 500,
                 random.nextInt(20),
-                isFair ? 0 : random.nextInt(50),
+                isLossless ? 0 : random.nextInt(50),
                 random.nextInt(4) == 0 ? 5_000 : 500,
-                troubles);
+                faults);
     }
 }

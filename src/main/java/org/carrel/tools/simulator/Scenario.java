@@ -2,41 +2,41 @@ package org.carrel.tools.simulator;
 
 import java.util.List;
 
-/// All that is given from outside; with the program it determines every step.
-/// @param machines in order of their numbers
-/// @param gateways run on the first machines, one each
-/// @param calm     when the last trouble is over; from then on everything has to settle
-/// @param length   microseconds
+/// All inputs of a cluster simulation. The same scenario always produces the same steps.
+/// @param machines the machines, in index order
+/// @param gateways the number of gateways, which run on the first machines
+/// @param faultsEnd the time at which the faults stop and the cluster must begin to settle
+/// @param length the duration, in microseconds
 record Scenario(
         long seed,
         List<Machine> machines,
         int gateways,
-        Weather weather,
+        NetworkConditions network,
         Setup setup,
-        List<Input> inputs,
-        long calm,
+        List<ClusterInput> inputs,
+        long faultsEnd,
         long length) {
-    /// @param places   sessions it takes
-    /// @param gib      memory for sessions
-    /// @param starts   at once
-    /// @param driftPpm how much its clock gains
-    /// @param late     it is not there from the beginning
-    record Machine(int places, int gib, int starts, int driftPpm, boolean late) {}
+    /// @param slots the maximum number of sessions
+    /// @param gib the memory for sessions, in GiB
+    /// @param starts the maximum number of concurrent starts
+    /// @param driftPpm the clock drift, in parts per million
+    /// @param late whether the machine joins after the simulation has started
+    record Machine(int slots, int gib, int starts, int driftPpm, boolean late) {}
 
-    /// What the network does to messages between machines.
-    /// @param loss      of a thousand messages
-    /// @param duplicate of a thousand messages
-    /// @param slow      of a thousand messages, that take up to `slowest` microseconds
-    record Weather(int loss, int duplicate, int slow, long slowest) {
-        boolean isFair() {
+    /// The network faults that affect messages between machines.
+    /// @param loss the number of lost messages per thousand
+    /// @param duplicate the number of duplicated messages per thousand
+    /// @param slow the number of messages per thousand that are delayed by up to `slowest` microseconds
+    record NetworkConditions(int loss, int duplicate, int slow, long slowest) {
+        boolean isReliable() {
             return loss == 0 && slow == 0;
         }
     }
 
-    /// How the cluster is set up.
-    /// @param homes       the files of each user lie on one machine
-    /// @param reservation seconds for which a reservation stands in line for its start
-    /// @param lasting     every session starts and lasts for ever
+    /// The cluster's configuration.
+    /// @param homes whether each user's files are stored on one machine
+    /// @param reservation how long a reservation may wait for its start, in seconds
+    /// @param lasting whether every session starts successfully and never ends
     record Setup(boolean homes, int reservation, boolean lasting) {}
 
     Scenario {
@@ -44,7 +44,7 @@ record Scenario(
         inputs = List.copyOf(inputs);
     }
 
-    Scenario with(List<Input> fewer) {
-        return new Scenario(seed, machines, gateways, weather, setup, fewer, calm, length);
+    Scenario with(List<ClusterInput> fewer) {
+        return new Scenario(seed, machines, gateways, network, setup, fewer, faultsEnd, length);
     }
 }

@@ -4,20 +4,20 @@ import java.io.PrintStream;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Says in words what the simulator does: for `carrel simulate`, and for the check with planted bugs, which needs no
-/// more than this room and `domain`.
+/// Runs the cluster simulator and prints its results. It is used by `carrel simulate` and by the check with
+/// deliberately injected bugs, which needs only this package and `domain`.
 public final class Simulate {
-    private static final double SAY_AFTER = 50;
+    private static final double PROGRESS_INTERVAL_HOURS = 50;
 
     private Simulate() {}
 
-    /// `main(first seed, number of seeds)`: says what the first broken scenario broke, and exits with 1 when there is
-    /// one.
+    /// Takes the first seed and the number of seeds as arguments. If a scenario fails, prints the violation and
+    /// exits with status 1.
     static void main(String[] args) {
         long first = Long.parseLong(args[0]);
         long seeds = Long.parseLong(args[1]);
         for (long seed = first; seed < first + seeds; seed++) {
-            Optional<String> broken = Simulator.brokenBy(seed);
+            Optional<String> broken = Simulator.findViolation(seed);
             if (broken.isEmpty()) continue;
             System.out.println("seed " + seed + ": " + broken.get());
             System.exit(1);
@@ -25,20 +25,21 @@ public final class Simulate {
         System.out.println(seeds + " clusters simulated, no violations found");
     }
 
-    /// Says how far it is after every so many simulated hours, and at the end what came out.
-    /// @param most clusters
-    /// @return what was found
-    public static Optional<Simulator.Finding> run(long first, int most, Simulator.Enough enough, PrintStream out) {
-        long began = System.nanoTime();
-        double[] said = {0};
-        Simulator.Report report = Simulator.run(first, most, (clusters, hours) -> {
-            if (hours >= said[0] + SAY_AFTER) {
-                said[0] = hours;
+    /// Runs the simulation, printing the progress periodically and a summary at the end.
+    /// @param maxClusters the maximum number of clusters to simulate
+    /// @return the violation that was found, if any
+    public static Optional<Simulator.Finding> run(
+            long first, int maxClusters, Simulator.StopCondition enough, PrintStream out) {
+        long startNanos = System.nanoTime();
+        double[] lastReported = {0};
+        Simulator.Report report = Simulator.run(first, maxClusters, (clusters, hours) -> {
+            if (hours >= lastReported[0] + PROGRESS_INTERVAL_HOURS) {
+                lastReported[0] = hours;
                 out.printf(Locale.ROOT, "%d clusters, %.1f simulated hours so far%n", clusters, hours);
             }
             return enough.isReached(clusters, hours);
         });
-        double seconds = (System.nanoTime() - began) / 1e9;
+        double seconds = (System.nanoTime() - startNanos) / 1e9;
         out.printf(
                 Locale.ROOT,
                 "%d clusters (seeds %d to %d), %.1f simulated hours, %d steps in"

@@ -1,13 +1,13 @@
 package org.carrel.tools.simulator;
 
 import java.util.concurrent.Callable;
-import org.carrel.feature.pools.simulator.Classroom;
+import org.carrel.feature.pools.simulator.ClassroomPoolBenchmark;
 import org.carrel.feature.pools.simulator.PoolSimulator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// For the curious: whole clusters with everything that goes wrong in them, in one thread of this process. The classes
-/// that decide are those of the running program.
+/// Implements `carrel simulate`, which simulates entire clusters and their failures on a single thread. The simulation
+/// uses the same decision logic as the production code.
 @Command(
         name = "simulate",
         description = "Simulate failures in clusters and machine pools, and report any"
@@ -39,7 +39,7 @@ public final class SimulateCommand implements Callable<Integer> {
             names = "--first",
             defaultValue = "1",
             description = "First random seed. The same seed always produces the same run.")
-    private long first;
+    private long firstSeed;
 
     @Option(
             names = "--table",
@@ -50,22 +50,22 @@ public final class SimulateCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (table) {
-            System.out.println(Burst.HEAD);
-            Burst.table(20).forEach(System.out::println);
+            System.out.println(PlacementBurstBenchmark.TABLE_HEADER);
+            PlacementBurstBenchmark.table(20).forEach(System.out::println);
             System.out.println();
-            System.out.println(Waits.HEAD);
-            Waits.table(5).forEach(System.out::println);
+            System.out.println(FrontWaitBenchmark.TABLE_HEADER);
+            FrontWaitBenchmark.table(5).forEach(System.out::println);
             System.out.println();
-            System.out.println(Classroom.HEAD);
-            Classroom.table(1).forEach(System.out::println);
+            System.out.println(ClassroomPoolBenchmark.TABLE_HEADER);
+            ClassroomPoolBenchmark.table(1).forEach(System.out::println);
             return 0;
         }
-        int most = hours > 0 ? Integer.MAX_VALUE : seeds;
-        Simulator.Enough enough = (_, simulated) -> hours > 0 && simulated >= hours;
-        boolean isBroken = (hours > 0 || seeds > 0)
-                && Simulate.run(first, most, enough, System.out).isPresent();
-        // what pools break is worth knowing too
-        isBroken |= pools > 0 && PoolSimulator.run(first, pools, System.out).isPresent();
-        return isBroken ? 1 : 0;
+        int maxRuns = hours > 0 ? Integer.MAX_VALUE : seeds;
+        Simulator.StopCondition stopCondition = (_, simulated) -> hours > 0 && simulated >= hours;
+        boolean failed = (hours > 0 || seeds > 0)
+                && Simulate.run(firstSeed, maxRuns, stopCondition, System.out).isPresent();
+        // Simulate the pools even if the cluster simulation has already found a failure.
+        failed |= pools > 0 && PoolSimulator.run(firstSeed, pools, System.out).isPresent();
+        return failed ? 1 : 0;
     }
 }

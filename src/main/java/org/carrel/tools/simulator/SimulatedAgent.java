@@ -10,8 +10,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.carrel.base.simulation.Life;
-import org.carrel.base.simulation.Lots;
+import org.carrel.base.simulation.SimulatedProcess;
+import org.carrel.base.simulation.StatelessRandom;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.node.NodeAnswer;
@@ -30,15 +30,15 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.session.Workload;
 
-/// The shell around one node's authority and key lock: carries out effects, writes the journal, adopts at the start,
-/// as `agent/` does. It decides nothing.
+/// Runs one node's real `NodeState` and `KeyLock`. Like the real agent, it executes their effects, writes the journal
+/// and adopts sessions at startup. It makes no decisions itself.
 final class SimulatedAgent {
     private static final long TICK = 500_000;
     private static final long PUBLISH = 1_000_000;
     private static final long PUBLISH_CHANGE = 100_000;
 
-    /// What a node says of itself to everybody.
-    /// @param number rises with every one of this epoch
+    /// The state that a node announces to all others.
+    /// @param number a sequence number that increases within an epoch
     record Facts(
             int machine,
             long epoch,
@@ -52,9 +52,9 @@ final class SimulatedAgent {
         }
     }
 
-    final Host host;
-    final Life life;
-    private final World world;
+    final SimulatedHost host;
+    final SimulatedProcess process;
+    private final ClusterSimulation world;
     private NodeState state;
     private KeyLock keyLock;
     private Instant clockAtStart;
@@ -63,11 +63,11 @@ final class SimulatedAgent {
     private long factsNumber;
     private boolean publishing;
 
-    SimulatedAgent(World world, Host host) {
+    SimulatedAgent(ClusterSimulation world, SimulatedHost host) {
         this.world = world;
         this.host = host;
-        this.life = new Life(world.agenda);
-        this.clockAtStart = host.wall(0);
+        this.process = new SimulatedProcess(world.scheduler);
+        this.clockAtStart = host.wallClock(0);
         this.state = NodeState.empty(host.rules(), 0);
         this.keyLock = KeyLock.of(host.name, 0);
     }
@@ -77,14 +77,14 @@ final class SimulatedAgent {
     }
 
     Instant now() {
-        return host.steady(clockAtStart, started, world.agenda.now());
+        return host.monotonicClock(clockAtStart, started, world.scheduler.now());
     }
 
     void start() {
-        if (life.isUp()) return;
-        life.start();
-        started = world.agenda.now();
-        clockAtStart = host.wall(started);
+        if (process.isUp()) return;
+        process.start();
+        started = world.scheduler.now();
+        clockAtStart = host.wallClock(started);
         long epoch = ++host.epoch;
         factsNumber = 0;
         keyLock = KeyLock.of(host.name, epoch);
@@ -92,30 +92,30 @@ final class SimulatedAgent {
         state = step.next();
         world.note("agent started", host.name, epoch, "");
         world.invariants.adopted(this);
-        step.effects().forEach(this::carryOut);
-        life.in(TICK, this::tick);
+        step.effects().forEach(this::execute);
+        process.scheduleAfter(TICK, this::tick);
         publish();
     }
 
     void kill() {
-        if (!life.isUp()) return;
-        life.kill();
+        if (!process.isUp()) return;
+        process.kill();
         world.note("agent crashed", host.name, host.epoch, "");
     }
 
-    /// The machine loses its power.
+    /// Simulates a power failure.
     void reboot() {
         kill();
         host.programs.clear();
     }
 
-    void tell(NodeEvent event) {
+    void submit(NodeEvent event) {
         on(event);
     }
 
-    /// @param answer called with what is to be sent back
+    /// @param answer receives the reply
     void receive(PlacementCall call, Consumer<PlacementReply> answer) {
-        life.receive(() -> {
+        process.receive(() -> {
             switch (call) {
                 case PlacementCall.ForKeyLock(var asked) -> {
                     KeyLock.Step step = keyLock.on(asked, now());
@@ -124,29 +124,31 @@ final class SimulatedAgent {
                 }
                 case PlacementCall.ForQuota other ->
                     throw new IllegalStateException("unexpected quota call during a placement: " + other);
-                case PlacementCall.Look(var ask, var selection) -> answer.accept(new PlacementReply.OfAgent(look(ask)));
+                case PlacementCall.Query(var ask, var selection) ->
+                    answer.accept(new PlacementReply.OfAgent(look(ask)));
                 case PlacementCall.Reserve reserve -> answer.accept(new PlacementReply.OfAgent(reserve(reserve)));
                 case PlacementCall.Withdraw(var withdraw) -> answer.accept(new PlacementReply.OfAgent(on(withdraw)));
             }
         });
     }
 
-    private NodeAnswer look(NodeEvent.Ask ask) {
+    private NodeAnswer look(NodeEvent.Query ask) {
         NodeAnswer answer = on(ask);
-        world.invariants.promises.looked(this, ask, answer);
+        world.invariants.fencing.onQueried(this, ask, answer);
         return answer;
     }
 
     private NodeAnswer reserve(PlacementCall.Reserve reserve) {
         AppId app = reserve.key().app();
-        if (!host.apps.contains(app)) return without(app, reserve);
-        NodeAnswer answer = on(reserve.event(Apps.of(app), freshId(), Optional.empty()));
+        if (!host.apps.contains(app)) return reserveMissingApp(app, reserve);
+        NodeAnswer answer = on(reserve.event(SimulatedApps.of(app), freshId(), Optional.empty()));
         world.invariants.reserved(this, reserve, answer);
         return answer;
     }
 
-    /// As `agent/Agent`: what was granted before the app went is told.
-    private NodeAnswer without(AppId app, PlacementCall.Reserve reserve) {
+    /// Handles a reservation for a removed app. Like the real agent, it reports a session that was granted before
+    /// the removal.
+    private NodeAnswer reserveMissingApp(AppId app, PlacementCall.Reserve reserve) {
         return state.sessions().stream()
                 .filter(session ->
                         session.key().equals(reserve.key()) && session.state().isLive())
@@ -160,30 +162,30 @@ final class SimulatedAgent {
         NodeState.Step step = state.on(event, now());
         state = step.next();
         if (!step.effects().isEmpty() || state.live() != before.live()) {
-            world.invariants.after(this);
+            world.invariants.checkAgent(this);
             publishSoon();
         }
-        step.effects().forEach(this::carryOut);
+        step.effects().forEach(this::execute);
         return step.answer();
     }
 
     private void tick() {
         on(new NodeEvent.Tick());
-        world.invariants.after(this);
-        life.in(TICK, this::tick);
+        world.invariants.checkAgent(this);
+        process.scheduleAfter(TICK, this::tick);
     }
 
-    // ---- facts
+    // ---- Announcements
 
     private void publishSoon() {
         if (publishing) return;
         publishing = true;
-        life.in(PUBLISH_CHANGE, this::sendFacts);
+        process.scheduleAfter(PUBLISH_CHANGE, this::sendFacts);
     }
 
     private void publish() {
         sendFacts();
-        life.in(PUBLISH, this::publish);
+        process.scheduleAfter(PUBLISH, this::publish);
     }
 
     private void sendFacts() {
@@ -192,110 +194,115 @@ final class SimulatedAgent {
                 .filter(session -> session.state().isLive())
                 .map(Session::key)
                 .collect(Collectors.toSet());
-        world.spread(new Facts(
+        world.broadcast(new Facts(
                 host.number, host.epoch, ++factsNumber, state.draining(), Set.copyOf(host.apps), state.load(), keys));
     }
 
-    // ---- effects
+    // ---- Effects
 
-    private void carryOut(NodeEffect effect) {
+    private void execute(NodeEffect effect) {
         switch (effect) {
             case NodeEffect.Launch(var session, var app) -> launch(session, app.startTimeout());
             case NodeEffect.Claim(var session, var workload) -> claim(session);
             case NodeEffect.Probe(var session, var workload) -> probe(session);
-            case NodeEffect.Keep(var session) ->
-                life.in(disk(session, 1), () -> note(session.id(), Host.Note::answered));
+            case NodeEffect.PersistReady(var session) ->
+                process.scheduleAfter(
+                        diskDelay(session, 1), () -> updateJournal(session.id(), SimulatedHost.JournalEntry::answered));
             case NodeEffect.Stop(var session, var workload, var hard) -> stop(session, hard);
             case NodeEffect.Clean(var session, var workload) -> {
                 End end = session.state() instanceof SessionState.Ended(var how, var at) ? how : lost();
                 Instant at = now();
-                life.in(disk(session, 2), () -> note(session.id(), known -> known.ended(end, at)));
+                process.scheduleAfter(
+                        diskDelay(session, 2), () -> updateJournal(session.id(), known -> known.ended(end, at)));
             }
-            case NodeEffect.Discard(var id, var workload) -> life.in(1_000, () -> host.programs.remove(id));
+            case NodeEffect.Discard(var id, var workload) ->
+                process.scheduleAfter(1_000, () -> host.programs.remove(id));
             case NodeEffect.Forget(var id) -> host.journal.remove(id);
         }
     }
 
     private void launch(Session session, Duration startTimeout) {
-        long intent = disk(session, 3);
-        long spawn = intent + 5_000 + world.lot(session, 4, 100_000);
-        long handle = spawn + disk(session, 5);
-        Host.Note note = new Host.Note(session, startTimeout, false, false, Optional.empty(), Optional.empty());
-        life.in(intent, () -> host.journal.put(session.id(), note));
-        if (!world.scenario.setup().lasting() && world.lot(session, 6, 30) == 0) {
-            life.in(
+        long intent = diskDelay(session, 3);
+        long spawn = intent + 5_000 + world.randomFor(session, 4, 100_000);
+        long handle = spawn + diskDelay(session, 5);
+        SimulatedHost.JournalEntry note =
+                new SimulatedHost.JournalEntry(session, startTimeout, false, false, Optional.empty(), Optional.empty());
+        process.scheduleAfter(intent, () -> host.journal.put(session.id(), note));
+        if (!world.scenario.setup().lasting() && world.randomFor(session, 6, 30) == 0) {
+            process.scheduleAfter(
                     spawn,
-                    () -> on(new NodeEvent.NotLaunched(
+                    () -> on(new NodeEvent.LaunchFailed(
                             session.id(), new End.Failed("simulated start failure", List.of()))));
             return;
         }
-        life.in(spawn, () -> world.programs.start(host, session));
-        life.in(handle, () -> {
-            note(session.id(), Host.Note::launch);
+        process.scheduleAfter(spawn, () -> world.programs.start(host, session));
+        process.scheduleAfter(handle, () -> {
+            updateJournal(session.id(), SimulatedHost.JournalEntry::launch);
             on(new NodeEvent.Launched(session.id(), workload(session.id())));
         });
     }
 
     private void claim(Session session) {
-        life.in(disk(session, 9), () -> {
-            note(session.id(), known -> known.claimed(session));
+        process.scheduleAfter(diskDelay(session, 9), () -> {
+            updateJournal(session.id(), known -> known.claimed(session));
             probe(session);
         });
     }
 
     private void probe(Session session) {
-        Host.Program program = host.programs.get(session.id());
+        SimulatedHost.Program program = host.programs.get(session.id());
         if (program == null) {
-            life.in(1_000, () -> on(new NodeEvent.Gone(session.id(), lost())));
+            process.scheduleAfter(1_000, () -> on(new NodeEvent.Gone(session.id(), lost())));
             return;
         }
-        long wait = program.answersAt() - world.agenda.now();
-        long patience = 20_000_000;
-        if (wait > patience) life.in(patience, () -> on(new NodeEvent.NeverAnswered(session.id(), lost())));
+        long wait = program.answersAt() - world.scheduler.now();
+        long timeout = 20_000_000;
+        if (wait > timeout) process.scheduleAfter(timeout, () -> on(new NodeEvent.ProbeFailed(session.id(), lost())));
         else
-            life.in(Math.max(1_000, wait), () -> {
+            process.scheduleAfter(Math.max(1_000, wait), () -> {
                 boolean runs = host.programs.containsKey(session.id());
-                on(runs ? new NodeEvent.Answered(session.id()) : new NodeEvent.Gone(session.id(), lost()));
+                on(runs ? new NodeEvent.ProbeSucceeded(session.id()) : new NodeEvent.Gone(session.id(), lost()));
             });
     }
 
     private void stop(Session session, boolean hard) {
         if (session.state() instanceof SessionState.Draining draining)
-            note(session.id(), known -> known.stopping(draining.because()));
-        if (!hard && world.lot(session, 7, 10) == 0) return; // it doesn't listen
-        life.in(20_000 + world.lot(session, 8, 500_000), () -> {
+            updateJournal(session.id(), known -> known.stopping(draining.because()));
+        if (!hard && world.randomFor(session, 7, 10) == 0) return; // The workload ignores the signal.
+        process.scheduleAfter(20_000 + world.randomFor(session, 8, 500_000), () -> {
             host.programs.remove(session.id());
             on(new NodeEvent.Gone(session.id(), lost()));
         });
     }
 
-    /// A program of a session has ended by itself; the agent looks only now and then.
+    /// Reports that a session's process has exited, after a delay that models the agent's polling.
     void exited(SessionId id) {
-        life.in(200_000, () -> on(new NodeEvent.Gone(id, new End.Exited(0, List.of()))));
+        process.scheduleAfter(200_000, () -> on(new NodeEvent.Gone(id, new End.Exited(0, List.of()))));
     }
 
     private interface Rewrite {
-        Host.Note of(Host.Note known);
+        SimulatedHost.JournalEntry of(SimulatedHost.JournalEntry known);
     }
 
-    private void note(SessionId id, Rewrite rewrite) {
-        Host.Note known = host.journal.get(id);
+    private void updateJournal(SessionId id, Rewrite rewrite) {
+        SimulatedHost.JournalEntry known = host.journal.get(id);
         if (known != null) host.journal.put(id, rewrite.of(known));
     }
 
-    // ---- the start
+    // ---- Startup
 
     private List<NodeState.Adopted> adopted() {
         List<NodeState.Adopted> found = new ArrayList<>();
-        for (Map.Entry<SessionId, Host.Note> entry : host.journal.entrySet())
+        for (Map.Entry<SessionId, SimulatedHost.JournalEntry> entry : host.journal.entrySet())
             found.add(new NodeState.Adopted(
-                    entry.getValue().session().in(found(entry.getValue())),
+                    entry.getValue().session().withState(adoptedState(entry.getValue())),
                     entry.getValue().startTimeout()));
         return found;
     }
 
-    /// As `agent/Adoption`: what runs counts, not what is written.
-    private SessionState found(Host.Note note) {
+    /// Determines an adopted session's state. As in the real agent, the running processes take precedence over the
+    /// journal.
+    private SessionState adoptedState(SimulatedHost.JournalEntry note) {
         if (note.endedAt().isPresent())
             return new SessionState.Ended(
                     note.end().orElse(lost()), note.endedAt().get());
@@ -309,8 +316,8 @@ final class SimulatedAgent {
         return new SessionState.Starting(now().plus(note.startTimeout()), Optional.of(workload(id)));
     }
 
-    private long disk(Session session, int which) {
-        return 500 + world.lot(session, 100 + which, world.lot(session, 200, 50) == 0 ? 2_000_000 : 15_000);
+    private long diskDelay(Session session, int which) {
+        return 500 + world.randomFor(session, 100 + which, world.randomFor(session, 200, 50) == 0 ? 2_000_000 : 15_000);
     }
 
     private static End lost() {
@@ -326,7 +333,7 @@ final class SimulatedAgent {
 
     private SessionId freshId() {
         byte[] bytes = new byte[10];
-        long bits = Lots.mixed(Lots.mixed(host.number * 1_000L + host.epoch) + ids++);
+        long bits = StatelessRandom.mix(StatelessRandom.mix(host.number * 1_000L + host.epoch) + ids++);
         for (int i = 0; i < 8; i++) bytes[i] = (byte) (bits >> 8 * i);
         bytes[8] = (byte) host.number;
         bytes[9] = (byte) host.epoch;

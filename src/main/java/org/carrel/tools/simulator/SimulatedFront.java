@@ -9,54 +9,54 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import org.carrel.base.simulation.Violation;
+import org.carrel.base.simulation.InvariantViolation;
 import org.carrel.domain.app.FrontRules;
 import org.carrel.domain.session.SessionId;
 import org.carrel.feature.fronts.model.BalancerEffect;
 import org.carrel.feature.fronts.model.BalancerEvent;
 import org.carrel.feature.fronts.model.BalancerState;
 
-/// One front, from one start to its death: `BalancerState` decides, as in the program.
+/// Simulates one front from its start until it crashes. The real `BalancerState` makes all decisions.
 final class SimulatedFront {
-    /// how long it takes until a connection that nothing is heard of is given up
-    private static final long GIVEN_UP = 5_000_000;
-    /// from the call to the greeting
-    static final long GREETING = 2_000;
+    /// The timeout for a connection attempt that gets no response.
+    private static final long CONNECT_TIMEOUT = 5_000_000;
+    /// The time from connecting until the greeting is sent.
+    static final long GREETING_DELAY = 2_000;
 
-    /// @param work    microseconds
-    /// @param hangsUp after so long without a connection
+    /// @param work the duration of the connection, in microseconds
+    /// @param hangsUp how long the client waits for a replica before disconnecting, or 0 for no limit
     record Client(long number, long came, long work, long hangsUp) {}
 
-    /// Of one client to one copy. Each is another one.
+    /// A connection from one client to one replica. Connections are compared by identity.
     static final class Connection {
         final Client client;
-        final SimulatedCopy copy;
-        /// whether the front knows what became of the call
+        final SimulatedReplica replica;
+        /// Whether the front has learned the result of the connection attempt.
         boolean answered;
 
-        Connection(Client client, SimulatedCopy copy) {
+        Connection(Client client, SimulatedReplica replica) {
             this.client = client;
-            this.copy = copy;
+            this.replica = replica;
         }
     }
 
-    record Word(SimulatedFront front, SimulatedCopy copy, long number) {}
+    record Subscription(SimulatedFront front, SimulatedReplica replica, long number) {}
 
     final int number;
-    private final FrontWorld world;
+    private final FrontSimulation world;
     private final BalancerState balancerState;
     private final FrontRules rules;
-    /// who has neither a connection nor an answer; what `BalancerState` should know
-    private final Map<Long, Client> seeking = new HashMap<>();
-    /// those of them for whom no copy is being asked
-    private final TreeMap<Long, Client> line = new TreeMap<>();
-    private final Map<SessionId, Word> words = new HashMap<>();
+    /// The clients that have been neither connected nor rejected, against which `BalancerState` is checked.
+    private final Map<Long, Client> unassigned = new HashMap<>();
+    /// The unassigned clients for which no connection attempt is in progress.
+    private final TreeMap<Long, Client> queue = new TreeMap<>();
+    private final Map<SessionId, Subscription> subscriptions = new HashMap<>();
     private final Set<Connection> open = new LinkedHashSet<>();
-    private long wordsLeft;
-    private long known;
+    private long nextSubscriptionId;
+    private long knownVersion;
     boolean alive = true;
 
-    SimulatedFront(FrontWorld world, int number, long lot) {
+    SimulatedFront(FrontSimulation world, int number, long seed) {
         this.world = world;
         this.number = number;
         this.rules = new FrontRules(
@@ -64,185 +64,191 @@ final class SimulatedFront {
                 List.of(),
                 world.scenario.seats(),
                 world.scenario.waiting(),
-                Duration.ofNanos(world.scenario.patience() * 1000),
+                Duration.ofNanos(world.scenario.timeout() * 1000),
                 Optional.empty(),
                 Optional.empty());
-        this.balancerState = new BalancerState(rules, lot);
-        world.agenda.in(100_000, this::tick);
+        this.balancerState = new BalancerState(rules, seed);
+        world.scheduler.scheduleAfter(100_000, this::tick);
     }
 
     private void tick() {
         if (!alive) return;
-        tell(new BalancerEvent.Tick(), Optional.empty());
-        world.agenda.in(100_000, this::tick);
+        dispatch(new BalancerEvent.Tick(), Optional.empty());
+        world.scheduler.scheduleAfter(100_000, this::tick);
     }
 
-    /// @param edition later ones are higher
-    void know(long edition, Set<SessionId> taking) {
-        if (!alive || edition < known) return;
-        known = edition;
-        tell(new BalancerEvent.Copies(taking), Optional.empty());
+    /// @param version the version of the replica list; older versions are ignored
+    void updateReplicas(long version, Set<SessionId> available) {
+        if (!alive || version < knownVersion) return;
+        knownVersion = version;
+        dispatch(new BalancerEvent.ReplicasChanged(available), Optional.empty());
     }
 
     void came(Client client) {
         if (!alive) return;
-        seeking.put(client.number(), client);
-        tell(new BalancerEvent.Came(client.number()), Optional.of(client));
-        if (client.hangsUp() > 0) world.agenda.in(client.hangsUp(), () -> hangUp(client));
+        unassigned.put(client.number(), client);
+        dispatch(new BalancerEvent.ClientArrived(client.number()), Optional.of(client));
+        if (client.hangsUp() > 0) world.scheduler.scheduleAfter(client.hangsUp(), () -> hangUp(client));
     }
 
     boolean isBusy() {
-        return !seeking.isEmpty() || !open.isEmpty();
+        return !unassigned.isEmpty() || !open.isEmpty();
     }
 
-    /// Who has waited longest.
+    /// Returns the arrival time of the client that has waited longest.
     long waitsSince() {
-        return line.isEmpty() ? Long.MAX_VALUE : line.firstEntry().getValue().came();
+        return queue.isEmpty() ? Long.MAX_VALUE : queue.firstEntry().getValue().came();
     }
 
     void die() {
         alive = false;
-        for (Connection connection : open) world.surely(() -> connection.copy.leave(connection));
-        for (Word word : words.values()) world.surely(() -> word.copy().gate.takeWordBack(word));
+        for (Connection connection : open) world.sendReliably(() -> connection.replica.leave(connection));
+        for (Subscription subscription : subscriptions.values())
+            world.sendReliably(() -> subscription.replica().limiter.unsubscribe(subscription));
     }
 
-    /// @param about who will be in line if nothing is done for it
-    private void tell(BalancerEvent event, Optional<Client> about) {
+    /// @param about the client that joins the queue unless an effect routes or rejects it
+    private void dispatch(BalancerEvent event, Optional<Client> about) {
         world.note(number, event);
-        List<BalancerEffect> effects = balancerState.on(event, Instant.EPOCH.plusNanos(world.agenda.now() * 1000));
-        about.ifPresent(client -> line.put(client.number(), client));
+        List<BalancerEffect> effects = balancerState.on(event, Instant.EPOCH.plusNanos(world.scheduler.now() * 1000));
+        about.ifPresent(client -> queue.put(client.number(), client));
         for (BalancerEffect effect : effects) {
             world.note(number, effect);
             switch (effect) {
-                case BalancerEffect.Ask(var client, var copy) -> ask(taken(client), world.copy(copy));
-                case BalancerEffect.TurnAway(var client) -> turnAway(taken(client));
-                case BalancerEffect.LeaveWord(var copy, var waited) -> leaveWord(world.copy(copy), waited);
-                case BalancerEffect.TakeWordBack(var copy) -> takeWordBack(copy);
+                case BalancerEffect.Connect(var client, var replica) ->
+                    connect(dequeue(client), world.replica(replica));
+                case BalancerEffect.Reject(var client) -> reject(dequeue(client));
+                case BalancerEffect.Subscribe(var replica, var waited) -> subscribe(world.replica(replica), waited);
+                case BalancerEffect.Unsubscribe(var replica) -> unsubscribe(replica);
             }
         }
     }
 
-    private Client taken(long number) {
-        Client client = line.remove(number);
+    private Client dequeue(long number) {
+        Client client = queue.remove(number);
         if (client == null)
-            throw new Violation(
+            throw new InvariantViolation(
                     "lost", "the TCP listener routed client " + number + ", although that client was not in its queue");
         return client;
     }
 
-    // ---- connections
+    // ---- Connections
 
-    private void ask(Client client, SimulatedCopy copy) {
-        if (!line.isEmpty() && line.firstKey() < client.number())
-            Invariants.fail(
+    private void connect(Client client, SimulatedReplica replica) {
+        if (!queue.isEmpty() && queue.firstKey() < client.number())
+            ClusterInvariants.fail(
                     "P15",
                     "TCP listener " + number + " routed client " + client.number()
-                            + " to a replica while the earlier client " + line.firstKey() + " was still waiting");
-        Connection connection = new Connection(client, copy);
+                            + " to a replica while the earlier client " + queue.firstKey() + " was still waiting");
+        Connection connection = new Connection(client, replica);
         open.add(connection);
-        world.agenda.in(GIVEN_UP, () -> {
+        world.scheduler.scheduleAfter(CONNECT_TIMEOUT, () -> {
             if (!connection.answered) refused(connection, false);
         });
-        world.send(copy, () -> {
+        world.send(replica, () -> {
             if (!alive || !open.contains(connection)) return;
-            if (copy.enter(connection)) world.agenda.in(GREETING, () -> world.send(copy, () -> seated(connection)));
-            else world.send(copy, () -> refused(connection, true));
+            if (replica.enter(connection))
+                world.scheduler.scheduleAfter(GREETING_DELAY, () -> world.send(replica, () -> onConnected(connection)));
+            else world.send(replica, () -> refused(connection, true));
         });
     }
 
-    private void seated(Connection connection) {
+    private void onConnected(Connection connection) {
         if (!alive || !open.contains(connection)) return;
         connection.answered = true;
         Client client = connection.client;
-        if (seeking.remove(client.number()) == null) {
-            // it hung up meanwhile
+        if (unassigned.remove(client.number()) == null) {
+            // The client has disconnected meanwhile.
             closed(connection);
             return;
         }
         world.served(client);
-        tell(new BalancerEvent.Seated(client.number()), Optional.empty());
-        world.agenda.in(client.work(), () -> closed(connection));
+        dispatch(new BalancerEvent.Connected(client.number()), Optional.empty());
+        world.scheduler.scheduleAfter(client.work(), () -> closed(connection));
     }
 
     private void refused(Connection connection, boolean full) {
         if (!alive || !open.remove(connection)) return;
-        // it may have got in, and hears that nobody is there any more
-        if (!full) world.surely(() -> connection.copy.leave(connection));
+        // The replica may have accepted the connection, so notify it of the close.
+        if (!full) world.sendReliably(() -> connection.replica.leave(connection));
         connection.answered = true;
         Client client = connection.client;
-        tell(
-                new BalancerEvent.Refused(client.number(), connection.copy.id, full),
-                Optional.ofNullable(seeking.get(client.number())));
+        dispatch(
+                new BalancerEvent.Refused(client.number(), connection.replica.id, full),
+                Optional.ofNullable(unassigned.get(client.number())));
     }
 
-    /// By either side.
+    /// Handles a connection that either end has closed.
     void closed(Connection connection) {
         if (!connection.answered) {
             refused(connection, false);
             return;
         }
         if (!alive || !open.remove(connection)) return;
-        world.surely(() -> connection.copy.leave(connection));
-        tell(new BalancerEvent.Left(connection.copy.id), Optional.empty());
+        world.sendReliably(() -> connection.replica.leave(connection));
+        dispatch(new BalancerEvent.ConnectionClosed(connection.replica.id), Optional.empty());
     }
 
     private void hangUp(Client client) {
-        if (!alive || seeking.remove(client.number()) == null) return;
-        line.remove(client.number());
-        tell(new BalancerEvent.Gone(client.number()), Optional.empty());
+        if (!alive || unassigned.remove(client.number()) == null) return;
+        queue.remove(client.number());
+        dispatch(new BalancerEvent.ClientDisconnected(client.number()), Optional.empty());
     }
 
-    private void turnAway(Client client) {
-        seeking.remove(client.number());
-        long waited = world.agenda.now() - client.came();
-        if (waited < world.scenario.patience() && line.size() < rules.waiting())
-            Invariants.fail(
+    private void reject(Client client) {
+        unassigned.remove(client.number());
+        long waited = world.scheduler.now() - client.came();
+        if (waited < world.scenario.timeout() && queue.size() < rules.waiting())
+            ClusterInvariants.fail(
                     "lost",
                     "client " + client.number() + " was rejected after waiting " + waited / 1e6
                             + " seconds, although its timeout had not expired");
     }
 
-    // ---- words
+    // ---- Capacity subscriptions
 
-    private void leaveWord(SimulatedCopy copy, Duration waited) {
-        Word word = new Word(this, copy, wordsLeft++);
-        words.put(copy.id, word);
-        world.agenda.in(BalancerState.WORD_LIFE.toNanos() / 1000, () -> answered(word));
-        world.send(copy, () -> {
-            if (!isLeft(word)) return;
-            Instant since = Instant.EPOCH.plusNanos(world.agenda.now() * 1000).minus(waited);
-            copy.gate.leaveWord(word, since, world.scenario.seats());
-            copy.look();
+    private void subscribe(SimulatedReplica replica, Duration waited) {
+        Subscription subscription = new Subscription(this, replica, nextSubscriptionId++);
+        subscriptions.put(replica.id, subscription);
+        world.scheduler.scheduleAfter(
+                BalancerState.RESUBSCRIBE_INTERVAL.toNanos() / 1000, () -> onNotified(subscription));
+        world.send(replica, () -> {
+            if (!isSubscribed(subscription)) return;
+            Instant since =
+                    Instant.EPOCH.plusNanos(world.scheduler.now() * 1000).minus(waited);
+            replica.limiter.subscribe(subscription, since, world.scenario.seats());
+            replica.notifyNextWaiter();
         });
     }
 
-    private boolean isLeft(Word word) {
-        return alive && word.equals(words.get(word.copy().id));
+    private boolean isSubscribed(Subscription subscription) {
+        return alive && subscription.equals(subscriptions.get(subscription.replica().id));
     }
 
-    void answered(Word word) {
-        if (!isLeft(word)) return;
-        takeWordBack(word.copy().id);
-        tell(new BalancerEvent.Room(word.copy().id), Optional.empty());
+    void onNotified(Subscription subscription) {
+        if (!isSubscribed(subscription)) return;
+        unsubscribe(subscription.replica().id);
+        dispatch(new BalancerEvent.CapacityAvailable(subscription.replica().id), Optional.empty());
     }
 
-    private void takeWordBack(SessionId copy) {
-        Word word = words.remove(copy);
-        if (word != null) world.surely(() -> word.copy().gate.takeWordBack(word));
+    private void unsubscribe(SessionId replica) {
+        Subscription subscription = subscriptions.remove(replica);
+        if (subscription != null)
+            world.sendReliably(() -> subscription.replica().limiter.unsubscribe(subscription));
     }
 
-    /// When all is over.
-    void settled() {
+    /// Checks that no clients or subscriptions remain at the end of the simulation.
+    void checkFinalState() {
         if (!alive) return;
-        if (!seeking.isEmpty())
-            Invariants.fail(
+        if (!unassigned.isEmpty())
+            ClusterInvariants.fail(
                     "lost",
-                    "TCP listener " + number + " neither served nor rejected these clients: " + seeking.keySet());
-        if (balancerState.waiting() > 0 || !words.isEmpty())
-            Invariants.fail(
+                    "TCP listener " + number + " neither served nor rejected these clients: " + unassigned.keySet());
+        if (balancerState.waiting() > 0 || !subscriptions.isEmpty())
+            ClusterInvariants.fail(
                     "rest",
                     "TCP listener " + number + " still has waiting clients or unanswered"
                             + " connection requests at the end of the simulation: " + balancerState.waiting() + ", "
-                            + words);
+                            + subscriptions);
     }
 }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.carrel.base.simulation.Life;
+import org.carrel.base.simulation.SimulatedProcess;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.NodeLoad;
@@ -19,104 +19,107 @@ import org.carrel.domain.placement.PlacementState;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.tools.simulator.SimulatedAgent.Facts;
 
-/// The shell around the placements of one gateway: folds what nodes say of themselves into a knownNodes, carries
-/// calls and answers. It decides nothing.
+/// Runs the placements of one simulated gateway. It builds `KnownNodes` from the nodes' announcements, and delivers
+/// calls and replies. It makes no decisions itself.
 final class SimulatedGateway {
-    private static final long LOOK = 200_000;
+    private static final long POLL_INTERVAL = 200_000;
     private static final Duration SUSPECT = Duration.ofSeconds(3);
     private static final Duration UNREACHABLE = Duration.ofSeconds(6);
 
-    /// @param facts  empty for a member of which only the name is known
-    /// @param first  when it was first seen as a member
-    /// @param last   when it was last heard of
-    private record Heard(Optional<Facts> facts, Instant first, Instant last) {}
+    /// @param facts the latest announcement; empty if only the member's name is known
+    /// @param first when the member was first seen
+    /// @param last when the member's latest announcement arrived
+    private record MemberInfo(Optional<Facts> facts, Instant first, Instant last) {}
 
     final int number;
-    final Life life;
-    private final World world;
-    private final Host host;
-    private final Map<Integer, Heard> heard = new LinkedHashMap<>();
-    /// since when it has known, without a break, that a machine has a session of a key, by the true time
-    private final Map<Integer, Map<SessionKey, Long>> told = new LinkedHashMap<>();
-    private final Map<String, Click> clicks = new LinkedHashMap<>();
+    final SimulatedProcess process;
+    private final ClusterSimulation world;
+    private final SimulatedHost host;
+    private final Map<Integer, MemberInfo> members = new LinkedHashMap<>();
+    /// For each machine and session key, the true time since which this gateway has continuously known of the
+    /// session.
+    private final Map<Integer, Map<SessionKey, Long>> knownSince = new LinkedHashMap<>();
+    private final Map<String, SimulatedStartRequest> clicks = new LinkedHashMap<>();
     private KnownNodes knownNodes = new KnownNodes(List.of());
     private Instant clockAtStart;
     private long started;
-    private long askers;
-    private boolean isNews;
+    private long nextPlacementId;
+    private boolean changed;
 
-    SimulatedGateway(World world, int number, Host host) {
+    SimulatedGateway(ClusterSimulation world, int number, SimulatedHost host) {
         this.world = world;
         this.number = number;
         this.host = host;
-        this.life = new Life(world.agenda);
-        this.clockAtStart = host.wall(0);
+        this.process = new SimulatedProcess(world.scheduler);
+        this.clockAtStart = host.wallClock(0);
     }
 
     Instant now() {
-        return host.steady(clockAtStart, started, world.agenda.now());
+        return host.monotonicClock(clockAtStart, started, world.scheduler.now());
     }
 
     KnownNodes knownNodes() {
         return knownNodes;
     }
 
-    Iterable<Click> clicks() {
+    Iterable<SimulatedStartRequest> clicks() {
         return clicks.values();
     }
 
     void start() {
-        if (life.isUp()) return;
-        life.start();
-        started = world.agenda.now();
-        clockAtStart = host.wall(started);
-        heard.clear();
-        told.clear();
+        if (process.isUp()) return;
+        process.start();
+        started = world.scheduler.now();
+        clockAtStart = host.wallClock(started);
+        members.clear();
+        knownSince.clear();
         world.note("gateway started", host.name, number, "");
-        // the membership knows who is a member before it knows anything of them
-        for (Host member : world.hosts)
-            if (member.present) heard.put(member.number, new Heard(Optional.empty(), now(), now().minus(SUSPECT)));
+        // A gateway learns the members' names before it receives their state.
+        for (SimulatedHost member : world.hosts)
+            if (member.present)
+                members.put(member.number, new MemberInfo(Optional.empty(), now(), now().minus(SUSPECT)));
         for (SimulatedGateway other : world.gateways)
             if (other != this)
-                world.network.send(host.number, other.host.number, () -> other.life.receive(() -> other.tellAll(this)));
+                world.network.send(
+                        host.number, other.host.number, () -> other.process.receive(() -> other.sendAllFacts(this)));
         refresh();
-        life.in(LOOK, this::look);
+        process.scheduleAfter(POLL_INTERVAL, this::poll);
     }
 
     void kill() {
-        if (!life.isUp()) return;
-        life.kill();
+        if (!process.isUp()) return;
+        process.kill();
         world.note("gateway crashed", host.name, number, "");
-        List<Click> lost = new ArrayList<>(clicks.values());
+        List<SimulatedStartRequest> lost = new ArrayList<>(clicks.values());
         clicks.clear();
-        lost.forEach(world.users::lost);
+        lost.forEach(world.users::retryAfterCrash);
     }
 
-    void begin(Input.Begin begin) {
-        life.receive(() -> {
-            String asker = "g" + number + "." + started + "." + askers++;
-            Click click = new Click(world, this, begin, asker, knownNodes);
-            clicks.put(asker, click);
-            world.note("begin", host.name, begin.user(), begin.once());
-            click.begin();
+    void startRequest(ClusterInput.Start input) {
+        process.receive(() -> {
+            String placementId = "g" + number + "." + started + "." + nextPlacementId++;
+            SimulatedStartRequest click = new SimulatedStartRequest(world, this, input, placementId, knownNodes);
+            clicks.put(placementId, click);
+            world.note("begin", host.name, input.user(), input.requestId());
+            click.start();
         });
     }
 
-    /// How long it has known, without a break, that the machine has a session of this key.
-    long toldFor(Host machine, SessionKey key) {
-        Long since = told.getOrDefault(machine.number, Map.of()).get(key);
-        return since == null ? 0 : world.agenda.now() - since;
+    /// Returns how long this gateway has continuously known that the machine has a session with this key.
+    long knownFor(SimulatedHost machine, SessionKey key) {
+        Long since = knownSince.getOrDefault(machine.number, Map.of()).get(key);
+        return since == null ? 0 : world.scheduler.now() - since;
     }
 
-    void remove(Click click) {
-        clicks.remove(click.asker);
+    void remove(SimulatedStartRequest click) {
+        clicks.remove(click.placementId);
     }
 
-    void send(Click click, PlacementState.Send send) {
+    void send(SimulatedStartRequest click, PlacementState.Send send) {
         int to = world.numberOf(send.to());
         SimulatedAgent agent = world.agents.get(to);
         world.note("call", host.name, to, send.call());
-        world.invariants.promises.sent(click, send.call());
+        world.invariants.fencing.sent(click, send.call());
         world.network.send(
                 host.number,
                 to,
@@ -125,81 +128,82 @@ final class SimulatedGateway {
                     world.network.send(
                             to,
                             host.number,
-                            () -> life.receive(() -> {
-                                if (clicks.get(click.asker) == click)
-                                    click.on(new PlacementEvent.Heard(send.to(), send.call(), reply));
+                            () -> process.receive(() -> {
+                                if (clicks.get(click.placementId) == click)
+                                    click.on(new PlacementEvent.ReplyReceived(send.to(), send.call(), reply));
                             }));
                 }));
     }
 
-    void hear(Facts facts) {
-        life.receive(() -> {
-            Heard before = heard.get(facts.machine());
+    void receive(Facts facts) {
+        process.receive(() -> {
+            MemberInfo before = members.get(facts.machine());
             if (before != null
                     && before.facts().isPresent()
                     && !facts.isNewerThan(before.facts().get())) return;
-            Map<SessionKey, Long> keys = told.computeIfAbsent(facts.machine(), machine -> new LinkedHashMap<>());
+            Map<SessionKey, Long> keys = knownSince.computeIfAbsent(facts.machine(), machine -> new LinkedHashMap<>());
             keys.keySet().retainAll(facts.keys());
-            facts.keys().forEach(key -> keys.putIfAbsent(key, world.agenda.now()));
+            facts.keys().forEach(key -> keys.putIfAbsent(key, world.scheduler.now()));
             Instant first = before == null ? now() : before.first();
-            heard.put(facts.machine(), new Heard(Optional.of(facts), first, now()));
-            isNews = true;
+            members.put(facts.machine(), new MemberInfo(Optional.of(facts), first, now()));
+            changed = true;
         });
     }
 
-    /// What this one knows, for one that has just started.
-    private void tellAll(SimulatedGateway other) {
-        for (Heard known : heard.values())
+    /// Sends all known announcements to a gateway that has just started.
+    private void sendAllFacts(SimulatedGateway other) {
+        for (MemberInfo known : members.values())
             known.facts()
-                    .ifPresent(
-                            facts -> world.network.send(host.number, other.host.number, () -> other.hearFrom(facts)));
+                    .ifPresent(facts ->
+                            world.network.send(host.number, other.host.number, () -> other.receiveForwarded(facts)));
     }
 
-    /// From somebody else: no sign that the node itself is there.
-    private void hearFrom(Facts facts) {
-        life.receive(() -> {
-            Heard before = heard.get(facts.machine());
+    /// Receives an announcement that another gateway forwarded. It does not show that the node is reachable.
+    private void receiveForwarded(Facts facts) {
+        process.receive(() -> {
+            MemberInfo before = members.get(facts.machine());
             if (before == null || before.facts().isPresent()) return;
-            heard.put(facts.machine(), new Heard(Optional.of(facts), before.first(), before.last()));
-            isNews = true;
+            members.put(facts.machine(), new MemberInfo(Optional.of(facts), before.first(), before.last()));
+            changed = true;
         });
     }
 
-    private void look() {
-        for (Host member : world.hosts)
-            if (member.present && !heard.containsKey(member.number)) {
-                heard.put(member.number, new Heard(Optional.empty(), now(), now()));
-                isNews = true;
+    private void poll() {
+        for (SimulatedHost member : world.hosts)
+            if (member.present && !members.containsKey(member.number)) {
+                members.put(member.number, new MemberInfo(Optional.empty(), now(), now()));
+                changed = true;
             }
-        if (isNews || isReachNews()) {
+        if (changed || hasReachabilityChanged()) {
             refresh();
-            for (Click click : List.copyOf(clicks.values())) click.on(new PlacementEvent.Members(knownNodes));
+            for (SimulatedStartRequest click : List.copyOf(clicks.values()))
+                click.on(new PlacementEvent.MembersChanged(knownNodes));
         }
-        isNews = false;
-        life.in(LOOK, this::look);
+        changed = false;
+        process.scheduleAfter(POLL_INTERVAL, this::poll);
     }
 
-    private boolean isReachNews() {
+    private boolean hasReachabilityChanged() {
         for (KnownNode member : knownNodes.members())
-            if (Optional.ofNullable(heard.get(world.numberOf(member.name())))
+            if (Optional.ofNullable(members.get(world.numberOf(member.name())))
                     .filter(known -> reach(known) != member.reach())
                     .isPresent()) return true;
         return false;
     }
 
-    private KnownNode.Reach reach(Heard known) {
+    private KnownNode.Reach reach(MemberInfo known) {
         Duration silence = Duration.between(known.last(), now());
         if (silence.compareTo(UNREACHABLE) > 0) return KnownNode.Reach.UNREACHABLE;
         return silence.compareTo(SUSPECT) >= 0 ? KnownNode.Reach.SUSPECT : KnownNode.Reach.UP;
     }
 
     private void refresh() {
-        knownNodes = new KnownNodes(heard.entrySet().stream()
+        knownNodes = new KnownNodes(members.entrySet().stream()
                 .map(entry -> member(world.hosts.get(entry.getKey()), entry.getValue()))
                 .toList());
     }
 
-    private KnownNode member(Host member, Heard known) {
+    private KnownNode member(SimulatedHost member, MemberInfo known) {
         KnownNode.Reach reach = reach(known);
         return known.facts()
                 .map(facts -> new KnownNode(

@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.carrel.base.simulation.Lots;
+import org.carrel.base.simulation.StatelessRandom;
 import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.placement.PlacementEvent;
 import org.carrel.domain.placement.PlacementOutcome;
@@ -15,99 +15,101 @@ import org.carrel.domain.session.End;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 
-/// Those who click: they click twice, call off, go away, and try again when a gateway dies under them.
+/// Simulates users who request sessions, click twice, cancel, close the page, and retry after a gateway crashes.
 final class SimulatedUsers {
-    private final World world;
-    /// true time at which "elsewhere" was last said for a key
+    private final ClusterSimulation world;
+    /// For each session key, the true time at which the user last chose to start on another node.
     final Map<SessionKey, Long> elsewhere = new LinkedHashMap<>();
-    /// requests that were called off, and when
+    /// The time at which each canceled request was canceled.
     final Map<String, Long> cancelled = new LinkedHashMap<>();
     final Set<String> left = new HashSet<>();
-    /// requests that were given each session
+    /// The IDs of the requests that received each session.
     final Map<SessionId, Set<String>> given = new LinkedHashMap<>();
 
     /// Where and when a request got its session.
     record Placed(int machine, long at) {}
 
-    private final Map<String, Long> inLine = new LinkedHashMap<>();
+    private final Map<String, Long> queuedAt = new LinkedHashMap<>();
     private final Map<String, Placed> placed = new LinkedHashMap<>();
 
-    SimulatedUsers(World world) {
+    SimulatedUsers(ClusterSimulation world) {
         this.world = world;
     }
 
-    /// When this request first had to wait.
-    long inLineSince(String once) {
-        return inLine.computeIfAbsent(once, key -> world.agenda.now());
+    /// Returns when the request was first queued, recording the current time on the first call.
+    long queuedSince(String requestId) {
+        return queuedAt.computeIfAbsent(requestId, key -> world.scheduler.now());
     }
 
-    Placed placed(String once) {
-        Placed found = placed.get(once);
-        if (found == null) throw new IllegalStateException("request " + once + " was never placed");
+    Placed placed(String requestId) {
+        Placed found = placed.get(requestId);
+        if (found == null) throw new IllegalStateException("request " + requestId + " was never placed");
         return found;
     }
 
-    void cancel(String once) {
+    void cancel(String requestId) {
         boolean any = false;
         for (SimulatedGateway gateway : world.gateways)
-            for (Click click : clicksOf(gateway))
-                if (click.begin.once().equals(once) && click.isOpen()) {
+            for (SimulatedStartRequest click : clicksOf(gateway))
+                if (click.input.requestId().equals(requestId) && click.isOpen()) {
                     any = true;
-                    gateway.life.receive(() -> click.on(new PlacementEvent.Cancel()));
+                    gateway.process.receive(() -> click.on(new PlacementEvent.Cancel()));
                 }
         if (any) {
-            cancelled.put(once, world.agenda.now());
-            world.invariants.cancelled(once);
+            cancelled.put(requestId, world.scheduler.now());
+            world.invariants.cancelled(requestId);
         }
     }
 
-    void elsewhere(String once) {
+    void elsewhere(String requestId) {
         for (SimulatedGateway gateway : world.gateways)
-            for (Click click : clicksOf(gateway))
-                if (click.begin.once().equals(once)
+            for (SimulatedStartRequest click : clicksOf(gateway))
+                if (click.input.requestId().equals(requestId)
                         && click.isOpen()
-                        && click.stage() instanceof PlacementStage.HolderSilent) {
-                    elsewhere.put(click.wanted().key(), world.agenda.now());
-                    gateway.life.receive(() -> click.on(new PlacementEvent.Elsewhere()));
+                        && click.stage() instanceof PlacementStage.HolderUnresponsive) {
+                    elsewhere.put(click.wanted().key(), world.scheduler.now());
+                    gateway.process.receive(() -> click.on(new PlacementEvent.StartElsewhere()));
                 }
     }
 
-    void leave(String once) {
-        left.add(once);
+    void leave(String requestId) {
+        left.add(requestId);
         for (SimulatedGateway gateway : world.gateways)
-            for (Click click : clicksOf(gateway)) if (click.begin.once().equals(once)) click.leave();
+            for (SimulatedStartRequest click : clicksOf(gateway))
+                if (click.input.requestId().equals(requestId)) click.leave();
     }
 
-    void over(Click click, PlacementOutcome placementOutcome) {
+    void onFinished(SimulatedStartRequest click, PlacementOutcome placementOutcome) {
         if (!(placementOutcome instanceof PlacementOutcome.Placed(var node, var session, var isNew))) return;
-        given.computeIfAbsent(session.id(), id -> new HashSet<>()).add(click.begin.once());
+        given.computeIfAbsent(session.id(), id -> new HashSet<>()).add(click.input.requestId());
         world.invariants.placed(click, session);
-        placed.putIfAbsent(click.begin.once(), new Placed(world.numberOf(node), world.agenda.now()));
-        if (world.scenario.setup().lasting() || world.lot(session, 30, 4) > 0) return;
-        // some end it themselves after a while
+        placed.putIfAbsent(click.input.requestId(), new Placed(world.numberOf(node), world.scheduler.now()));
+        if (world.scenario.setup().lasting() || world.randomFor(session, 30, 4) > 0) return;
+        // Some users stop their session after a while.
         SimulatedAgent agent = world.agents.get(world.numberOf(node));
-        world.agenda.in(
-                1_000_000 + world.lot(session, 31, 20_000_000),
-                () -> agent.life.receive(
-                        () -> agent.tell(new NodeEvent.Stop(session.id(), new End.Stopped("its user")))));
+        world.scheduler.scheduleAfter(
+                1_000_000 + world.randomFor(session, 31, 20_000_000),
+                () -> agent.process.receive(
+                        () -> agent.submit(new NodeEvent.Stop(session.id(), new End.Stopped("its user")))));
     }
 
-    /// The gateway died under this click: the browser tries another one, with the same request.
-    void lost(Click click) {
-        Input.Begin begin = click.begin;
-        if (!click.isOpen() || left.contains(begin.once()) || cancelled.containsKey(begin.once())) return;
-        int other = (begin.gateway() + 1) % world.gateways.size();
-        long wait = 200_000 + Lots.draw(world.scenario.seed(), begin.user(), begin.at(), 3, 2_000_000);
-        world.agenda.in(wait, () -> {
-            if (left.contains(begin.once()) || cancelled.containsKey(begin.once())) return;
+    /// Retries a request at another gateway after its gateway has crashed.
+    void retryAfterCrash(SimulatedStartRequest click) {
+        ClusterInput.Start input = click.input;
+        if (!click.isOpen() || left.contains(input.requestId()) || cancelled.containsKey(input.requestId())) return;
+        int other = (input.gateway() + 1) % world.gateways.size();
+        long wait = 200_000 + StatelessRandom.draw(world.scenario.seed(), input.user(), input.at(), 3, 2_000_000);
+        world.scheduler.scheduleAfter(wait, () -> {
+            if (left.contains(input.requestId()) || cancelled.containsKey(input.requestId())) return;
             world.gateways
                     .get(other)
-                    .begin(new Input.Begin(begin.at(), begin.user(), begin.app(), other, begin.once(), begin.chosen()));
+                    .startRequest(new ClusterInput.Start(
+                            input.at(), input.user(), input.app(), other, input.requestId(), input.chosen()));
         });
     }
 
-    private static List<Click> clicksOf(SimulatedGateway gateway) {
-        List<Click> clicks = new ArrayList<>();
+    private static List<SimulatedStartRequest> clicksOf(SimulatedGateway gateway) {
+        List<SimulatedStartRequest> clicks = new ArrayList<>();
         gateway.clicks().forEach(clicks::add);
         return clicks;
     }

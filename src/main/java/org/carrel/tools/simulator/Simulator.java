@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
-import org.carrel.base.simulation.Violation;
+import org.carrel.base.simulation.InvariantViolation;
 
-/// Runs scenarios, and makes a failing one as small as it can.
+/// Runs cluster scenarios, and shrinks a failing scenario to as few inputs as possible.
 public final class Simulator {
-    /// @param events      steps in them
-    /// @param clusterTime microseconds that passed in them
-    /// @param found       the first one in which something didn't hold
+    /// @param events the total number of steps
+    /// @param clusterTime the total simulated time, in microseconds
+    /// @param found the first violation
     public record Report(long scenarios, long events, long clusterTime, Optional<Finding> found) {
         static final Report NONE = new Report(0, 0, 0, Optional.empty());
 
@@ -28,147 +28,152 @@ public final class Simulator {
         }
     }
 
-    /// @param inputs  of the scenario that was found
-    /// @param fewest  of what is left when everything is taken out that isn't needed
-    /// @param trace   the last steps of the small one
-    public record Finding(long seed, String violation, int inputs, List<String> fewest, List<String> trace) {
+    /// A violation and the inputs that reproduce it.
+    /// @param inputs the number of inputs in the original scenario
+    /// @param minimalInputs the inputs that remain after shrinking
+    /// @param trace the last steps of the shrunk scenario
+    public record Finding(long seed, String violation, int inputs, List<String> minimalInputs, List<String> trace) {
         @Override
         public String toString() {
-            return "seed " + seed + ": " + violation + "\n" + fewest.size() + " of " + inputs
-                    + " inputs are enough to reproduce the violation:\n  " + String.join("\n  ", fewest)
+            return "seed " + seed + ": " + violation + "\n" + minimalInputs.size() + " of " + inputs
+                    + " inputs are enough to reproduce the violation:\n  " + String.join("\n  ", minimalInputs)
                     + "\nlast lines of the trace:\n  " + String.join("\n  ", trace);
         }
     }
 
     private static final int TRACE_LINES = 60;
     private static final int SHRINK_RUNS = 400;
-    /// Scenarios between two questions whether it is enough.
+    /// The number of scenarios between checks of the stop condition.
     private static final int BATCH = 50;
-    /// Every so many scenarios one is run again.
-    private static final int AGAIN = 50;
+    /// One in this many scenarios is run twice to check determinism.
+    private static final int RERUN_INTERVAL = 50;
 
     private Simulator() {}
 
-    /// Runs the scenarios of the seeds from `first` until `enough` says so, or one is found.
-    public static Report run(long first, Enough enough) {
-        return run(first, Integer.MAX_VALUE, enough);
+    /// Runs scenarios with consecutive seeds from `first`, until the stop condition is met or a violation is found.
+    public static Report run(long first, StopCondition stopCondition) {
+        return run(first, Integer.MAX_VALUE, stopCondition);
     }
 
-    /// @param most so many clusters, and not one more
-    public static Report run(long first, int most, Enough enough) {
+    /// @param maxScenarios the maximum number of scenarios
+    public static Report run(long first, int maxScenarios, StopCondition stopCondition) {
         Report sum = Report.NONE;
-        while (sum.found().isEmpty() && sum.scenarios() < most && !enough.isReached(sum.scenarios(), sum.hours()))
-            sum = sum.plus(LongStream.range(first + sum.scenarios(), first + Math.min(most, sum.scenarios() + BATCH))
+        while (sum.found().isEmpty()
+                && sum.scenarios() < maxScenarios
+                && !stopCondition.isReached(sum.scenarios(), sum.hours()))
+            sum = sum.plus(LongStream.range(
+                            first + sum.scenarios(), first + Math.min(maxScenarios, sum.scenarios() + BATCH))
                     .parallel()
                     .mapToObj(Simulator::run)
                     .reduce(Report.NONE, Report::plus));
         return sum;
     }
 
-    /// What the scenario of this seed breaks.
-    public static Optional<String> brokenBy(long seed) {
-        return run(new World(Scenarios.of(seed)))
+    /// Returns the violation that this seed's scenario causes, if any.
+    public static Optional<String> findViolation(long seed) {
+        return run(new ClusterSimulation(ScenarioGenerator.of(seed)))
                 .or(() -> run(fronts(seed, Optional.empty())))
-                .map(Violation::sentence);
+                .map(InvariantViolation::sentence);
     }
 
     private static Report run(long seed) {
-        Scenario scenario = Scenarios.of(seed);
-        World world = new World(scenario);
-        Optional<Violation> violation = run(world);
-        if (violation.isEmpty() && seed % AGAIN == 0) violation = runAgain(scenario, world);
+        Scenario scenario = ScenarioGenerator.of(seed);
+        ClusterSimulation world = new ClusterSimulation(scenario);
+        Optional<InvariantViolation> violation = run(world);
+        if (violation.isEmpty() && seed % RERUN_INTERVAL == 0) violation = runAgain(scenario, world);
         return new Report(
                 1,
                 world.events(),
-                world.agenda.now(),
-                violation.map(broken -> finding(scenario, broken)).or(() -> brokenFronts(seed)));
+                world.scheduler.now(),
+                violation.map(broken -> finding(scenario, broken)).or(() -> findFrontViolation(seed)));
     }
 
-    /// Beside each cluster some fronts with their copies, which share nothing with it but the seed.
-    private static FrontWorld fronts(long seed, Optional<Consumer<String>> trace) {
-        return new FrontWorld(FrontScenario.of(seed), trace);
+    /// Creates the front simulation that accompanies each cluster scenario. The two share only the seed.
+    private static FrontSimulation fronts(long seed, Optional<Consumer<String>> trace) {
+        return new FrontSimulation(FrontScenario.of(seed), trace);
     }
 
-    private static Optional<Finding> brokenFronts(long seed) {
-        FrontWorld world = fronts(seed, Optional.empty());
-        Optional<Violation> violation = run(world);
-        if (violation.isEmpty() && seed % AGAIN == 0) {
-            FrontWorld again = fronts(seed, Optional.empty());
+    private static Optional<Finding> findFrontViolation(long seed) {
+        FrontSimulation world = fronts(seed, Optional.empty());
+        Optional<InvariantViolation> violation = run(world);
+        if (violation.isEmpty() && seed % RERUN_INTERVAL == 0) {
+            FrontSimulation again = fronts(seed, Optional.empty());
             violation = run(again);
             if (again.fingerprint() != world.fingerprint())
-                violation = Optional.of(
-                        new Violation("P11", "two simulation runs with the same clients produced different results"));
+                violation = Optional.of(new InvariantViolation(
+                        "P11", "two simulation runs with the same clients produced different results"));
         }
         return violation.map(broken -> {
             List<String> trace = new ArrayList<>();
             run(fronts(seed, Optional.of(trace::add)));
-            List<String> troubles = FrontScenario.of(seed).troubles().stream()
-                    .map(FrontScenario.Trouble::toString)
+            List<String> faults = FrontScenario.of(seed).faults().stream()
+                    .map(FrontScenario.Fault::toString)
                     .toList();
-            return new Finding(seed, broken.sentence(), troubles.size(), troubles, end(trace));
+            return new Finding(seed, broken.sentence(), faults.size(), faults, tail(trace));
         });
     }
 
-    /// When to stop.
-    public interface Enough {
+    /// Decides when enough scenarios have been run.
+    public interface StopCondition {
         boolean isReached(long scenarios, double hours);
     }
 
-    private static Optional<Violation> run(World world) {
+    private static Optional<InvariantViolation> run(ClusterSimulation world) {
         return run(world::run);
     }
 
-    private static Optional<Violation> run(FrontWorld world) {
+    private static Optional<InvariantViolation> run(FrontSimulation world) {
         return run(world::run);
     }
 
-    private static Optional<Violation> run(Runnable world) {
+    private static Optional<InvariantViolation> run(Runnable world) {
         try {
             world.run();
             return Optional.empty();
-        } catch (Violation violation) {
+        } catch (InvariantViolation violation) {
             return Optional.of(violation);
         } catch (RuntimeException broken) {
-            return Optional.of(new Violation("bug", broken + " at " + broken.getStackTrace()[0]));
+            return Optional.of(new InvariantViolation("bug", broken + " at " + broken.getStackTrace()[0]));
         }
     }
 
-    private static Optional<Violation> runAgain(Scenario scenario, World before) {
-        World again = new World(scenario);
-        Optional<Violation> violation = run(again);
+    private static Optional<InvariantViolation> runAgain(Scenario scenario, ClusterSimulation before) {
+        ClusterSimulation again = new ClusterSimulation(scenario);
+        Optional<InvariantViolation> violation = run(again);
         if (violation.isPresent() || again.fingerprint() == before.fingerprint()) return violation;
-        return Optional.of(new Violation("P11", "two simulation runs with the same inputs produced different results"));
+        return Optional.of(
+                new InvariantViolation("P11", "two simulation runs with the same inputs produced different results"));
     }
 
-    private static Finding finding(Scenario scenario, Violation violation) {
-        Scenario small = shrunk(scenario, violation.rule());
+    private static Finding finding(Scenario scenario, InvariantViolation violation) {
+        Scenario small = shrink(scenario, violation.rule());
         List<String> trace = new ArrayList<>();
-        Optional<Violation> last = run(new World(small, trace::add));
+        Optional<InvariantViolation> last = run(new ClusterSimulation(small, trace::add));
         return new Finding(
                 scenario.seed(),
-                last.map(Violation::sentence).orElse(violation.sentence()),
+                last.map(InvariantViolation::sentence).orElse(violation.sentence()),
                 scenario.inputs().size(),
-                small.inputs().stream().map(Input::toString).toList(),
-                end(trace));
+                small.inputs().stream().map(ClusterInput::toString).toList(),
+                tail(trace));
     }
 
-    private static List<String> end(List<String> trace) {
+    private static List<String> tail(List<String> trace) {
         return trace.subList(Math.max(0, trace.size() - TRACE_LINES), trace.size());
     }
 
-    /// Takes out ever smaller parts of the inputs, as long as the same rule is broken ("delta debugging": Zeller,
-    /// Hildebrandt, 2002).
-    private static Scenario shrunk(Scenario scenario, String rule) {
+    /// Shrinks the scenario by removing ever smaller groups of inputs, as long as the same rule is violated (delta
+    /// debugging; Zeller and Hildebrandt, 2002).
+    private static Scenario shrink(Scenario scenario, String rule) {
         Scenario small = scenario;
         int runs = 0;
         for (int part = Math.max(1, small.inputs().size() / 2); part >= 1 && runs < SHRINK_RUNS; ) {
             boolean smaller = false;
             for (int from = 0; from < small.inputs().size() && runs < SHRINK_RUNS; ) {
-                List<Input> fewer = new ArrayList<>(small.inputs());
+                List<ClusterInput> fewer = new ArrayList<>(small.inputs());
                 fewer.subList(from, Math.min(fewer.size(), from + part)).clear();
                 runs++;
                 Scenario candidate = small.with(fewer);
-                if (run(new World(candidate))
+                if (run(new ClusterSimulation(candidate))
                         .filter(found -> found.rule().equals(rule))
                         .isPresent()) {
                     small = candidate;

@@ -10,14 +10,14 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/// A plain stand-in for a browser in the training run. It knows the bytes it needs and no more: another HTTP client
-/// would only put its own classes into the cache.
+/// A minimal HTTP and WebSocket client that acts as the browser in the AOT training run. It uses raw sockets, because
+/// an HTTP client library would add its own classes to the AOT cache.
 final class TrainingClient {
     private static final int REQUESTS = 400;
-    private static final int SILENCE_MILLIS = 5_000;
-    private static final int MOST_OF_A_PAGE = 4 << 20;
-    private static final byte[] SAY_HELLO = {(byte) 0x81, (byte) 0x85, 0, 0, 0, 0, 'h', 'e', 'l', 'l', 'o'};
-    private static final byte[] GOODBYE = {(byte) 0x88, (byte) 0x80, 0, 0, 0, 0};
+    private static final int READ_TIMEOUT_MILLIS = 5_000;
+    private static final int MAX_PAGE_BYTES = 4 << 20;
+    private static final byte[] HELLO_FRAME = {(byte) 0x81, (byte) 0x85, 0, 0, 0, 0, 'h', 'e', 'l', 'l', 'o'};
+    private static final byte[] CLOSE_FRAME = {(byte) 0x88, (byte) 0x80, 0, 0, 0, 0};
 
     private final int port;
     private final String token;
@@ -27,27 +27,28 @@ final class TrainingClient {
         this.token = token;
     }
 
-    /// One page of the portal, whatever its status.
-    void page(String path) throws IOException {
-        try (Socket socket = dial()) {
+    /// Fetches a portal page and ignores the response status.
+    void fetchPage(String path) throws IOException {
+        try (Socket socket = connect()) {
             send(socket, "GET " + path, "localhost", "Connection: close\r\nAccept: text/html\r\n");
-            socket.getInputStream().readNBytes(MOST_OF_A_PAGE);
+            socket.getInputStream().readNBytes(MAX_PAGE_BYTES);
         }
     }
 
-    /// The session's page, many requests on one connection, and an echo over a WebSocket.
-    void session(String id) throws IOException {
+    /// Exercises a session by sending many requests on one connection, fetching its page, and echoing messages over
+    /// a WebSocket.
+    void exerciseSession(String id) throws IOException {
         String host = id + ".localhost";
-        try (Socket socket = dial()) {
+        try (Socket socket = connect()) {
             InputStream in = new BufferedInputStream(socket.getInputStream());
             for (int i = 0; i < REQUESTS; i++) {
                 send(socket, "GET /who", host, "Accept-Encoding: gzip\r\n");
-                in.skipNBytes(contentLength(head(in)));
+                in.skipNBytes(contentLength(readHeaders(in)));
             }
             send(socket, "GET /", host, "Accept: text/html\r\nConnection: close\r\n");
-            in.readNBytes(MOST_OF_A_PAGE);
+            in.readNBytes(MAX_PAGE_BYTES);
         }
-        try (Socket socket = dial()) {
+        try (Socket socket = connect()) {
             InputStream in = new BufferedInputStream(socket.getInputStream());
             send(
                     socket,
@@ -55,33 +56,33 @@ final class TrainingClient {
                     host,
                     "Origin: http://" + host + ":" + port + "\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
                             + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n");
-            String head = head(in);
+            String head = readHeaders(in);
             if (!head.startsWith("HTTP/1.1 101 "))
                 throw new IOException(
                         "the WebSocket handshake failed: " + head.lines().findFirst());
             OutputStream out = socket.getOutputStream();
             for (int i = 0; i < REQUESTS; i++) {
-                out.write(SAY_HELLO);
-                in.skipNBytes(SAY_HELLO.length - 4); // answers carry no mask
+                out.write(HELLO_FRAME);
+                in.skipNBytes(HELLO_FRAME.length - 4); // Frames from the server have no four-byte mask.
             }
-            out.write(GOODBYE);
+            out.write(CLOSE_FRAME);
         }
     }
 
-    private Socket dial() throws IOException {
+    private Socket connect() throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout(SILENCE_MILLIS);
+        socket.setSoTimeout(READ_TIMEOUT_MILLIS);
         socket.setTcpNoDelay(true);
         return socket;
     }
 
-    private void send(Socket socket, String what, String host, String more) throws IOException {
-        String head = what + " HTTP/1.1\r\nHost: " + host + ":" + port + "\r\nAuthorization: Bearer " + token + "\r\n"
-                + more + "\r\n";
+    private void send(Socket socket, String methodAndPath, String host, String extraHeaders) throws IOException {
+        String head = methodAndPath + " HTTP/1.1\r\nHost: " + host + ":" + port + "\r\nAuthorization: Bearer " + token
+                + "\r\n" + extraHeaders + "\r\n";
         socket.getOutputStream().write(head.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    private static String head(InputStream in) throws IOException {
+    private static String readHeaders(InputStream in) throws IOException {
         ByteArrayOutputStream head = new ByteArrayOutputStream();
         for (int ends = 0; ends < 4; ) {
             int b = in.read();

@@ -43,7 +43,7 @@ import org.carrel.tools.demo.DemoCommand;
 import org.carrel.tools.demo.DemoNode;
 import org.carrel.tools.demo.DemoSettings;
 import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.SessionInfo;
 import org.carrel.web.api.TokenAnswer;
 import org.carrel.web.api.TokenRequest;
@@ -51,18 +51,18 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// A training run for the AOT cache: opens what `carrel demo` opens, in a directory of its own and on a free port of
-/// loopback, lets the command line and some traffic at it, and leaves nothing behind. Never takes the ways of root: one
-/// uid, no starter, which has a cache and a training run of its own. Source: JEP 514.
+/// Performs the training run for the AOT cache (JEP 514). It starts the same components as `carrel demo`, in a
+/// temporary directory and on a free loopback port. It then runs some commands and requests, and cleans up.
 ///
-/// What fails here is said and no more: a cache of half a run is better than none.
+/// The run uses a single UID and no root-only code. The privileged starter has its own cache and training run. Failures
+/// are only reported, because a partial cache is better than none.
 @Command(name = "warm", hidden = true)
 public final class WarmCommand implements Callable<Integer> {
     private static final String PASSWORD = "warming-up";
-    private static final Duration FAREWELL = Duration.ofSeconds(5);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
     private static final int MEMBER_TRIES = 150;
-    /// two machines on loopback, where no other Carrel is
-    private static final List<InetAddress> OUT_OF_THE_WAY =
+    /// The loopback addresses of the two training nodes, chosen to avoid conflicts with other Carrel processes.
+    private static final List<InetAddress> TRAINING_ADDRESSES =
             List.of(InetAddress.ofLiteral("127.117.97.114"), InetAddress.ofLiteral("127.117.97.115"));
 
     private final Supplier<Map<String, Supplier<Object>>> commands;
@@ -74,7 +74,7 @@ public final class WarmCommand implements Callable<Integer> {
                     + " for the server.")
     private @Nullable Path starter;
 
-    /// @param commands that this program has besides those of the command line
+    /// @param commands supplies the program's subcommands other than the client commands
     public WarmCommand(Supplier<Map<String, Supplier<Object>>> commands) {
         this.commands = commands;
     }
@@ -84,14 +84,16 @@ public final class WarmCommand implements Callable<Integer> {
         return run(Path.of(System.getProperty("java.io.tmpdir")));
     }
 
-    /// @param beside where its directory is made; a short path, since sockets lie below it
-    int run(Path beside) throws IOException {
+    /// Performs the training run.
+    /// @param parent the parent of the temporary directory. The path must be short, because Unix sockets are
+    ///     created under it
+    int run(Path parent) throws IOException {
         Path directory = Files.createTempDirectory(
-                beside, "cw", PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx--x--x")));
+                parent, "cw", PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx--x--x")));
         try {
             if (starter == null) {
-                loadWaysOfRoot();
-                cluster(directory);
+                loadRootOnlyClasses();
+                trainCluster(directory);
             } else StarterTraining.run(directory, starter);
         } catch (LaunchException | IOException | InterruptedException | RuntimeException failed) {
             System.err.println(
@@ -102,15 +104,15 @@ public final class WarmCommand implements Callable<Integer> {
         return 0;
     }
 
-    /// They aren't run, but what they are made of is needed by every start as root.
-    private static void loadWaysOfRoot() throws IOException {
+    /// Loads the classes that every start as root needs, because the training run does not execute that code.
+    private static void loadRootOnlyClasses() throws IOException {
         Path own = Path.of(WarmCommand.class
                 .getProtectionDomain()
                 .getCodeSource()
                 .getLocation()
                 .getPath());
-        if (!Files.isRegularFile(own)) return; // a cache holds classes of jars only
-        List<String> rooms = List.of(
+        if (!Files.isRegularFile(own)) return; // The AOT cache can contain only classes from JAR files.
+        List<String> packages = List.of(
                 "org/carrel/main/",
                 "org/carrel/command/",
                 "org/carrel/server/",
@@ -119,7 +121,7 @@ public final class WarmCommand implements Callable<Integer> {
         try (ZipFile jar = new ZipFile(own.toFile())) {
             for (ZipEntry entry : Collections.list(jar.entries())) {
                 String file = entry.getName();
-                if (file.endsWith(".class") && rooms.stream().anyMatch(file::startsWith))
+                if (file.endsWith(".class") && packages.stream().anyMatch(file::startsWith))
                     Class.forName(
                             file.substring(0, file.length() - ".class".length()).replace('/', '.'),
                             false,
@@ -130,17 +132,17 @@ public final class WarmCommand implements Callable<Integer> {
         }
     }
 
-    /// So that the first minute of a program that takes over is not its slowest: opens a server in a directory of its
-    /// own, asks it for a few pages, and closes it. What fails in it is no harm.
-    public static void rehearse() {
+    /// Warms up the JVM before a hot restart, so that the new process is not slow in its first minute. This starts
+    /// a server in a temporary directory, requests a few pages, and stops the server. Failures are harmless.
+    public static void warmUp() {
         try {
             Path directory = Files.createTempDirectory(
                     "cw", PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             try {
-                withStation(directory, DemoNode.ALONE, Optional.empty(), server -> {
+                withServer(directory, DemoNode.STANDALONE, Optional.empty(), server -> {
                     TrainingClient trainingClient = new TrainingClient(server.port(), "none");
-                    for (String page : List.of("/", "/sign-in", "/health/ready", ApiWords.APPS))
-                        trainingClient.page(page);
+                    for (String page : List.of("/", "/sign-in", "/health/ready", ApiProtocol.APPS))
+                        trainingClient.fetchPage(page);
                 });
             } finally {
                 delete(directory);
@@ -150,28 +152,28 @@ public final class WarmCommand implements Callable<Integer> {
         }
     }
 
-    private interface Visit {
-        void pay(Server server) throws IOException, InterruptedException;
+    private interface ServerAction {
+        void run(Server server) throws IOException, InterruptedException;
     }
 
-    /// Two machines that become one cluster, so that what machines say to each other is trained as well.
-    private void cluster(Path directory) throws IOException, InterruptedException {
-        Path made = directory.resolve("key");
-        ClusterKey.make(made, new ClusterName("warm"), Instant.now());
-        Optional<ClusterKey> key = Optional.of(ClusterKey.open(made));
-        withStation(directory.resolve("a"), new DemoNode(1, 2), key, here -> {
+    /// Runs a two-node cluster, so that the training also covers communication between nodes.
+    private void trainCluster(Path directory) throws IOException, InterruptedException {
+        Path keyDirectory = directory.resolve("key");
+        ClusterKey.create(keyDirectory, new ClusterName("warm"), Instant.now());
+        Optional<ClusterKey> key = Optional.of(ClusterKey.open(keyDirectory));
+        withServer(directory.resolve("a"), new DemoNode(1, 2), key, first -> {
             try {
-                withStation(directory.resolve("b"), new DemoNode(2, 2), key, there -> {
+                withServer(directory.resolve("b"), new DemoNode(2, 2), key, second -> {
                     try {
-                        awaitMember(here);
-                        awaitMember(there);
-                        visit(here, directory);
+                        awaitMember(first);
+                        awaitMember(second);
+                        exercise(first, directory);
                     } finally {
-                        there.agent().stopAll(new End.Stopped("the end of the training run"), FAREWELL);
+                        second.agent().stopAll(new End.Stopped("the end of the training run"), SHUTDOWN_TIMEOUT);
                     }
                 });
             } finally {
-                here.agent().stopAll(new End.Stopped("the end of the training run"), FAREWELL);
+                first.agent().stopAll(new End.Stopped("the end of the training run"), SHUTDOWN_TIMEOUT);
             }
         });
     }
@@ -180,60 +182,60 @@ public final class WarmCommand implements Callable<Integer> {
         for (int tries = 0; !server.isMember() && tries < MEMBER_TRIES; tries++) TimeUnit.MILLISECONDS.sleep(100);
     }
 
-    private static void withStation(Path directory, DemoNode node, Optional<ClusterKey> key, Visit visit)
+    private static void withServer(Path directory, DemoNode node, Optional<ClusterKey> key, ServerAction action)
             throws IOException, InterruptedException {
         Files.createDirectories(directory);
-        KindRegistry plugIns = new KindRegistry(false);
-        MachineSize machineSize = MachineSize.here();
+        KindRegistry kinds = new KindRegistry(false);
+        MachineSize machineSize = MachineSize.detect();
         DefaultPaths defaultPaths = new DefaultPaths(directory, directory, directory.resolve("r"));
-        DemoSettings usual = DemoSettings.of(node, 0, Optional.of(PASSWORD), defaultPaths, machineSize, false);
-        Settings settings = outOfTheWay(DemoCommand.runnable(usual.settings(), plugIns), node);
-        DemoSettings demo = new DemoSettings(settings, usual.accounts(), usual.password());
+        DemoSettings defaults = DemoSettings.of(node, 0, Optional.of(PASSWORD), defaultPaths, machineSize, false);
+        Settings settings = withTrainingAddresses(DemoCommand.withRunnableApps(defaults.settings(), kinds), node);
+        DemoSettings demo = new DemoSettings(settings, defaults.accounts(), defaults.password());
         DemoCommand.writeUsers(demo, PasswordHash.of(PASSWORD));
         try (Launchers oneUid = Launchers.ofOneUid(settings);
                 Server server = Server.open(
-                        settings, demo.configuration(plugIns.traits(), machineSize), plugIns, oneUid, key, List.of())) {
+                        settings, demo.configuration(kinds.traits(), machineSize), kinds, oneUid, key, List.of())) {
             server.gateway().accept();
-            visit.pay(server);
+            action.run(server);
         }
     }
 
-    private static Settings outOfTheWay(Settings settings, DemoNode node) {
-        ClusterSettings usual = settings.cluster();
-        List<Candidate> all = OUT_OF_THE_WAY.stream()
-                .map(address -> new Candidate(address.getHostAddress(), usual.door()))
+    private static Settings withTrainingAddresses(Settings settings, DemoNode node) {
+        ClusterSettings defaults = settings.cluster();
+        List<Candidate> all = TRAINING_ADDRESSES.stream()
+                .map(address -> new Candidate(address.getHostAddress(), defaults.peerPort()))
                 .toList();
         return settings.withCluster(new ClusterSettings(
-                usual.name(),
-                usual.key(),
-                Optional.of(OUT_OF_THE_WAY.get(node.number() - 1)),
-                usual.door(),
-                usual.port(),
+                defaults.name(),
+                defaults.key(),
+                Optional.of(TRAINING_ADDRESSES.get(node.number() - 1)),
+                defaults.peerPort(),
+                defaults.port(),
                 all,
                 Optional.empty(),
                 ClusterSettings.Mdns.OFF,
-                usual.strategy()));
+                defaults.strategy()));
     }
 
-    private void visit(Server server, Path directory) throws IOException {
+    private void exercise(Server server, Path directory) throws IOException {
         ServerAddress address = ServerAddress.parse(server.portalAddress());
         ApiClient ada = ApiClient.withPassword(address, "ada", PASSWORD.toCharArray());
-        String token = ada.post(ApiWords.TOKENS, new TokenRequest(null, null, null), TokenAnswer.class)
+        String token = ada.post(ApiProtocol.TOKENS, new TokenRequest(null, null, null), TokenAnswer.class)
                 .token();
         TrainingClient trainingClient = new TrainingClient(server.port(), token);
-        for (String page : List.of("/", "/sign-in", "/health/ready", "/metrics", ApiWords.APPS))
-            trainingClient.page(page);
-        commands(address, token, directory);
-        for (SessionInfo session : ApiClient.withToken(address, token).list(ApiWords.SESSIONS, SessionInfo.class))
-            trainingClient.session(session.id());
+        for (String page : List.of("/", "/sign-in", "/health/ready", "/metrics", ApiProtocol.APPS))
+            trainingClient.fetchPage(page);
+        runCommands(address, token, directory);
+        for (SessionInfo session : ApiClient.withToken(address, token).list(ApiProtocol.SESSIONS, SessionInfo.class))
+            trainingClient.exerciseSession(session.id());
     }
 
-    /// Everyday commands, with nobody to read what they say.
-    private void commands(ServerAddress address, String token, Path directory) throws IOException {
-        PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-        CommandEnvironment nobody = new CommandEnvironment(
-                nowhere,
-                nowhere,
+    /// Runs common commands and discards their output.
+    private void runCommands(ServerAddress address, String token, Path directory) throws IOException {
+        PrintStream discard = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+        CommandEnvironment environment = new CommandEnvironment(
+                discard,
+                discard,
                 Map.of("CARREL_URL", address.text(), "CARREL_TOKEN", token),
                 directory,
                 false,
@@ -242,14 +244,15 @@ public final class WarmCommand implements Callable<Integer> {
                 _ -> Optional.empty(),
                 _ -> Optional.empty());
         Path file = Files.writeString(directory.resolve("carrel.yaml"), "listen: 127.0.0.1:8080\n");
-        for (List<String> words : List.of(
+        for (List<String> arguments : List.of(
                 List.of("--help"),
                 List.of("check", file.toString()),
                 List.of("apps"),
                 List.of("start", "hello"),
                 List.of("start", "hello", "--name", "far", "--on", "n2"),
                 List.of("nodes"),
-                List.of("sessions"))) CarrelCommand.execute(nobody, commands.get(), words.toArray(new String[0]));
+                List.of("sessions")))
+            CarrelCommand.execute(environment, commands.get(), arguments.toArray(new String[0]));
     }
 
     private static void delete(Path directory) throws IOException {

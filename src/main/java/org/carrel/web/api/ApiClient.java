@@ -11,19 +11,19 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.carrel.base.http.client.HttpExchange;
 import org.carrel.base.http.client.ServerAddress;
-import org.carrel.base.http.client.Upload;
+import org.carrel.base.http.client.StreamingRequestBody;
 import org.carrel.base.json.Json;
 
-/// Speaks to the REST interface. Blocking; may be used from several threads. Paths are those of `ApiWords`.
+/// A blocking, thread-safe client for the REST API. The paths are defined in `ApiProtocol`.
 ///
-/// Every method throws `ApiException` when the server answers with an error, and another `IOException` when it can't be
-/// reached or breaks off.
+/// Request methods throw `ApiException` if the server responds with an error, and another `IOException` if the server
+/// is unreachable or the connection fails.
 public final class ApiClient {
-    private static final int MAX_ANSWER = 64 * 1024 * 1024;
-    private static final Duration SILENCE = Duration.ofSeconds(30);
-    private static final Duration STREAM_SILENCE = Duration.ofSeconds(60);
+    private static final int MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration STREAM_READ_TIMEOUT = Duration.ofSeconds(60);
     /// The server processes a whole archive or class list before it responds.
-    private static final Duration UPLOAD_SILENCE = Duration.ofMinutes(5);
+    private static final Duration UPLOAD_TIMEOUT = Duration.ofMinutes(5);
 
     private final ServerAddress address;
     private final Optional<String> authorization;
@@ -49,22 +49,23 @@ public final class ApiClient {
                 address, Optional.of("Basic " + Base64.getEncoder().encodeToString(pair)), Optional.empty());
     }
 
-    /// The same, believing the server by these certificates instead of those this machine knows.
-    public ApiClient trusting(SSLContext those) {
-        return new ApiClient(address, authorization, Optional.of(those));
+    /// Returns a client that verifies the server with the given TLS context instead of the system's trust store.
+    public ApiClient trusting(SSLContext context) {
+        return new ApiClient(address, authorization, Optional.of(context));
     }
 
     public ServerAddress address() {
         return address;
     }
 
-    /// On the node's own socket an administrator asks, who has no sessions.
+    /// Returns whether this client uses the node's local socket. On that socket, the caller is an administrator who
+    /// has no sessions.
     public boolean isLocal() {
         return address instanceof ServerAddress.Local;
     }
 
     public <T> T get(String path, Class<T> type) throws IOException {
-        return Json.readAnswer(send("GET", path, new byte[0], "application/json"), type);
+        return Json.readResponse(send("GET", path, new byte[0], "application/json"), type);
     }
 
     public <T> List<T> list(String path, Class<T> type) throws IOException {
@@ -76,55 +77,57 @@ public final class ApiClient {
     }
 
     public <T> T post(String path, Object body, Class<T> type) throws IOException {
-        return Json.readAnswer(send("POST", path, Json.bytes(body), "application/json"), type);
+        return Json.readResponse(send("POST", path, Json.bytes(body), "application/json"), type);
     }
 
-    /// For what has no answer.
+    /// Sends a POST request for which no response body is expected.
     public void post(String path, Object body) throws IOException {
         send("POST", path, Json.bytes(body), "*/*");
     }
 
-    /// @param mediaType of the file
+    /// Sends a file as the body of a POST request.
     public <T> T postFile(String path, String mediaType, byte[] file, Class<T> type) throws IOException {
-        List<String> fields = fields("application/json");
-        fields.add("Content-Type: " + mediaType);
-        return Json.readAnswer(
-                answer(HttpExchange.send(address, tls, "POST", path, fields, file, UPLOAD_SILENCE)), type);
+        List<String> headers = headers("application/json");
+        headers.add("Content-Type: " + mediaType);
+        return Json.readResponse(
+                responseBody(HttpExchange.send(address, tls, "POST", path, headers, file, UPLOAD_TIMEOUT)), type);
     }
 
-    /// For what is too large to be held in memory.
-    public <T> T upload(String path, String mediaType, Upload content, Class<T> type) throws IOException {
-        List<String> fields = fields("application/json");
-        fields.add("Content-Type: " + mediaType);
-        return Json.readAnswer(answer(HttpExchange.upload(address, tls, path, fields, content, UPLOAD_SILENCE)), type);
+    /// Streams a request body that is too large to hold in memory.
+    public <T> T upload(String path, String mediaType, StreamingRequestBody content, Class<T> type) throws IOException {
+        List<String> headers = headers("application/json");
+        headers.add("Content-Type: " + mediaType);
+        return Json.readResponse(
+                responseBody(HttpExchange.upload(address, tls, path, headers, content, UPLOAD_TIMEOUT)), type);
     }
 
-    /// The answer is not read.
+    /// Sends a PATCH request and ignores the response body.
     public void patch(String path, Object body) throws IOException {
         send("PATCH", path, Json.bytes(body), "application/json");
     }
 
     public <T> T delete(String path, Class<T> type) throws IOException {
-        return Json.readAnswer(send("DELETE", path, new byte[0], "application/json"), type);
+        return Json.readResponse(send("DELETE", path, new byte[0], "application/json"), type);
     }
 
     public void delete(String path) throws IOException {
         send("DELETE", path, new byte[0], "*/*");
     }
 
-    /// The caller closes it.
+    /// Opens a stream of server-sent events. The caller must close the reader.
     public EventReader follow(String path) throws IOException {
         return follow("GET", path, new byte[0]);
     }
 
-    /// Does something, and follows what comes of it. The caller closes it.
+    /// Sends a POST request and returns the resulting stream of server-sent events. The caller must close the
+    /// reader.
     public EventReader postAndFollow(String path, Object body) throws IOException {
         return follow("POST", path, Json.bytes(body));
     }
 
     private EventReader follow(String method, String path, byte[] body) throws IOException {
         HttpExchange exchange =
-                HttpExchange.send(address, tls, method, path, fields("text/event-stream"), body, STREAM_SILENCE);
+                HttpExchange.send(address, tls, method, path, headers("text/event-stream"), body, STREAM_READ_TIMEOUT);
         try {
             if (exchange.status() != 200) throw error(exchange);
             return new EventReader(exchange);
@@ -136,34 +139,34 @@ public final class ApiClient {
 
     private byte[] send(String method, String path, byte[] body, String accept) throws IOException {
 
-        return answer(HttpExchange.send(address, tls, method, path, fields(accept), body, SILENCE));
+        return responseBody(HttpExchange.send(address, tls, method, path, headers(accept), body, READ_TIMEOUT));
     }
 
-    private static byte[] answer(HttpExchange exchange) throws IOException {
+    private static byte[] responseBody(HttpExchange exchange) throws IOException {
         try (exchange) {
             if (exchange.status() < 200 || exchange.status() > 299) throw error(exchange);
             return readAll(exchange.body());
         }
     }
 
-    private List<String> fields(String accept) {
-        List<String> fields = new ArrayList<>();
-        fields.add("Accept: " + accept);
-        fields.add("User-Agent: carrel");
-        authorization.ifPresent(value -> fields.add("Authorization: " + value));
-        return fields;
+    private List<String> headers(String accept) {
+        List<String> headers = new ArrayList<>();
+        headers.add("Accept: " + accept);
+        headers.add("User-Agent: carrel");
+        authorization.ifPresent(value -> headers.add("Authorization: " + value));
+        return headers;
     }
 
     private static ApiException error(HttpExchange exchange) throws IOException {
         byte[] body = readAll(exchange.body());
-        boolean ours = exchange.header("Content-Type").orElse("").startsWith(ApiWords.PROBLEM_TYPE);
+        boolean isProblemJson = exchange.header("Content-Type").orElse("").startsWith(ApiProtocol.PROBLEM_TYPE);
         Optional<Problem> problem =
-                ours ? Optional.of(Json.readAnswer(body, Problem.class)) : ofConnect(exchange, body);
+                isProblemJson ? Optional.of(Json.readResponse(body, Problem.class)) : parseConnectError(exchange, body);
         return new ApiException(exchange.status(), problem, exchange.header("Location"));
     }
 
-    /// The interface for publishing clients says `{"code": 4, "error": "a sentence"}`.
-    private static Optional<Problem> ofConnect(HttpExchange exchange, byte[] body) {
+    /// Parses an error from the API for publishing clients, which has the form `{"code": 4, "error": "message"}`.
+    private static Optional<Problem> parseConnectError(HttpExchange exchange, byte[] body) {
         try {
             return Optional.ofNullable(Json.readTree(body).path("error").textValue())
                     .map(sentence -> new Problem("about:blank", sentence, exchange.status(), null, null));
@@ -173,8 +176,9 @@ public final class ApiClient {
     }
 
     private static byte[] readAll(InputStream body) throws IOException {
-        byte[] bytes = body.readNBytes(MAX_ANSWER + 1);
-        if (bytes.length > MAX_ANSWER) throw new IOException("the response is larger than " + MAX_ANSWER + " bytes");
+        byte[] bytes = body.readNBytes(MAX_RESPONSE_BYTES + 1);
+        if (bytes.length > MAX_RESPONSE_BYTES)
+            throw new IOException("the response is larger than " + MAX_RESPONSE_BYTES + " bytes");
         return bytes;
     }
 }

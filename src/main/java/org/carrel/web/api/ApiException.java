@@ -5,18 +5,18 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The server answered with an error. The message is its own sentence.
+/// Signals that the server responded with an error. The message is the server's error message, if it sent one.
 public final class ApiException extends IOException {
     private static final Pattern ORIGIN = Pattern.compile("https?://[\\w.:\\[\\]-]{1,260}");
 
     private final int status;
     private final transient Optional<Problem> problem;
 
-    /// @param elsewhere where the server leads on to
-    ApiException(int status, Optional<Problem> problem, Optional<String> elsewhere) {
+    /// @param location the redirect target from the response's Location header
+    ApiException(int status, Optional<Problem> problem, Optional<String> location) {
         super(problem.map(it -> Optional.ofNullable(it.detail()).orElse(it.title()))
                 .or(() ->
-                        elsewhere.flatMap(ApiException::origin).map(to -> "the server redirected the request to " + to))
+                        location.flatMap(ApiException::origin).map(to -> "the server redirected the request to " + to))
                 .orElse("the server returned HTTP status " + status + " with an unrecognized response"));
         this.status = status;
         this.problem = problem;
@@ -26,12 +26,12 @@ public final class ApiException extends IOException {
         return status;
     }
 
-    /// empty when something that isn't Carrel answered
+    /// Returns the problem details, or empty if the response did not come from Carrel.
     public Optional<Problem> problem() {
         return problem;
     }
 
-    /// The address without its path, which was for this request.
+    /// Returns the origin of a redirect URL. The path is dropped, because it is specific to the request.
     private static Optional<String> origin(String location) {
         Matcher found = ORIGIN.matcher(location);
         return found.lookingAt() ? Optional.of(found.group()) : Optional.empty();

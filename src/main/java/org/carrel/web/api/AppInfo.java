@@ -4,17 +4,17 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A catalogue entry the asker may see.
-/// @param kind         of its sessions; `machine` where each user gets a rented machine, and no session begins
-/// @param startUrl     where a browser starts it or returns to it
-/// @param available    it can be started on this cluster now
-/// @param obstacle     why not, with the next step
-/// @param logoUrl      its picture, where it has one
-/// @param usualStartMs from asking to ready, median of the last starts
-/// @param category     the heading it stands under, where it has one
-/// @param choices      what the asker may choose when a session begins; absent where there is nothing
-/// @param managed      true: the asker sees who uses it
-/// @param adminsEnter  true: administrators may come into its sessions without asking
+/// An app in the catalog that is visible to the caller.
+/// @param kind the kind of the app's sessions, or `machine` if each user gets a cloud instance instead of a session
+/// @param startUrl the URL at which a browser starts the app or returns to it
+/// @param available whether the app can currently be started on this cluster
+/// @param obstacle the reason why the app is unavailable, and what to do about it
+/// @param logoUrl the URL of the app's logo, if any
+/// @param usualStartMs the median time from request to readiness over recent starts
+/// @param category the heading under which the app is listed, if any
+/// @param choices the choices that the caller has when starting a session; absent if there are none
+/// @param managed true if the caller can see who uses the app
+/// @param adminsEnter true if administrators can join the app's sessions without approval
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record AppInfo(
         String id,
@@ -30,7 +30,7 @@ public record AppInfo(
         @Nullable List<ChoiceInfo> choices,
         @Nullable Boolean managed,
         @Nullable Boolean adminsEnter) {
-    /// Without a choice, and somebody else's.
+    /// Creates an entry for an app that has no choices and that the caller does not manage.
     public AppInfo(
             String id,
             String kind,

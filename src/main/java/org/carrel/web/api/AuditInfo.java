@@ -6,18 +6,19 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Entries of the audit logs of all machines.
-/// @param items  the newest first
-/// @param older  given as `before`, it asks for those that follow; absent when none can
-/// @param silent machines that didn't tell, also those of a version that can't: theirs are missing
+/// A page of entries from the audit logs of all nodes.
+/// @param items the entries, newest first
+/// @param older the value of `before` for the next page; absent on the last page
+/// @param silent the nodes whose entries are missing, because they did not respond or their version does not support
+///     the query
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record AuditInfo(
         List<AuditEntryInfo> items, @Nullable String older, List<String> silent) {
-    /// @param node    in whose log it stands
-    /// @param what    such as `sign-in`. The list may grow
-    /// @param who     a user, or a part of the program such as `culler`; absent when nobody is known
-    /// @param outcome `ok`, or what came of it instead
-    /// @param more    the other fields of its line, such as `app`, `owner`, `from`
+    /// @param node the node that logged the entry
+    /// @param what the action, such as `sign-in`; more values may be added
+    /// @param who the user or the Carrel component, such as `culler`, that acted; absent if unknown
+    /// @param outcome `ok`, or another value that describes the result
+    /// @param more the entry's other fields, such as `app`, `owner` and `from`
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record AuditEntryInfo(
             Instant time,

@@ -4,19 +4,20 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Something to choose when a session of an app begins.
-/// @param name    in `StartRequest.choices` and in links: `/app/rstudio?size=large`
-/// @param options those that the asker may take; the first one counts where nobody chooses
+/// A choice that users make when they start a session of an app.
+/// @param name the name used in `StartRequest.choices` and in links such as `/app/rstudio?size=large`
+/// @param options the options that the caller may select; the first is the default
 public record ChoiceInfo(String name, String title, List<OptionInfo> options) {
-    /// @param cpu          cores that are kept free for it
-    /// @param memoryBytes  likewise
-    /// @param gpus         that are its own
-    /// @param room         true: it would begin at once. This and what follows is told by
-    ///                     `/apps/{id}/choices` alone
-    /// @param place        else in line; 1 is next
-    /// @param expected     how long that will take, when it is known
-    /// @param obstacle     why it can't begin at all now, with the next step
-    /// @param pricePerHour when all that is kept free for it is used; absent where the settings have no prices
+    /// One option of a choice.
+    /// @param cpu the number of cores reserved for the session
+    /// @param memoryBytes the memory reserved for the session
+    /// @param gpus the number of GPUs dedicated to the session
+    /// @param room true if a session would start immediately. Only `/apps/{id}/choices` returns this and the
+    ///     following fields.
+    /// @param place the queue position if the session would have to wait; 1 is next
+    /// @param expected the estimated wait, if known
+    /// @param obstacle the reason why a session cannot start now, and what to do about it
+    /// @param pricePerHour the price if all reserved resources are used; absent if no prices are configured
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record OptionInfo(
             String name,

@@ -11,8 +11,8 @@ import org.carrel.domain.membership.Island;
 import org.carrel.domain.membership.MembershipClaim;
 import org.jspecify.annotations.Nullable;
 
-/// A claim as two nodes say it to each other.
-/// @param island absent while it looks for one
+/// The JSON form of a `MembershipClaim`, which nodes exchange with each other.
+/// @param island the node's island; absent while the node is still looking for one
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ClaimInfo(
         String node,
@@ -22,8 +22,8 @@ public record ClaimInfo(
         String run,
         String door,
         @Nullable IslandInfo island) {
-    /// most bytes of one in JSON
-    public static final int BYTES_MOST = 128 << 10;
+    /// The maximum size of a claim in JSON.
+    public static final int MAX_BYTES = 128 << 10;
 
     public record IslandInfo(String id, int reachable, String oldest, List<String> members) {}
 
@@ -34,7 +34,7 @@ public record ClaimInfo(
                 claim.cluster(),
                 claim.address(),
                 claim.run(),
-                claim.door().toString(),
+                claim.peer().toString(),
                 claim.island()
                         .map(island -> new IslandInfo(
                                 island.id(),
@@ -44,7 +44,7 @@ public record ClaimInfo(
                         .orElse(null));
     }
 
-    /// @throws IllegalArgumentException when it makes no sense
+    /// @throws IllegalArgumentException if a field is missing or invalid
     public MembershipClaim claim() {
         try {
             return new MembershipClaim(

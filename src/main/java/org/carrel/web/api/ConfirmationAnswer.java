@@ -2,5 +2,6 @@ package org.carrel.web.api;
 
 import java.time.Instant;
 
-/// @param confirmation to be sent in `X-Carrel-Confirmation`
+/// The response to a successful re-authentication.
+/// @param confirmation the token to send in the `X-Carrel-Confirmation` header
 public record ConfirmationAnswer(String confirmation, Instant expires) {}

@@ -2,7 +2,7 @@ package org.carrel.web.api;
 
 import java.time.Instant;
 
-/// A copy of a service.
-/// @param session id, for `carrel logs`
-/// @param state   as a session's
+/// A replica of a service.
+/// @param session the replica's session ID, which can be passed to `carrel logs`
+/// @param state the state of the replica's session
 public record CopyInfo(String node, String session, String state, Instant since) {}

@@ -7,8 +7,8 @@ import java.io.InputStream;
 import java.util.Optional;
 import org.carrel.base.http.client.HttpExchange;
 
-/// Server-sent events, one after the other. Source: HTML Living Standard, "Server-sent events"; of its fields `event`
-/// and `data` are used here. Blocking; `close` from another thread ends it.
+/// Reads a stream of server-sent events (HTML Living Standard, "Server-sent events"). Only the `event` and `data`
+/// fields are supported. Reading blocks, and calling `close` from another thread aborts it.
 public final class EventReader implements Closeable {
     private static final int MAX_LINE = 4 * 1024 * 1024;
 
@@ -20,10 +20,10 @@ public final class EventReader implements Closeable {
         this.in = exchange.body();
     }
 
-    /// @param name `message` when the server gave none
+    /// @param name the event's name, which defaults to `message`
     public record Event(String name, String data) {}
 
-    /// @return empty when the server has ended the stream
+    /// Returns the next event, or empty if the server has ended the stream.
     public Optional<Event> next() throws IOException {
         String name = "";
         StringBuilder data = new StringBuilder();
@@ -51,7 +51,7 @@ public final class EventReader implements Closeable {
 
     private Optional<String> line() throws IOException {
         try {
-            return Optional.of(HttpExchange.line(in, MAX_LINE));
+            return Optional.of(HttpExchange.readLine(in, MAX_LINE));
         } catch (EOFException ended) {
             return Optional.empty();
         }

@@ -2,6 +2,6 @@ package org.carrel.web.api;
 
 import org.jspecify.annotations.Nullable;
 
-/// `POST /api/v1/nodes/{name}/forget`
-/// @param revoke whether it is shut out as well: no node lets it in any more, whether or not it is out of reach
+/// The body of `POST /api/v1/nodes/{name}/forget`.
+/// @param revoke whether to also revoke the node, so that the other nodes reject it even if it is still reachable
 public record ForgetRequest(@Nullable Boolean revoke) {}

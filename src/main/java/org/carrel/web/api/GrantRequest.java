@@ -2,10 +2,10 @@ package org.carrel.web.api;
 
 import org.jspecify.annotations.Nullable;
 
-/// `POST /api/v1/quotas/<user>/grants`: time, sessions, or both.
-/// @param seconds   more in each calendar week, up to 5,184,000
-/// @param sessions  more at once, up to 1000
-/// @param expiresIn seconds, 60 to 31,536,000; 604,800 (a week) when left out
+/// The body of `POST /api/v1/quotas/<user>/grants`, which grants extra time, extra sessions or both.
+/// @param seconds the extra time per calendar week, up to 5,184,000
+/// @param sessions the number of extra concurrent sessions, up to 1000
+/// @param expiresIn the grant's lifetime in seconds, from 60 to 31,536,000; defaults to 604,800 (one week)
 public record GrantRequest(
         @Nullable Long seconds,
         @Nullable Integer sessions,

@@ -4,12 +4,11 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// Somebody who works on a node beside its sessions, as the REST interface shows it to administrators: signed in to
-/// RStudio itself.
-/// @param account of the machine
-/// @param cpuPercent of one core, everything they started included
-/// @param working R says that it computes
-/// @param project a directory; absent where none is open
+/// A user who signed in directly to RStudio on a node instead of through Carrel, as shown to administrators.
+/// @param account the user's system account
+/// @param cpuPercent the CPU usage of all processes that the user started, as a percentage of one core
+/// @param working whether R reports that it is computing
+/// @param project the directory of the open project; absent if no project is open
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record GuestInfo(
         String node,

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// Something that happened to a node, as the node that is asked saw it.
-/// @param what    `seen`, `became`, `restarted`, `version`, `gone`; the list may grow
-/// @param state   of the node, with `seen` and `became`
-/// @param version of its program, with `version`
+/// An event in a node's timeline, as observed by the responding node.
+/// @param what `seen`, `became`, `restarted`, `version` or `gone`; more values may be added
+/// @param state the node's state, for `seen` and `became` events
+/// @param version the node's Carrel version, for `version` events
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record HappenedInfo(
         Instant time,

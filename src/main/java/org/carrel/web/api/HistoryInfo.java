@@ -2,7 +2,7 @@ package org.carrel.web.api;
 
 import java.util.List;
 
-/// Sessions that have ended.
-/// @param items  the newest end first
-/// @param silent machines that didn't tell: theirs are missing
+/// A list of sessions that have ended.
+/// @param items the sessions, most recently ended first
+/// @param silent the nodes that did not respond, whose sessions are missing
 public record HistoryInfo(List<SessionInfo> items, List<String> silent) {}

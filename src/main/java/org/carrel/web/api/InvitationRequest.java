@@ -3,8 +3,8 @@ package org.carrel.web.api;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `POST /api/v1/invitations`
-/// @param expiresIn seconds, 60 to 86,400; 900 when left out
-/// @param roles     that the machine may have: `agent`, `gateway` or both; both when left out
+/// The body of `POST /api/v1/invitations`.
+/// @param expiresIn the invitation's lifetime in seconds, from 60 to 86,400; defaults to 900
+/// @param roles the roles that the machine may have: `agent`, `gateway` or, by default, both
 public record InvitationRequest(
         @Nullable Long expiresIn, @Nullable List<String> roles) {}

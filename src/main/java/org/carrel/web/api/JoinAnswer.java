@@ -1,4 +1,4 @@
 package org.carrel.web.api;
 
-/// What a session's user says to an administrator who wants in.
+/// A session owner's response to an administrator's request to join the session.
 public record JoinAnswer(boolean yes) {}

@@ -2,6 +2,6 @@ package org.carrel.web.api;
 
 import org.jspecify.annotations.Nullable;
 
-/// An administrator wants to come into somebody's session.
-/// @param role `view` or `work`; else `view`
+/// An administrator's request to join another user's session.
+/// @param role `view` or `work`; defaults to `view`
 public record JoinRequestInfo(@Nullable String role) {}

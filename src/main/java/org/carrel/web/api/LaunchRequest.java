@@ -2,6 +2,6 @@ package org.carrel.web.api;
 
 import org.jspecify.annotations.Nullable;
 
-/// `POST /api/v1/services/{app}`.
-/// @param copies required: how many there are to be, 0 to 1000
+/// The body of `POST /api/v1/services/{app}`.
+/// @param copies the desired number of replicas, from 0 to 1000; required
 public record LaunchRequest(@Nullable Integer copies) {}

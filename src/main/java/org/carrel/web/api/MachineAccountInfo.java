@@ -1,5 +1,6 @@
 package org.carrel.web.api;
 
-/// As whom a user would work on one machine.
-/// @param account words for administrators: its name and uid, or why there is none
+/// The system account that a user's sessions would run as on one node.
+/// @param account a description for administrators, with the account's name and UID or the reason why there is no
+///     account
 public record MachineAccountInfo(String node, String account) {}

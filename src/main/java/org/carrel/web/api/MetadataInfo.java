@@ -2,6 +2,6 @@ package org.carrel.web.api;
 
 import java.util.Map;
 
-/// What a machine was told to remember.
+/// The key-value metadata that is stored on a node.
 /// @param metadata at most 64 entries
 public record MetadataInfo(String node, Map<String, String> metadata) {}

@@ -6,23 +6,25 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A node as the REST interface shows it.
-/// @param state `up`, `draining`; of another node also `joining`, `suspect`, `unreachable`, `leaving`. The list may
-/// grow
-/// @param roles `agent` runs sessions, `gateway` serves users
-/// @param labels what apps may need
-/// @param apps that can be started there
-/// @param metadata what it was told to remember
-/// @param address of its membership, host:port; this and what follows is of other nodes only, and the rest is then what
-///                that node last said
-/// @param phi how surprising its silence is, at most 100; absent where this node doesn't watch it
-/// @param phiThreshold above which nothing new is placed there
-/// @param lastHeartbeatMs since then
-/// @param heard when it last said anything of itself; absent when never
-/// @param committedGpus that are promised to sessions; this and the next are absent where it has none
-/// @param warmSessions that nobody has claimed; they give way to users, so neither `sessions` nor what is committed
-///                counts them and what they hold, which follows
-/// @param commit that its version was built from, abbreviated; absent if the node does not report it
+/// A node as the REST API presents it.
+/// @param state `up` or `draining`, and for remote nodes also `joining`, `suspect`, `unreachable` or `leaving`; more
+///     values may be added
+/// @param roles `agent` runs sessions, and `gateway` serves users
+/// @param labels the labels that apps can require
+/// @param apps the apps that can be started on the node
+/// @param metadata the node's key-value metadata
+/// @param address the node's cluster membership address, as host:port. This field and the heartbeat fields are present
+///     only for remote nodes, whose other fields hold the last reported values.
+/// @param phi the failure detector's suspicion level, at most 100; absent if the responding node does not monitor the
+///     node
+/// @param phiThreshold the suspicion level above which no new sessions are placed on the node
+/// @param lastHeartbeatMs the time since the last heartbeat
+/// @param heard the time of the node's last status report; absent if there has been none
+/// @param committedGpus the number of GPUs reserved for sessions; this field and `capacityGpus` are absent if the node
+///     has no GPUs
+/// @param warmSessions the number of unclaimed warm sessions. They yield to users, so they are excluded from `sessions`
+///     and from the committed resources. The next two fields give their resources.
+/// @param commit the abbreviated commit that the node's version was built from; absent if the node does not report it
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NodeInfo(
         String name,

@@ -2,8 +2,8 @@ package org.carrel.web.api;
 
 import java.time.Instant;
 
-/// Somebody whom a session's user has let in, or who asks for it.
-/// @param role  `view` or `work`
-/// @param until when that ends by itself
-/// @param here  whether a page of theirs is open
+/// A user who has been granted, or is requesting, access to another user's session.
+/// @param role `view` or `work`
+/// @param until when the access or the request expires
+/// @param here whether the user has a page of the session open
 public record ParticipantInfo(String user, String role, Instant until, boolean here) {}

@@ -2,8 +2,8 @@ package org.carrel.web.api;
 
 import java.util.Objects;
 
-/// A new password.
-/// @param password when left out it is as one that is empty, which is refused
+/// A request to set a new password.
+/// @param password the new password; a missing password is treated as empty and is rejected
 public record PasswordRequest(String password) {
     public PasswordRequest {
         password = Objects.requireNonNullElse(password, "");

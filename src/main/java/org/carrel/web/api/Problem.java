@@ -5,15 +5,16 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An error for programs. Source: RFC 9457.
-/// @param type   `about:blank`, or `urn:carrel:` and a word that programs may depend on
-/// @param detail a sentence with the next step
-/// @param request id of the request, as in the log
-/// @param ticket  of who waits: ask again with it within 60 s to keep the place
-/// @param position in line; 1 is next
-/// @param expected how long it will take yet, when that is known
-/// @param instead  of who has as many sessions as allowed: the own ones of which one may be ended
-/// @param again    when it is allowed again by itself
+/// A machine-readable error response (RFC 9457).
+/// @param type `about:blank`, or `urn:carrel:` followed by a stable error code
+/// @param detail a message that explains the error and what to do
+/// @param request the request ID that appears in the log
+/// @param ticket the ticket of a queued caller, who must repeat the request with it within 60 seconds to stay in the
+///     queue
+/// @param position the queue position; 1 is next
+/// @param expected the estimated remaining wait, if known
+/// @param instead if the caller has reached a session limit, the caller's sessions that could be stopped to make room
+/// @param again the time at which the limit resets
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Problem(
         String type,
@@ -38,6 +39,6 @@ public record Problem(
         return new Problem(type, title, status, detail, request, null, null, null, own, from);
     }
 
-    /// @param since it began
+    /// @param since the time at which the session started
     public record OwnSession(String id, String app, String name, Instant since) {}
 }

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How far a start has come: the data of an event named `progress`.
-/// @param stage    `reserved | queued | fetching | starting | answering | ready | failed`
-/// @param ahead    starts in line before this one
-/// @param percent  of the image, or the files of a published app, being fetched
-/// @param sentence why it failed
-/// @param log      its last lines, when it failed
+/// The progress of a session start, sent as the data of an event named `progress`.
+/// @param stage `reserved | queued | fetching | starting | answering | ready | failed`
+/// @param ahead the number of starts that are ahead in the queue
+/// @param percent the download progress of the image or of the published app's files
+/// @param sentence the error message, if the start failed
+/// @param log the last lines of the session's log, if the start failed
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ProgressInfo(
         String stage,

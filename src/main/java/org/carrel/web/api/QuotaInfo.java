@@ -5,9 +5,9 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What one user may have, and has.
-/// @param limited whether something that is this user's alone is used up, so that the next start is refused
-/// @param silent  machines that didn't tell what was used there: it may be more
+/// A user's limits and current usage.
+/// @param limited whether one of the user's personal quotas is exhausted, so that the next start will be refused
+/// @param silent the nodes that did not report their usage; the actual usage may be higher
 public record QuotaInfo(
         String user,
         boolean limited,
@@ -16,18 +16,19 @@ public record QuotaInfo(
         List<GrantInfo> grants,
         List<String> silent) {
 
-    /// Sessions at once.
-    /// @param of   whose count together: `user`, `user-in-app`, `app` (all its users), `group` (its members)
-    /// @param name of the app or the group
+    /// A limit on concurrent sessions.
+    /// @param of the scope of the limit: `user`, `user-in-app`, `app` (all users of the app) or `group` (all
+    ///     members)
+    /// @param name the name of the app or group
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record LimitInfo(String of, @Nullable String name, int used, int most) {}
 
-    /// Time of sessions in this calendar week.
-    /// @param app   absent: all together
-    /// @param again when it begins anew
+    /// A limit on session time in the current calendar week.
+    /// @param app the app to which the limit applies; absent for the total across all apps
+    /// @param again the time at which the budget resets
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record BudgetInfo(@Nullable String app, long usedSeconds, long mostSeconds, Instant again) {}
 
-    /// What an administrator gave beyond the rules; it is contained in the figures.
+    /// An additional allowance from an administrator. The reported limits already include it.
     public record GrantInfo(String id, long seconds, int sessions, Instant until, String by) {}
 }

@@ -6,32 +6,33 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A session as the REST interface shows it. Absent fields are left out.
-/// @param state       `reserved | starting | ready | draining | ended`; clients must bear new words
-/// @param url         where it is used; absolute on its own origin, else a path
-/// @param pid         of its main process
-/// @param cpuPercent  of one core
-/// @param memoryBytes proportional set size
-/// @param cpuHistory  newest last, at most 60
-/// @param lastInput   when its user last did something
-/// @param project     what is being worked on, where the app says so: a directory
-/// @param verdict     `keep | warn | stop`
-/// @param reason      why it is kept, would be stopped, or ended; a sentence
-/// @param stopsAt     when it would be stopped if nothing changes
-/// @param stopsAnyway true: then it is stopped also when it is used
-/// @param ahead       starts in line before it, while reserved
-/// @param log         its last lines, when it ended by failing
-/// @param silentSince since when its machine doesn't answer: the rest is as it was then
-/// @param successor   id of another one with the same owner, app and name, which was begun while this one's machine was
-///                    silent
-/// @param choices     what it was begun with, where its app offers a choice
-/// @param gpus        names of those that are its own
-/// @param endedAt     when it was known to have ended
-/// @param appOwners   present where its app is a published one: only these and administrators read its log
-/// @param ownerName   the owner's real name, from a class list
-/// @param version     the number of the published app's version that the session runs
-/// @param failed      true if the session ended with an error, or has a `pageError`
-/// @param pageError   the latest error that ended a page while the session kept running
+/// A session as the REST API presents it. Absent fields are omitted.
+/// @param state `reserved | starting | ready | draining | ended`; clients must tolerate new values
+/// @param url an absolute URL if the session has its own origin, and otherwise a path
+/// @param pid the PID of the session's main process
+/// @param cpuPercent the CPU usage as a percentage of one core
+/// @param memoryBytes the proportional set size
+/// @param cpuHistory up to 60 CPU samples, newest last
+/// @param lastInput the time of the user's last activity
+/// @param project the directory of the open project, if the app reports it
+/// @param verdict the result of the idle check: `keep | warn | stop`
+/// @param reason a sentence that explains why the session is kept, will be stopped, or has ended
+/// @param stopsAt when the session will be stopped if nothing changes
+/// @param stopsAnyway true if the session will be stopped at that time even if it is in use
+/// @param ahead the number of starts that are ahead in the queue, while the session is reserved
+/// @param log the last log lines, if the session failed
+/// @param silentSince the time since which the session's node has been unreachable; the other fields date from that
+///     time
+/// @param successor the ID of a session with the same owner, app and name that was started while this session's node
+///     was unreachable
+/// @param choices the selected options, if the app offers choices
+/// @param gpus the names of the GPUs that are dedicated to the session
+/// @param endedAt when the session was found to have ended
+/// @param appOwners the owners of a published app; only they and administrators can read the session's log
+/// @param ownerName the owner's real name, from a class list
+/// @param version the number of the published app's version that the session runs
+/// @param failed true if the session ended with an error, or has a `pageError`
+/// @param pageError the latest error that ended a page while the session kept running
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record SessionInfo(
         String id,
@@ -67,7 +68,7 @@ public record SessionInfo(
         @Nullable Integer version,
         @Nullable Boolean failed,
         @Nullable PageErrorInfo pageError) {
-    /// @param message only for those who may read the session's log
+    /// @param message the error message; present only for callers who may read the session's log
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record PageErrorInfo(Instant at, @Nullable String message) {}
 }

@@ -5,11 +5,11 @@ import java.time.Instant;
 import org.carrel.domain.sharing.ShareLink;
 import org.jspecify.annotations.Nullable;
 
-/// A link by which others come into a session.
-/// @param role   `view` or `work`
-/// @param people how many may come by it
-/// @param came   how many have
-/// @param url    the link itself, told once to who made it
+/// A link with which other users can join a session.
+/// @param role `view` or `work`
+/// @param people the maximum number of users who can join with the link
+/// @param came the number of users who have joined
+/// @param url the link itself, which is returned only once, to its creator
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ShareLinkInfo(
         String id,
@@ -28,7 +28,7 @@ public record ShareLinkInfo(
                 null);
     }
 
-    public ShareLinkInfo at(String address) {
+    public ShareLinkInfo withUrl(String address) {
         return new ShareLinkInfo(id, role, until, people, came, address);
     }
 }

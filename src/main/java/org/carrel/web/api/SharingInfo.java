@@ -3,8 +3,8 @@ package org.carrel.web.api;
 import java.util.List;
 import org.carrel.domain.sharing.Sharing;
 
-/// Who may use a session beside its user.
-/// @param asking administrators who wait for an answer
+/// The participants, pending join requests and sharing links of a session.
+/// @param asking the administrators whose join requests are waiting for a response
 public record SharingInfo(List<ParticipantInfo> participants, List<ParticipantInfo> asking, List<ShareLinkInfo> links) {
     public static SharingInfo of(Sharing sharing) {
         return new SharingInfo(

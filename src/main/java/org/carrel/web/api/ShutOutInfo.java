@@ -2,7 +2,7 @@ package org.carrel.web.api;
 
 import java.time.Instant;
 
-/// A machine that is shut out.
-/// @param id   by which it is shut out
-/// @param name it had then
+/// A node that has been revoked.
+/// @param id the revoked node ID
+/// @param name the node's name at the time of the revocation
 public record ShutOutInfo(String id, String name, Instant since) {}

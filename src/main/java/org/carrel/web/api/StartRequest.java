@@ -3,14 +3,15 @@ package org.carrel.web.api;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// `POST /api/v1/sessions`.
-/// @param app       required
-/// @param name      `default` when left out
-/// @param node      the machine it is to be on; else the one with the most room
-/// @param queue     true: stands in line when there is no room, see `Problem.ticket`; else it is refused
-/// @param ticket    of an earlier answer: goes on waiting
-/// @param choices   option of each choice of the app, `{"size": "large"}`; of others the first one
-/// @param elsewhere true: doesn't wait for machines that are silent and may have the session
+/// The body of `POST /api/v1/sessions`.
+/// @param app the app's ID; required
+/// @param name the session's name; defaults to `default`
+/// @param node the node to run on; defaults to the node with the most free capacity
+/// @param queue true to join the queue if there is no capacity, instead of being refused; see `Problem.ticket`
+/// @param ticket the ticket from an earlier response, which keeps the caller's place in the queue
+/// @param choices the selected option for each choice, such as `{"size": "large"}`; an omitted choice gets its first
+///     option
+/// @param elsewhere true to start without waiting for unreachable nodes that may already run the session
 public record StartRequest(
         @Nullable String app,
         @Nullable String name,
@@ -19,7 +20,7 @@ public record StartRequest(
         @Nullable String ticket,
         @Nullable Boolean elsewhere,
         @Nullable Map<String, String> choices) {
-    /// On any machine, now or not at all.
+    /// Returns a request to start a session on any node, without queuing.
     public static StartRequest of(String app, @Nullable String name) {
         return new StartRequest(app, name, null, null, null, null, null);
     }

@@ -7,21 +7,22 @@ import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `POST /api/v1/tokens`, with Basic credentials.
-/// @param scopes    of `use publish admin metrics`; `use` when left out, never more than the user has
-/// @param expiresIn seconds, 60 to 31,536,000; 86,400 when left out
-/// @param digest    of a token that a program has made itself, see `digestOf`; left out: the answer has a new one
+/// The body of `POST /api/v1/tokens`, which is sent with Basic credentials.
+/// @param scopes any of `use publish admin metrics`, limited to the user's own scopes; defaults to `use`
+/// @param expiresIn the token's lifetime in seconds, from 60 to 31,536,000; defaults to 86,400
+/// @param digest the digest of a token that the client generated (see `digestOf`); if omitted, the response contains a
+///     new token
 public record TokenRequest(
         @Nullable List<String> scopes,
         @Nullable Long expiresIn,
         @Nullable String digest) {
-    /// SHA-256 in base64url, by which a token is known without being told.
+    /// Returns the token's SHA-256 digest in base64url, which identifies the token without revealing it.
     public static String digestOf(String token) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.US_ASCII));
             return Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible); // every Java has SHA-256
+            throw new IllegalStateException(impossible); // Every Java runtime supports SHA-256.
         }
     }
 }

@@ -1,7 +1,7 @@
 package org.carrel.web.api;
 
-/// Something for the administrator, as the REST interface shows it.
-/// @param about as in `Troubles`
-/// @param what  a sentence
-/// @param next  what to do
+/// An alert for administrators, as the REST API presents it.
+/// @param about the alert's category; see `AlertSource`
+/// @param what a sentence that describes the problem
+/// @param next the recommended action
 public record TroubleInfo(String node, String about, String what, String next) {}

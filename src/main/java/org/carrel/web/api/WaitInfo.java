@@ -1,5 +1,5 @@
 package org.carrel.web.api;
 
-/// How long a wait will probably be, from how often places became free lately. Of ten such waits one is over before
-/// `soonSeconds`, five before `likelySeconds` and nine before `lateSeconds`.
+/// An estimate of a wait, based on how often capacity became free recently. `soonSeconds`, `likelySeconds` and
+/// `lateSeconds` are the 10th, 50th and 90th percentiles.
 public record WaitInfo(long soonSeconds, long likelySeconds, long lateSeconds) {}

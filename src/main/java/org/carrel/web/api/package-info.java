@@ -1,3 +1,3 @@
 /// What the REST interface says, as records that become JSON, and the client that commands use.
-/// `ApiWords` has the paths. A field that was released stays.
+/// `ApiProtocol` has the paths. A field that was released stays.
 package org.carrel.web.api;

@@ -1,17 +1,17 @@
 package org.carrel.web.page;
 
 import java.util.Optional;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Request;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.route.SafePath;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
-import org.carrel.base.http.Answer;
-import org.carrel.base.http.Request;
 
-/// A Shiny bookmark that was copied from the address bar contains the address of one session. If that session has ended
-/// or belongs to somebody else, the bookmark opens in the user's own session of the same app.
+/// Redirects a Shiny bookmark to the user's own session of the same app. A bookmark copied from the address bar
+/// contains the URL of one session, which may have ended or may belong to somebody else.
 record BookmarkRedirect(PageContext context) {
-    /// For a request to the portal's `/handover`.
+    /// Returns the redirect for a request to the portal's `/handover`, if its target is a bookmark.
     Optional<Answer> ofHandover(Request request) throws InterruptedException {
         String id = request.parameters().getOrDefault("session", "");
         return SessionId.isWellFormed(id)
@@ -25,20 +25,21 @@ record BookmarkRedirect(PageContext context) {
         String[] parts = SafePath.orRoot(target).split("\\?", 2);
         if (parts.length < 2 || !DeepLink.isBookmark(parts[1]) || !Navigation.wantsPage(request.head()))
             return Optional.empty();
-        String path = parts[0].replaceFirst("^(" + Addresses.SESSIONS + id + ")?/?", "");
-        String query = (path.isEmpty() ? "" : DeepLink.OUR_TO + "=" + PageContext.encoded(path) + "&") + parts[1];
+        String path = parts[0].replaceFirst("^(" + Addresses.SESSION_PREFIX + id + ")?/?", "");
+        String query = (path.isEmpty() ? "" : DeepLink.CARREL_TO + "=" + PageContext.encoded(path) + "&") + parts[1];
         return session(request, id)
                 .flatMap(context::appOf)
                 .filter(app -> app.audience().visitors().isPresent()
                         || request.principal().filter(app.audience()::includes).isPresent())
                 .map(app -> PageWriter.redirect(
-                        302, DeepLink.of(query, true).behind(context.portal(request.head()) + "/app/" + app.id())));
+                        302,
+                        DeepLink.of(query, true).appendTo(context.portalOrigin(request.head()) + "/app/" + app.id())));
     }
 
     private Optional<Session> session(Request request, SessionId id) throws InterruptedException {
         // The app's address would lead straight back to the user's own running session.
         if (request.principal()
-                .flatMap(user -> context.own(id, user))
+                .flatMap(user -> context.findOwnSession(id, user))
                 .filter(own -> own.state().isLive())
                 .isPresent()) return Optional.empty();
         Optional<Session> recent = context.views().current().session(id);

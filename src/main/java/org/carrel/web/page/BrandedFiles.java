@@ -9,45 +9,45 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.carrel.base.json.Json;
-import org.carrel.domain.portal.AccentColor;
-import org.carrel.domain.portal.AccentColor.Shades;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.RequestHead;
+import org.carrel.base.json.Json;
 import org.carrel.config.catalog.LiveBranding;
+import org.carrel.domain.portal.AccentColor;
+import org.carrel.domain.portal.AccentColor.Shades;
 
-/// The pages' files as this house has them: its colour behind the palette, its picture as `logo` and on the browser's
-/// tab, and the languages it offers. All others are as they came.
+/// Serves the static web files with the organization's branding applied: its accent color, its logo (also used as the
+/// favicon) and its list of languages. All other files are served unchanged.
 final class BrandedFiles {
     static final String LOGO = "logo";
     private static final String LANGUAGES = "messages/languages.json";
 
     private final StaticFiles files;
-    private final LiveBranding house;
+    private final LiveBranding liveBranding;
 
-    BrandedFiles(StaticFiles files, LiveBranding house) {
+    BrandedFiles(StaticFiles files, LiveBranding liveBranding) {
         this.files = files;
-        this.house = house;
+        this.liveBranding = liveBranding;
     }
 
-    /// @param name below `web/`
-    Optional<Answer.Whole> answer(RequestHead head, String name) {
+    /// @param name a path relative to `web/`
+    Optional<Answer.Whole> serve(RequestHead head, String name) {
         return switch (name) {
             case LOGO -> logo(head);
-            case "favicon.svg" -> logo(head).or(() -> files.answer(head, name));
-            case "tokens.css" -> styled(head, name, ":root");
-            case "bar.css" -> styled(head, name, ":host");
+            case "favicon.svg" -> logo(head).or(() -> files.serve(head, name));
+            case "tokens.css" -> serveWithAccent(head, name, ":root");
+            case "bar.css" -> serveWithAccent(head, name, ":host");
             case LANGUAGES ->
-                Optional.of(StaticFiles.answer(
+                Optional.of(StaticFiles.serve(
                         head, Json.text(languages()).getBytes(StandardCharsets.UTF_8), "application/json"));
-            default -> files.answer(head, name);
+            default -> files.serve(head, name);
         };
     }
 
-    /// Names by their codes, the one first that is for who wants none of them.
+    /// Returns the names of the offered languages by language code. The first entry is the default language.
     Map<String, String> languages() {
-        Map<String, String> all = files.words("languages");
-        List<String> offered = new ArrayList<>(house.branding().languages());
+        Map<String, String> all = files.messages("languages");
+        List<String> offered = new ArrayList<>(liveBranding.branding().languages());
         offered.retainAll(all.keySet());
         if (offered.isEmpty()) return all;
         Map<String, String> names = new LinkedHashMap<>();
@@ -56,10 +56,10 @@ final class BrandedFiles {
     }
 
     private Optional<Answer.Whole> logo(RequestHead head) {
-        return house.houseLogo().map(logo -> {
+        return liveBranding.portalLogo().map(logo -> {
             try {
-                return StaticFiles.answer(head, Files.readAllBytes(logo.file()), logo.type())
-                        // an SVG opened by itself is a page that could hold scripts
+                return StaticFiles.serve(head, Files.readAllBytes(logo.file()), logo.type())
+                        // An SVG that is opened directly could run scripts.
                         .with("Content-Security-Policy", "sandbox");
             } catch (IOException gone) {
                 throw new UncheckedIOException("could not read the logo file: " + logo.file(), gone);
@@ -67,17 +67,17 @@ final class BrandedFiles {
         });
     }
 
-    private Optional<Answer.Whole> styled(RequestHead head, String name, String root) {
-        Optional<AccentColor> accent = house.branding().accent();
-        if (accent.isEmpty()) return files.answer(head, name);
+    private Optional<Answer.Whole> serveWithAccent(RequestHead head, String name, String root) {
+        Optional<AccentColor> accent = liveBranding.branding().accent();
+        if (accent.isEmpty()) return files.serve(head, name);
         return files.text(name)
-                .map(style -> StaticFiles.answer(
+                .map(style -> StaticFiles.serve(
                         head,
-                        (style + root + rule(accent.get())).getBytes(StandardCharsets.UTF_8),
+                        (style + root + cssRule(accent.get())).getBytes(StandardCharsets.UTF_8),
                         "text/css; charset=utf-8"));
     }
 
-    private static String rule(AccentColor accent) {
+    private static String cssRule(AccentColor accent) {
         Shades light = accent.onLight();
         Shades dark = accent.onDark();
         return " {\n"

@@ -5,33 +5,33 @@ import java.util.Set;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.RequestHead;
 
-/// Browsers log each status from 400 on as an error, also where the page reckons with it: a wrong password, a sign-out
-/// in another tab. So that their console shows what is broken and nothing else, such answers reach our own pages with
-/// another status. Nothing else of an answer changes, and every other client gets the status as it is.
+/// Changes the status of expected errors, such as a wrong password or a sign-out in another tab, for Carrel's own
+/// pages. Browsers log every status of 400 or above as an error, which would hide real failures in the console. The
+/// rest of the response is unchanged, and other clients receive the real status.
 ///
-/// Source: docs/adr/0005-pages-without-a-framework.md.
+/// See docs/adr/0005-pages-without-a-framework.md.
 public final class ExpectedRefusals {
-    /// statuses for which a script has a way on, with spaces between
+    /// The request header in which a script lists the error statuses that it handles, separated by spaces.
     static final String EXPECTS = "X-Carrel-Expects";
-    /// which of them an answer with 200 stands for
+    /// The response header that carries the real status of a response that was changed to 200.
     static final String STATUS = "X-Carrel-Status";
 
-    /// by which a stream is over for good: its user is signed out, or what it told of is gone
-    private static final Set<Integer> OVER = Set.of(401, 404, 410);
+    /// The statuses that end an event stream permanently, because the user is signed out or the resource is gone.
+    private static final Set<Integer> TERMINAL_STATUSES = Set.of(401, 404, 410);
 
     private ExpectedRefusals() {}
 
-    /// For a page that shows an everyday state, and no failure.
-    /// @param status as programs get it
-    public static int everyday(RequestHead head, int status) {
+    /// Returns the status for a page that shows a normal state rather than a failure. Browser navigations get 200.
+    /// @param status the status for all other clients
+    public static int navigationStatus(RequestHead head, int status) {
         return has(head, "Sec-Fetch-Mode", "navigate") ? 200 : status;
     }
 
-    /// For what scripts ask.
-    static Answer toScript(RequestHead head, Answer answer) {
+    /// Adjusts the status of a response to a request from a script.
+    static Answer forScript(RequestHead head, Answer answer) {
         if (!(answer instanceof Answer.Whole whole) || whole.status() < 400) return answer;
-        // An EventSource can neither send a header nor read a status. 204 closes it as well: HTML standard 9.2.1.
-        if (OVER.contains(whole.status())
+        // An EventSource cannot send a header or read the status, but 204 also closes it (HTML standard, 9.2.1).
+        if (TERMINAL_STATUSES.contains(whole.status())
                 && has(head, "Accept", "text/event-stream")
                 && has(head, "Sec-Fetch-Site", "same-origin"))
             return Answer.empty(204).with("Cache-Control", "no-store");

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.http.Request;
 
-/// The fields of a form of ours.
+/// The fields of a URL-encoded form that was posted to the portal.
 public record FormFields(Map<String, String> fields) {
     private static final int MAX_BYTES = 16 * 1024;
     private static final int MAX_FIELDS = 16;
 
-    /// @return empty when the body is no such form, or too long, or names a field twice
+    /// @return empty if the body is not a valid form, is too large or has a duplicate field
     public static Optional<FormFields> read(Request request) throws IOException {
         String type = request.head()
                 .header("Content-Type")
@@ -37,7 +37,7 @@ public record FormFields(Map<String, String> fields) {
                 String value = URLDecoder.decode(pair.substring(equals + 1), StandardCharsets.UTF_8);
                 if (fields.putIfAbsent(name, value) != null) return Optional.empty();
             } catch (IllegalArgumentException _) {
-                return Optional.empty(); // % without two digits
+                return Optional.empty(); // The percent-encoding is malformed.
             }
         }
         return Optional.of(new FormFields(fields));

@@ -5,6 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.carrel.auth.FrameSignIn;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Header;
+import org.carrel.base.http.Request;
+import org.carrel.base.http.RequestHead;
+import org.carrel.base.http.RequestId;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Selection;
@@ -16,225 +21,230 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Principal;
-import org.carrel.base.http.Answer;
-import org.carrel.base.http.Header;
-import org.carrel.base.http.Request;
-import org.carrel.base.http.RequestHead;
-import org.carrel.base.http.RequestId;
-import org.carrel.web.page.VisitorPageWriter.Shown;
-import org.carrel.session.access.Admission.Hindrance;
-import org.carrel.session.access.Admission.Verdict;
-import org.carrel.session.Begun;
 import org.carrel.session.SessionRequest;
+import org.carrel.session.StartResult;
+import org.carrel.session.access.Admission.ProxyFailure;
+import org.carrel.session.access.Admission.Verdict;
+import org.carrel.web.page.VisitorPageWriter.PageModel;
 import org.carrel.web.rest.QueueTickets;
-import org.carrel.web.rest.SessionAsked;
+import org.carrel.web.rest.SessionRequestAudit;
 
-/// Apps of users with an account, in a frame of a site that `embed` names.
+/// Serves apps to signed-in users inside a frame on a site that the `embed` setting allows.
 ///
-/// ```
-/// GET /app/x                a page that names those sites    elsewhere browsers show nothing, and go no further
-///                           with a button, for strangers     FrameSignInPages
-/// GET /app/x?carrel-enter   a session, or the line           only from that page
-/// GET <the app's address>   how far the start is             until the app itself answers there
-/// ```
-/// Whatever needs a decision, such as which session to end, leads to the portal in a window of its own: its pages
-/// stand in nobody's frame.
+/// First, `GET /app/x` returns a page that only the allowed sites may frame, so other sites get no further. Users who
+/// are not signed in see a sign-in button (see `FrameSignInPages`). Next, that page requests `/app/x?carrel-enter`,
+/// which starts a session or queues the request. Finally, the session's URL shows the startup progress until the app
+/// responds.
+///
+/// Anything that needs a decision, such as which session to stop, opens the portal in a separate window, because portal
+/// pages cannot be framed.
 final class FramePages {
     private static final String JUST_NOW = "signed-in";
-    /// the second step, right after the frame was given its cookie
+    /// The query parameter for the second request, when the frame has just received its cookie.
     static final String SIGNED_IN = DeepLink.ENTER + "=" + JUST_NOW;
 
     private static final String APP = "/app/";
-    private static final Duration SOON = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
-    private final PageContext means;
+    private final PageContext context;
     private final VisitorPageWriter writer;
-    private final VisitorPages visits;
+    private final VisitorPages visitorPages;
     private final OriginHandoverPages handOver;
 
-    FramePages(PageContext means, VisitorPageWriter writer, VisitorPages visits, OriginHandoverPages handOver) {
-        this.means = means;
+    FramePages(PageContext context, VisitorPageWriter writer, VisitorPages visitorPages, OriginHandoverPages handOver) {
+        this.context = context;
         this.writer = writer;
-        this.visits = visits;
+        this.visitorPages = visitorPages;
         this.handOver = handOver;
     }
 
-    /// By a frame, or by the script that keeps its place in line.
-    static boolean areMeant(Request request) {
+    /// Returns whether the request comes from a frame, or from the script that keeps a frame's position in the
+    /// queue.
+    static boolean handles(Request request) {
         RequestHead head = request.head();
         return Navigation.isFrame(head)
                 || request.parameters().containsKey(DeepLink.ENTER)
-                        && Navigation.wantsVisit(head)
+                        && Navigation.wantsVisitorPage(head)
                         && !Navigation.wantsPage(head);
     }
 
-    /// Any page of the portal that is for users.
+    /// Handles a framed request for any portal page that requires a signed-in user.
     Answer portal(Request request) throws InterruptedException {
         RequestHead head = request.head();
         if (head.path().equals("/handover")) return handOver(request);
         Optional<App> app = head.path().startsWith(APP)
-                ? means.embedded(head.path().substring(APP.length()).replaceFirst("/$", ""))
+                ? context.findEmbeddableApp(head.path().substring(APP.length()).replaceFirst("/$", ""))
                 : Optional.empty();
         return app.isPresent()
                 ? open(request, app.get())
-                : window(head, DeepLink.askingFirst(Navigation.target(head)), "/web");
+                : newWindowPage(head, DeepLink.requiringConsent(Navigation.target(head)), "/web");
     }
 
     private Answer open(Request request, App app) throws InterruptedException {
         RequestHead head = request.head();
         Optional<String> step = Optional.ofNullable(request.parameters().get(DeepLink.ENTER))
-                .filter(_ -> !Navigation.fromElsewhere(head));
-        if (step.isEmpty()) return welcome(head, app);
-        Optional<Principal> who = user(head, app);
-        if (who.isEmpty()) return step.get().equals(JUST_NOW) ? button(head, app, 200, "cookies") : welcome(head, app);
-        if (!AccessPolicy.mayStart(who.get(), app)) return page(head, app, 403, shown(app, "forbidden"));
-        return begin(request, app, who.get());
+                .filter(_ -> !Navigation.isCrossOrigin(head));
+        if (step.isEmpty()) return entryPage(head, app);
+        Optional<Principal> principal = user(head, app);
+        if (principal.isEmpty())
+            return step.get().equals(JUST_NOW) ? buttonPage(head, app, 200, "cookies") : entryPage(head, app);
+        if (!AccessPolicy.mayStart(principal.get(), app)) return page(head, app, 403, model(app, "forbidden"));
+        return startSession(request, app, principal.get());
     }
 
-    /// A page of the portal's own site gets the portal's cookie into its frames: there nobody has to click.
-    private Answer welcome(RequestHead head, App app) {
-        FrameSignIn frames = means.auth().frames();
-        Optional<Header> cookie = frames.grant(head, app.id()).flatMap(grant -> frames.redeem(head, app.id(), grant));
+    /// Serves the first page. If the embedding page is on the portal's site, the frame receives the portal's cookie
+    /// and is signed in without a click.
+    private Answer entryPage(RequestHead head, App app) {
+        FrameSignIn frames = context.auth().frames();
+        Optional<Header> cookie =
+                frames.issueGrant(head, app.id()).flatMap(grant -> frames.redeem(head, app.id(), grant));
         if (cookie.isEmpty() && user(head, app).isEmpty()) {
-            String window = means.landing(head).behind(FrameSignInPages.PATH + app.id());
-            return page(head, app, 200, shown(app, "sign-in").withButton(window));
+            String window = context.deepLink(head).appendTo(FrameSignInPages.PATH + app.id());
+            return page(head, app, 200, model(app, "sign-in").withButton(window));
         }
         Answer.Whole page =
-                page(head, app, 200, shown(app, "entering").goingOnTo(start(head, app, SIGNED_IN), Duration.ZERO));
-        return SignInPages.with(page, cookie.stream().toList());
+                page(head, app, 200, model(app, "entering").withRefresh(startUrl(head, app, SIGNED_IN), Duration.ZERO));
+        return SignInPages.withHeaders(page, cookie.stream().toList());
     }
 
-    /// One sign-in does for all apps that the page around it is sure to be allowed.
+    /// Returns the user who is signed in to the frame. A sign-in for one app is also valid for every app that
+    /// allows at least the same embedding sites.
     private Optional<Principal> user(RequestHead head, App app) {
-        return means.auth()
+        return context.auth()
                 .frames()
                 .user(head)
-                .filter(user -> means.embedded(user.app().value())
+                .filter(user -> context.findEmbeddableApp(user.app().value())
                         .filter(first -> app.audience()
                                 .embedding()
                                 .covers(first.audience().embedding()))
                         .isPresent())
-                .map(FrameSignIn.User::who);
+                .map(FrameSignIn.User::principal);
     }
 
-    private Answer begin(Request request, App app, Principal who) throws InterruptedException {
+    private Answer startSession(Request request, App app, Principal principal) throws InterruptedException {
         RequestHead head = request.head();
-        SessionKey key = new SessionKey(who.user(), app.id(), SessionKey.DEFAULT_NAME);
-        Optional<Session> live = means.live(key);
+        SessionKey key = new SessionKey(principal.user(), app.id(), SessionKey.DEFAULT_NAME);
+        Optional<Session> live = context.findLiveSession(key);
         if (live.isPresent())
-            return means.isUnreachable(live.get().id())
-                    ? button(head, app, ExpectedRefusals.everyday(head, 503), "hindered")
-                    : lead(head, live.get());
+            return context.isUnreachable(live.get().id())
+                    ? buttonPage(head, app, ExpectedRefusals.navigationStatus(head, 503), "hindered")
+                    : redirectToSession(head, live.get());
         Selection selection;
         try {
-            selection = app.choices().of(who).named(request.parameters());
+            selection = app.choices().availableTo(principal).selectionFrom(request.parameters());
         } catch (IllegalArgumentException notOffered) {
-            return button(head, app, 400, "hindered");
+            return buttonPage(head, app, 400, "hindered");
         }
         Optional<RequestId> ticket = DeepLink.ticket(request);
-        RequestId once = ticket.orElseGet(() -> QueueTickets.of(head.id()));
-        Begun begun = means.starts().start(new SessionRequest(key, once, Optional.empty(), selection, false, true));
-        if (ticket.isEmpty() || !(begun instanceof Begun.Waiting))
-            means.audit().note(SessionAsked.entry(key, begun).asked(head));
-        return switch (begun) {
-            case Begun.Granted(var session) -> lead(head, means.answering(session));
-            case Begun.Existing(var session) -> lead(head, session);
-            case Begun.Waiting waiting -> waits(head, app, once, waiting);
-            case Begun.Full _, Begun.Limited _ -> button(head, app, ExpectedRefusals.everyday(head, 503), "hindered");
-            case Begun.Draining _, Begun.Impossible _ -> button(head, app, 503, "hindered");
+        RequestId requestId = ticket.orElseGet(() -> QueueTickets.of(head.id()));
+        StartResult result =
+                context.starts().start(new SessionRequest(key, requestId, Optional.empty(), selection, false, true));
+        if (ticket.isEmpty() || !(result instanceof StartResult.Waiting))
+            context.audit().note(SessionRequestAudit.entry(key, result).withRequest(head));
+        return switch (result) {
+            case StartResult.Granted(var session) -> redirectToSession(head, context.awaitFastStart(session));
+            case StartResult.Existing(var session) -> redirectToSession(head, session);
+            case StartResult.Waiting waiting -> queuePage(head, app, requestId, waiting);
+            case StartResult.Full _, StartResult.Limited _ ->
+                buttonPage(head, app, ExpectedRefusals.navigationStatus(head, 503), "hindered");
+            case StartResult.Draining _, StartResult.Impossible _ -> buttonPage(head, app, 503, "hindered");
         };
     }
 
-    private Answer waits(RequestHead head, App app, RequestId ticket, Begun.Waiting waiting) {
+    private Answer queuePage(RequestHead head, App app, RequestId ticket, StartResult.Waiting waiting) {
         String kept = DeepLink.TICKET + "=" + ticket;
-        Shown shown = waiting.why()
-                .place()
-                .map(place ->
-                        shown(app, "line").inLine(place, waiting.expected().map(ExpectedWait::likely)))
-                .orElseGet(() -> waiting.why() instanceof PlacementStage.Looking
-                        ? shown(app, "entering")
-                        : shown(app, "hindered").withButton(start(head, app, kept)));
-        return page(head, app, 200, shown.goingOnTo(start(head, app, DeepLink.ENTER, kept), SOON));
+        PageModel model = waiting.reason()
+                .queuePosition()
+                .map(position -> model(app, "line")
+                        .withQueuePosition(position, waiting.expected().map(ExpectedWait::likely)))
+                .orElseGet(() -> waiting.reason() instanceof PlacementStage.Looking
+                        ? model(app, "entering")
+                        : model(app, "hindered").withButton(startUrl(head, app, kept)));
+        return page(head, app, 200, model.withRefresh(startUrl(head, app, DeepLink.ENTER, kept), POLL_INTERVAL));
     }
 
-    private Answer lead(RequestHead head, Session session) {
-        return PageWriter.redirect(302, means.addressOf(session, head) + means.landingIn(session, head));
+    private Answer redirectToSession(RequestHead head, Session session) {
+        return PageWriter.redirect(302, context.addressOf(session, head) + context.deepLinkPath(session, head));
     }
 
-    /// To one's own session of an embedded app, and to no other.
+    /// Starts a handover, but only to the user's own session of an embeddable app.
     private Answer handOver(Request request) throws InterruptedException {
         RequestHead head = request.head();
         String id = request.parameters().getOrDefault("session", "");
         Optional<Session> session =
-                SessionId.isWellFormed(id) ? means.views().current().session(new SessionId(id)) : Optional.empty();
-        Optional<App> app = session.flatMap(it -> means.embedded(it.app().value()));
-        if (app.isEmpty() || request.parameters().containsKey("service")) return window(head, "/", "/web");
+                SessionId.isWellFormed(id) ? context.views().current().session(new SessionId(id)) : Optional.empty();
+        Optional<App> app =
+                session.flatMap(it -> context.findEmbeddableApp(it.app().value()));
+        if (app.isEmpty() || request.parameters().containsKey("service")) return newWindowPage(head, "/", "/web");
         Optional<Principal> owner = user(head, app.get())
-                .filter(who -> AccessPolicy.owns(who.user(), session.orElseThrow(), means.users()));
+                .filter(principal -> AccessPolicy.owns(principal.user(), session.orElseThrow(), context.users()));
         return owner.isPresent()
-                ? handOver.promise(request, owner.get())
+                ? handOver.authorize(request, owner.get())
                 : PageWriter.redirect(302, APP + app.get().id());
     }
 
-    /// In a session's stead.
-    /// @param portal what leads from here to the portal; empty on its own host
-    /// @param web    where the static files lie
-    /// @return empty for what others answer
-    Optional<Answer> instead(
-            Request request, Destination.InSession place, Hindrance hindrance, String portal, String web) {
+    /// Returns the page to show in a frame when a request cannot be forwarded to its session.
+    /// @param portal the portal's origin, or an empty string on the portal's own host
+    /// @param web the base path of the static files
+    /// @return empty if another handler should respond
+    Optional<Answer> unavailablePage(
+            Request request, Destination.InSession destination, ProxyFailure hindrance, String portal, String web) {
         RequestHead head = request.head();
-        Optional<App> embedded = means.views()
+        Optional<App> embedded = context.views()
                 .current()
-                .session(place.id())
-                .flatMap(it -> means.embedded(it.app().value()));
+                .session(destination.id())
+                .flatMap(it -> context.findEmbeddableApp(it.app().value()));
         if (embedded.isEmpty())
-            return hindrance instanceof Hindrance.Unproved || hindrance instanceof Verdict.Absent
-                    ? Optional.of(window(head, SafePath.orRoot(Navigation.target(head)), web))
+            return hindrance instanceof ProxyFailure.Unauthenticated || hindrance instanceof Verdict.Absent
+                    ? Optional.of(newWindowPage(head, SafePath.orRoot(Navigation.target(head)), web))
                     : Optional.empty();
         App app = embedded.get();
         String start = portal + APP + app.id();
-        Function<String, Shown> shown =
-                state -> Shown.of(state, app.title(), web).withButton(start);
+        Function<String, PageModel> model =
+                state -> PageModel.of(state, app.title(), web).withButton(start);
         return Optional.of(
                 switch (hindrance) {
-                    case Hindrance.Unproved _ when place.ownOrigin() -> handOver.begin(head, place.origin());
-                    case Hindrance.Unproved _ -> PageWriter.redirect(302, start);
-                    case Verdict.NotYet(var session) -> visits.starting(head, place, session, web);
+                    case ProxyFailure.Unauthenticated _
+                    when destination.ownOrigin() -> handOver.start(head, destination.origin());
+                    case ProxyFailure.Unauthenticated _ -> PageWriter.redirect(302, start);
+                    case Verdict.NotYet(var session) -> visitorPages.starting(head, destination, session, web);
                     case Verdict.Gone(var end) ->
                         page(
                                 head,
                                 app,
-                                ExpectedRefusals.everyday(head, 410),
-                                shown.apply(end.isFault() ? "failed" : "ended"));
+                                ExpectedRefusals.navigationStatus(head, 410),
+                                model.apply(end.isFault() ? "failed" : "ended"));
                     case Verdict.Absent _,
                             Verdict.Unreachable _,
                             Verdict.Booting _,
-                            Hindrance.Silent _,
-                            Hindrance.BrokeOff _,
-                            Hindrance.Unsound _,
-                            Hindrance.SigningOut _,
-                            Hindrance.Refused _ -> page(head, app, 503, shown.apply("hindered"));
+                            ProxyFailure.NotResponding _,
+                            ProxyFailure.ConnectionClosed _,
+                            ProxyFailure.InvalidResponse _,
+                            ProxyFailure.SigningOut _,
+                            ProxyFailure.Refused _ -> page(head, app, 503, model.apply("hindered"));
                 });
     }
 
-    /// For any site: it tells nothing, not even whether there is such a page.
-    private Answer window(RequestHead head, String where, String web) {
-        return writer.page(head, 403, Shown.of("window", means.title(), web).withButton(where), List.of("*"));
+    /// Returns a page that offers to open the target in a new window. Any site may frame this page, because it does
+    /// not even reveal whether the target exists.
+    private Answer newWindowPage(RequestHead head, String where, String web) {
+        return writer.page(
+                head, 403, PageModel.of("window", context.title(), web).withButton(where), List.of("*"));
     }
 
-    private Answer button(RequestHead head, App app, int status, String state) {
-        return page(head, app, status, shown(app, state).withButton(start(head, app)));
+    private Answer buttonPage(RequestHead head, App app, int status, String state) {
+        return page(head, app, status, model(app, state).withButton(startUrl(head, app)));
     }
 
-    private String start(RequestHead head, App app, String... ours) {
-        return means.landing(head).behind(APP + app.id(), ours);
+    private String startUrl(RequestHead head, App app, String... extra) {
+        return context.deepLink(head).appendTo(APP + app.id(), extra);
     }
 
-    private Answer.Whole page(RequestHead head, App app, int status, Shown shown) {
-        return writer.page(head, status, shown, app.audience().embedding().sites());
+    private Answer.Whole page(RequestHead head, App app, int status, PageModel model) {
+        return writer.page(head, status, model, app.audience().embedding().sites());
     }
 
-    private static Shown shown(App app, String state) {
-        return Shown.of(state, app.title(), "/web");
+    private static PageModel model(App app, String state) {
+        return PageModel.of(state, app.title(), "/web");
     }
 }

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Request;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.SharingRules;
 import org.carrel.domain.session.Session;
@@ -15,85 +17,89 @@ import org.carrel.domain.sharing.ShareRole;
 import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.http.Answer;
-import org.carrel.base.http.Request;
-import org.carrel.web.page.PageFacts.JoinFacts;
 import org.carrel.session.sharing.ShareCode;
 import org.carrel.session.sharing.SharingAnswer;
+import org.carrel.web.page.PageFacts.JoinFacts;
 
-/// `/join`: into somebody else's session, by a link that its user made, or for administrators by asking that user.
-/// A GET changes nothing: mail programs open links to look at them.
+/// Serves `/join`, where a user joins another user's session through a sharing link, or an administrator requests
+/// access. GET requests have no side effects, because email clients prefetch links.
 final class JoinPages {
-    private static final String EXPOSED =
+    private static final String NEEDS_OWN_ORIGIN_MESSAGE =
             "At this address, the app's pages could act in the portal with your permissions. An"
                     + " administrator can prevent this by giving each session its own host name"
                     + " (sessions.domain).";
 
-    private final PageContext means;
+    private final PageContext context;
 
-    JoinPages(PageContext means) {
-        this.means = means;
+    JoinPages(PageContext context) {
+        this.context = context;
     }
 
-    Answer show(Request request, Principal who) {
+    Answer show(Request request, Principal principal) {
         String code = request.parameters().getOrDefault("code", "");
-        if (code.isEmpty()) return ask(request, who, request.parameters().getOrDefault("session", ""));
-        Optional<ShareCode> read = ShareCode.read(code);
+        if (code.isEmpty())
+            return showAccessRequest(request, principal, request.parameters().getOrDefault("session", ""));
+        Optional<ShareCode> read = ShareCode.parse(code);
         Optional<Session> session = read.flatMap(it -> running(it.session()));
         Optional<ShareLink> link = session.flatMap(it -> it.sharing().links().stream()
                 .filter(each -> each.digest().equals(read.get().digest()))
                 .findFirst());
-        // who came by a link that has ended may stay; one that holds may give them another role
-        Optional<Session> theirs =
-                session.map(Session::id).flatMap(id -> link.isEmpty() ? means.mayUse(id, who) : means.own(id, who));
-        if (theirs.isPresent()) return PageWriter.redirect(302, means.addressOf(theirs.get(), request.head()));
+        // A participant whose link has ended keeps access. A valid link is offered again, because it may give a
+        // different role.
+        Optional<Session> theirs = session.map(Session::id)
+                .flatMap(id -> link.isEmpty()
+                        ? context.findUsableSession(id, principal)
+                        : context.findOwnSession(id, principal));
+        if (theirs.isPresent()) return PageWriter.redirect(302, context.addressOf(theirs.get(), request.head()));
         if (link.isEmpty())
-            return over(request, "This share link is no longer valid. Ask the person who sent it for a new link.");
-        if (!mayJoinByLink(who.person(), session.get())) return over(request, sentence(SharingAnswer.NOT_IN_AUDIENCE));
-        return page(request, who, session.get(), code, Optional.of(link.get()));
+            return cannotJoin(
+                    request, "This share link is no longer valid. Ask the person who sent it for a new link.");
+        if (!mayJoinByLink(principal.person(), session.get()))
+            return cannotJoin(request, toSentence(SharingAnswer.NOT_IN_AUDIENCE));
+        return page(request, principal, session.get(), code, Optional.of(link.get()));
     }
 
-    private Answer ask(Request request, Principal who, String id) {
-        if (!who.isAdmin() && !id.isEmpty())
-            return means.refusal(
+    private Answer showAccessRequest(Request request, Principal principal, String id) {
+        if (!principal.isAdmin() && !id.isEmpty())
+            return context.refusal(
                     request,
                     403,
                     "needs-link",
                     "You need a share link",
                     "Ask the user to click Share in the session and to send you the link.");
-        Optional<Session> session = sessionFor(who, id);
-        if (session.isEmpty()) return means.absent(request);
-        if (means.mayUse(session.get().id(), who).isPresent())
-            return PageWriter.redirect(302, means.addressOf(session.get(), request.head()));
-        return page(request, who, session.get(), "", Optional.empty());
+        Optional<Session> session = sessionFor(principal, id);
+        if (session.isEmpty()) return context.notFound(request);
+        if (context.findUsableSession(session.get().id(), principal).isPresent())
+            return PageWriter.redirect(302, context.addressOf(session.get(), request.head()));
+        return page(request, principal, session.get(), "", Optional.empty());
     }
 
-    /// Others' sessions are there for administrators only.
-    private Optional<Session> sessionFor(Principal who, String id) {
+    /// Finds another user's running session. Only administrators may look one up by ID.
+    private Optional<Session> sessionFor(Principal principal, String id) {
         return Optional.of(id)
-                .filter(it -> who.isAdmin() && SessionId.isWellFormed(it))
+                .filter(it -> principal.isAdmin() && SessionId.isWellFormed(it))
                 .flatMap(it -> running(new SessionId(it)))
                 .filter(it -> it.owner() instanceof UserId);
     }
 
     private Optional<Session> running(SessionId id) {
-        return means.views().current().session(id).filter(it -> it.state() instanceof SessionState.Ready);
+        return context.views().current().session(id).filter(it -> it.state() instanceof SessionState.Ready);
     }
 
-    private Answer page(Request request, Principal who, Session session, String code, Optional<ShareLink> link) {
-        List<String> roles = means.roles(session, request.head());
-        if (roles.isEmpty()) return over(request, EXPOSED);
+    private Answer page(Request request, Principal principal, Session session, String code, Optional<ShareLink> link) {
+        List<String> roles = context.sharingRoles(session, request.head());
+        if (roles.isEmpty()) return cannotJoin(request, NEEDS_OWN_ORIGIN_MESSAGE);
         Optional<JoinRequest> asked = session.sharing().requests().stream()
-                .filter(it -> it.by().equals(who.user()))
+                .filter(it -> it.by().equals(principal.user()))
                 .findFirst();
-        SharingRules rules = means.catalogue()
+        SharingRules rules = context.catalog()
                 .find(session.app())
                 .map(entry -> entry.app().audience().sharing())
-                .orElse(SharingRules.USUAL);
+                .orElse(SharingRules.DEFAULT);
         JoinFacts facts = new JoinFacts(
-                means.title(),
+                context.title(),
                 session.owner().value(),
-                means.titleOf(session.app()),
+                context.titleOf(session.app()),
                 link.isPresent() ? code : null,
                 link.isPresent() ? null : session.id().value(),
                 link.map(it -> it.role().word()).orElse(null),
@@ -101,47 +107,48 @@ final class JoinPages {
                 link.isPresent() ? List.of() : roles,
                 link.isEmpty() && asked.isPresent(),
                 link.isEmpty() && rules.administrators(),
-                link.isEmpty() ? means.addressOf(session, request.head()) : null,
-                means.me(request, who));
-        return means.writer().page(request.head(), 200, facts);
+                link.isEmpty() ? context.addressOf(session, request.head()) : null,
+                context.me(request, principal));
+        return context.writer().page(request.head(), 200, facts);
     }
 
-    /// the page's button
-    Answer join(Request request, Principal who) throws IOException, InterruptedException {
+    /// Handles the submitted join form.
+    Answer join(Request request, Principal principal) throws IOException, InterruptedException {
         FormFields form = FormFields.read(request).orElse(new FormFields(Map.of()));
-        Optional<String> objection = means.auth().csrf().objectionToForm(request, form.field("csrf"));
+        Optional<String> objection = context.auth().csrf().checkForm(request, form.field("csrf"));
         if (objection.isPresent())
-            return means.refusal(request, 403, "refused", "Could not join the session", objection.get());
-        if (!(who.user() instanceof UserId user)) return means.absent(request);
-        Optional<ShareCode> code = ShareCode.read(form.field("code"));
+            return context.refusal(request, 403, "refused", "Could not join the session", objection.get());
+        if (!(principal.user() instanceof UserId user)) return context.notFound(request);
+        Optional<ShareCode> code = ShareCode.parse(form.field("code"));
         Optional<Session> session =
-                code.isPresent() ? running(code.get().session()) : sessionFor(who, form.field("session"));
-        if (session.isEmpty()) return over(request, "The session has ended.");
-        if (means.roles(session.get(), request.head()).isEmpty()) return over(request, EXPOSED);
+                code.isPresent() ? running(code.get().session()) : sessionFor(principal, form.field("session"));
+        if (session.isEmpty()) return cannotJoin(request, "The session has ended.");
+        if (context.sharingRoles(session.get(), request.head()).isEmpty())
+            return cannotJoin(request, NEEDS_OWN_ORIGIN_MESSAGE);
         if (code.isPresent() && !mayJoinByLink(user, session.get()))
-            return over(request, sentence(SharingAnswer.NOT_IN_AUDIENCE));
+            return cannotJoin(request, toSentence(SharingAnswer.NOT_IN_AUDIENCE));
         SharingChange change = code.<SharingChange>map(it -> new SharingChange.Join(it.digest()))
                 .orElseGet(() ->
                         new SharingChange.Ask(ShareRole.of(form.field("role")).orElse(ShareRole.VIEW), false));
-        return switch (means.sharing().change(session.get(), user, change, request.head())) {
-            case SharingAnswer.Refused(var why) -> over(request, sentence(why));
+        return switch (context.sharing().change(session.get(), user, change, request.head())) {
+            case SharingAnswer.Refused(var reason) -> cannotJoin(request, toSentence(reason));
             case SharingAnswer.Done(var now)
             when now.sharing().participant(user).isPresent() ->
-                PageWriter.redirect(303, means.addressOf(now, request.head()));
+                PageWriter.redirect(303, context.addressOf(now, request.head()));
             case SharingAnswer.Done(var now) -> PageWriter.redirect(303, "/join?session=" + now.id());
         };
     }
 
-    /// The session's node decides this too, but it may not know the user's groups.
+    /// Checks the app's audience. The session's node also checks it, but may not know the user's groups.
     private boolean mayJoinByLink(UserId user, Session session) {
-        return AccessPolicy.mayJoinByLink(user, means.appOf(session), means.users());
+        return AccessPolicy.mayJoinByLink(user, context.appOf(session), context.users());
     }
 
-    private Answer over(Request request, String why) {
-        return means.refusal(request, 410, "not-shared", "You cannot join this session", why);
+    private Answer cannotJoin(Request request, String reason) {
+        return context.refusal(request, 410, "not-shared", "You cannot join this session", reason);
     }
 
-    private static String sentence(String why) {
-        return Character.toUpperCase(why.charAt(0)) + why.substring(1) + ".";
+    private static String toSentence(String reason) {
+        return Character.toUpperCase(reason.charAt(0)) + reason.substring(1) + ".";
     }
 }

@@ -10,10 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.carrel.domain.route.Addresses;
-import org.carrel.domain.route.Destination;
-import org.carrel.domain.route.Origin;
-import org.carrel.domain.user.Principal;
+import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Answer.Event;
 import org.carrel.base.http.Feed;
@@ -21,41 +18,46 @@ import org.carrel.base.http.Header;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.RequestHead;
 import org.carrel.base.http.RequestId;
-import org.carrel.auth.identity.Identities.Identity;
+import org.carrel.domain.route.Addresses;
+import org.carrel.domain.route.Destination;
+import org.carrel.domain.route.Origin;
+import org.carrel.domain.user.Principal;
 import org.carrel.session.access.Pages;
-import org.carrel.web.rest.Problems;
+import org.carrel.web.rest.ProblemResponses;
 
-/// `GET /.carrel/events?of=<address>&of=<address>…`: several event streams of one host as one, for all tabs of a
-/// browser, which has six connections for them. Each address is asked as if the browser had asked for it itself, by
-/// what proves somebody there; events are theirs, with the place of the address in the query and a space before their
-/// data. `shut`, data the place alone: that stream was refused, or has ended.
+/// Serves `GET /.carrel/events?of=<url>&of=<url>…`, which combines several event streams of one host. A browser's tabs
+/// share this stream, because browsers allow only six connections per host.
+///
+/// Each URL is authenticated as if the browser had requested it directly. The data of each event is prefixed with the
+/// URL's index and a space. A `shut` event, whose data is only the index, means that the stream was refused or has
+/// ended.
 final class MultiplexedEvents {
     static final String PATH = "/.carrel/events";
-    static final String EACH = "of";
-    static final int MOST = 100;
+    static final String STREAM_PARAMETER = "of";
+    static final int MAX_STREAMS = 100;
 
-    /// of a stream, as a browser would ask for it
+    /// Matches the path and query of an event stream.
     private static final Pattern ADDRESS = Pattern.compile("/[\\w./~%-]*/events(\\?[!-~]*)?");
 
-    private final PageContext means;
+    private final PageContext context;
     private final Pages pages;
 
-    MultiplexedEvents(PageContext means, Pages pages) {
-        this.means = means;
+    MultiplexedEvents(PageContext context, Pages pages) {
+        this.context = context;
         this.pages = pages;
     }
 
-    static boolean areMeant(RequestHead head) {
+    static boolean handles(RequestHead head) {
         return head.method().equals("GET")
                 && head.path().equals(PATH)
-                && head.query().startsWith(EACH + "=");
+                && head.query().startsWith(STREAM_PARAMETER + "=");
     }
 
     Answer answer(Request request) throws IOException, InterruptedException {
         List<String> targets = targets(request.head().query());
-        if (targets.size() > MOST)
-            return Problems.of(
-                    request.head(), 400, "at most " + MOST + " event streams can be combined in one request");
+        if (targets.size() > MAX_STREAMS)
+            return ProblemResponses.of(
+                    request.head(), 400, "at most " + MAX_STREAMS + " event streams can be combined in one request");
         List<Optional<Feed<Event>>> feeds = new ArrayList<>();
         try {
             for (String target : targets) feeds.add(feed(request, target));
@@ -68,7 +70,8 @@ final class MultiplexedEvents {
 
     private static List<String> targets(String query) {
         List<String> targets = new ArrayList<>();
-        for (String pair : query.split("&")) if (pair.startsWith(EACH + "=")) targets.add(decoded(pair.substring(3)));
+        for (String pair : query.split("&"))
+            if (pair.startsWith(STREAM_PARAMETER + "=")) targets.add(decoded(pair.substring(3)));
         return targets;
     }
 
@@ -80,96 +83,98 @@ final class MultiplexedEvents {
         }
     }
 
-    /// @return empty when it isn't to be had
+    /// @return empty if the stream does not exist or access is denied
     private Optional<Feed<Event>> feed(Request request, String target) throws IOException, InterruptedException {
         int mark = target.indexOf('?');
         String path = mark < 0 ? target : target.substring(0, mark);
-        // no stream is joined to itself
+        // A combined stream cannot contain another combined stream.
         if (!ADDRESS.matcher(target).matches() || path.equals(PATH) && mark >= 0) return Optional.empty();
-        RequestHead head = new Head(request.head(), path, mark < 0 ? "" : target.substring(mark + 1));
-        Addresses addresses = means.addresses().get();
+        RequestHead head = new SubRequestHead(request.head(), path, mark < 0 ? "" : target.substring(mark + 1));
+        Addresses addresses = context.addresses().get();
         Answer answer = switch (addresses.locate(head.host(), head.authority(), path, head.query())) {
-            case Destination.Portal _ when path.startsWith("/api/") -> pages.portal(as(request, head, Origin.PORTAL));
-            case Destination.Beside beside -> pages.beside(as(request, head, beside.origin()), beside);
+            case Destination.Portal _
+            when path.startsWith("/api/") -> pages.portal(subRequest(request, head, Origin.PORTAL));
+            case Destination.SessionResource beside ->
+                pages.sessionResource(subRequest(request, head, beside.origin()), beside);
             case Destination.Portal _, Destination.InSession _, Destination.OfService _, Destination.AtFront _ ->
                 Answer.empty(404);
-            case Destination.BesideService _, Destination.Elsewhere _, Destination.Nowhere _ -> Answer.empty(404);
+            case Destination.ServiceResource _, Destination.Redirect _, Destination.Unroutable _ -> Answer.empty(404);
         };
         return answer instanceof Answer.Events(var feed) ? Optional.of(feed) : Optional.empty();
     }
 
-    private Request as(Request request, RequestHead head, Origin origin) {
-        return new One(request, head, means.auth().identities().identify(head, origin));
+    private Request subRequest(Request request, RequestHead head, Origin origin) {
+        return new SubRequest(request, head, context.auth().identities().identify(head, origin));
     }
 
-    /// One of the requests that came as one.
-    private record One(Request all, RequestHead head, Identity identity) implements Request {
+    /// The request for one of the combined streams.
+    private record SubRequest(Request original, RequestHead head, Identity identity) implements Request {
         @Override
         public Optional<Principal> principal() {
             return identity instanceof Identity.Known known ? Optional.of(known.principal()) : Optional.empty();
         }
 
         @Override
-        public Proof proof() {
-            return identity instanceof Identity.Known known ? known.proof() : Proof.NONE;
+        public AuthMethod authMethod() {
+            return identity instanceof Identity.Known known ? known.authMethod() : AuthMethod.NONE;
         }
 
         @Override
         public InputStream body() throws IOException {
-            return all.body();
+            return original.body();
         }
     }
 
-    /// The head as it came, but for the address.
-    private record Head(RequestHead all, String path, String query) implements RequestHead {
+    /// The original request head with a different path and query.
+    private record SubRequestHead(RequestHead original, String path, String query) implements RequestHead {
         @Override
         public String method() {
-            return all.method();
+            return original.method();
         }
 
         @Override
         public String host() {
-            return all.host();
+            return original.host();
         }
 
         @Override
         public String authority() {
-            return all.authority();
+            return original.authority();
         }
 
         @Override
         public String scheme() {
-            return all.scheme();
+            return original.scheme();
         }
 
         @Override
         public Optional<String> header(String name) {
-            return all.header(name);
+            return original.header(name);
         }
 
         @Override
         public List<String> headers(String name) {
-            return all.headers(name);
+            return original.headers(name);
         }
 
         @Override
         public List<Header> allHeaders() {
-            return all.allHeaders();
+            return original.allHeaders();
         }
 
         @Override
         public InetAddress remote() {
-            return all.remote();
+            return original.remote();
         }
 
         @Override
         public InetAddress peer() {
-            return all.peer();
+            return original.peer();
         }
 
         @Override
         public RequestId id() {
-            return all.id();
+            return original.id();
         }
     }
 }

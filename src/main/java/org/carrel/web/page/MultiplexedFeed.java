@@ -9,70 +9,70 @@ import java.util.concurrent.TimeUnit;
 import org.carrel.base.http.Answer.Event;
 import org.carrel.base.http.Feed;
 
-/// Several feeds as one, which ends with the last of them. Each is read by a virtual thread, and no further than its
-/// reader has come: so one that skips what is out of date still can.
+/// Merges several feeds, and ends when all of them have ended. Each feed is read by a virtual thread that does not run
+/// ahead of the consumer, so a feed can still skip outdated events.
 final class MultiplexedFeed implements Feed<Event> {
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final List<Optional<Feed<Event>>> feeds;
     private final BlockingQueue<Event> next = new ArrayBlockingQueue<>(1);
-    private int left;
+    private int openFeeds;
     private volatile boolean closed;
 
-    /// @param feeds empty where there is none to be had
+    /// @param feeds the feeds, with an empty element for each stream that is unavailable
     MultiplexedFeed(List<Optional<Feed<Event>>> feeds) {
         this.feeds = List.copyOf(feeds);
-        this.left = feeds.size();
+        this.openFeeds = feeds.size();
         for (int i = 0; i < feeds.size(); i++) {
-            int place = i;
-            Thread.ofVirtual().name("joined-events").start(() -> read(place));
+            int index = i;
+            Thread.ofVirtual().name("joined-events").start(() -> read(index));
         }
     }
 
-    private void read(int place) {
+    private void read(int index) {
         try {
             try {
-                if (feeds.get(place).isPresent()) read(place, feeds.get(place).get());
+                if (feeds.get(index).isPresent()) read(index, feeds.get(index).get());
             } finally {
-                tell(new Event("shut", Integer.toString(place)));
+                emit(new Event("shut", Integer.toString(index)));
             }
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void read(int place, Feed<Event> feed) throws InterruptedException {
+    private void read(int index, Feed<Event> feed) throws InterruptedException {
         try (feed) {
             while (!closed && !feed.ended()) {
-                Optional<Event> event = feed.next(LOOK_EVERY);
+                Optional<Event> event = feed.next(POLL_INTERVAL);
                 if (event.isPresent())
-                    tell(new Event(event.get().name(), place + " " + event.get().data()));
+                    emit(new Event(event.get().name(), index + " " + event.get().data()));
             }
         }
     }
 
-    private void tell(Event event) throws InterruptedException {
-        while (!closed && !next.offer(event, LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS)) {}
+    private void emit(Event event) throws InterruptedException {
+        while (!closed && !next.offer(event, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {}
     }
 
     @Override
-    public Optional<Event> next(Duration patience) throws InterruptedException {
+    public Optional<Event> next(Duration timeout) throws InterruptedException {
         if (ended()) return Optional.empty();
-        Optional<Event> event = Optional.ofNullable(next.poll(patience.toNanos(), TimeUnit.NANOSECONDS));
+        Optional<Event> event = Optional.ofNullable(next.poll(timeout.toNanos(), TimeUnit.NANOSECONDS));
         if (closed) return Optional.empty();
-        if (event.filter(it -> it.name().equals("shut")).isPresent()) left--;
+        if (event.filter(it -> it.name().equals("shut")).isPresent()) openFeeds--;
         return event;
     }
 
     @Override
     public boolean ended() {
-        return closed || left == 0;
+        return closed || openFeeds == 0;
     }
 
     @Override
     public void close() {
         closed = true;
-        // wakes the reader; when there is no room for it, something else does
+        // Wake the consumer. If the queue is full, the queued event wakes it instead.
         boolean _ = next.offer(new Event("shut", ""));
         feeds.forEach(feed -> feed.ifPresent(Feed::close));
     }

@@ -5,9 +5,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.carrel.base.json.Json;
 import org.carrel.auth.AuthCookies;
 import org.carrel.auth.OriginHandover;
+import org.carrel.base.audit.Audit.Entry;
+import org.carrel.base.audit.Audit.EventType;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Header;
+import org.carrel.base.http.Request;
+import org.carrel.base.http.RequestHead;
+import org.carrel.base.json.Json;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.route.Destination;
@@ -19,65 +25,64 @@ import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Visitor;
-import org.carrel.base.http.Answer;
-import org.carrel.base.http.Header;
-import org.carrel.base.http.Request;
-import org.carrel.base.http.RequestHead;
-import org.carrel.base.audit.Audit.Entry;
-import org.carrel.base.audit.Audit.What;
 import org.carrel.session.access.HandOverCodes;
-import org.carrel.web.rest.Problems;
+import org.carrel.web.rest.ProblemResponses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The three steps by which a signed-in browser gets the cookie of a session's or a service's own origin: see
-/// `OriginHandover`.
+/// Implements the three steps by which a signed-in browser obtains the cookie for the origin of a session or service.
+/// See `OriginHandover`.
 ///
-/// An open page that was signed out takes the same steps *quietly*: whatever comes of them ends in 204, so that the
-/// browser stays on that page (`handover.js`).
+/// An open page that was signed out can run the same steps in quiet mode (`handover.js`). Quiet mode always ends with
+/// status 204, so that the browser stays on the page.
 final class OriginHandoverPages {
-    /// a parameter; on the portal it names the user whose page asks
+    /// The query parameter for quiet mode. On the portal, its value is the user whom the open page belongs to.
     private static final String QUIET = "quiet";
 
     private static final Logger LOG = LoggerFactory.getLogger(OriginHandoverPages.class);
-    private final PageContext means;
-    private final VisitorPages visits;
+    private final PageContext context;
+    private final VisitorPages visitorPages;
 
-    OriginHandoverPages(PageContext means, VisitorPages visits) {
-        this.means = means;
-        this.visits = visits;
+    OriginHandoverPages(PageContext context, VisitorPages visitorPages) {
+        this.context = context;
+        this.visitorPages = visitorPages;
     }
 
-    /// 1, on that origin: off to the portal
-    Answer begin(RequestHead head, Origin origin) {
-        OriginHandover.Begun begun = means.auth().handOver().begin(head);
-        String location = toPortal(head, origin, begun) + "&next="
+    /// Step 1, on the target origin: redirects to the portal.
+    Answer start(RequestHead head, Origin origin) {
+        OriginHandover.StartResult started = context.auth().handOver().start(head);
+        String location = toPortal(head, origin, started) + "&next="
                 + PageContext.encoded(SafePath.orRoot(Navigation.target(head)));
         Answer.Whole answer = PageWriter.redirect(302, location);
-        return begun.cookie().map(cookie -> SignInPages.with(answer, cookie)).orElse(answer);
+        return started.cookie()
+                .map(cookie -> SignInPages.withHeaders(answer, cookie))
+                .orElse(answer);
     }
 
-    /// 1, for the bar of an open page: who is signed in here, or else the way to the portal. There is none where a
-    /// proxy signs people in, which would put its own page in place of the app's.
-    Answer way(Request request, Destination.Beside place) {
+    /// Step 1 for the toolbar of an open page: returns the signed-in user, or else the portal's handover URL. No
+    /// URL is returned behind an authenticating proxy, because the proxy's sign-in page would replace the app.
+    Answer status(Request request, Destination.SessionResource destination) {
         RequestHead head = request.head();
-        Optional<Principal> who = request.principal();
-        if (who.isPresent()) return json(Map.of("user", who.get().user().value()));
-        if (!place.ownOrigin() || !means.auth().identities().proxyHeaders().isEmpty()) return json(Map.of());
-        OriginHandover.Begun begun = means.auth().handOver().begin(head);
-        Answer.Whole answer = json(Map.of("url", toPortal(head, place.origin(), begun)));
-        return SignInPages.with(answer, begun.cookie().stream().toList());
+        Optional<Principal> principal = request.principal();
+        if (principal.isPresent())
+            return json(Map.of("user", principal.get().user().value()));
+        if (!destination.ownOrigin()
+                || !context.auth().identities().proxyHeaders().isEmpty()) return json(Map.of());
+        OriginHandover.StartResult started = context.auth().handOver().start(head);
+        Answer.Whole answer = json(Map.of("url", toPortal(head, destination.origin(), started)));
+        return SignInPages.withHeaders(answer, started.cookie().stream().toList());
     }
 
     private static Answer.Whole json(Map<String, String> fields) {
         return Answer.json(200, Json.bytes(fields)).with("Cache-Control", "no-store");
     }
 
-    private String toPortal(RequestHead head, Origin origin, OriginHandover.Begun begun) {
-        return means.portal(head) + "/handover?" + named(origin, head) + "&challenge=" + begun.challenge();
+    private String toPortal(RequestHead head, Origin origin, OriginHandover.StartResult started) {
+        return context.portalOrigin(head) + "/handover?" + targetParameters(origin, head) + "&challenge="
+                + started.challenge();
     }
 
-    private static String named(Origin origin, RequestHead head) {
+    private static String targetParameters(Origin origin, RequestHead head) {
         return switch (origin) {
             case Origin.OfSession(var id) -> "session=" + id;
             case Origin.OfService(var app) -> "service=" + app + "&host=" + head.host();
@@ -87,31 +92,33 @@ final class OriginHandoverPages {
         };
     }
 
-    /// Where a code leads to.
-    /// @param keeper the session at whose node the code lies: the one itself, or a copy of the service
-    /// @param codes  of that node; of this one for a machine, which is no node's
-    /// @param enter  the address that takes the code, up to the code itself
-    private record Goal(Origin origin, SessionId keeper, HandOverCodes codes, String enter) {}
+    /// The target of a handover.
+    /// @param codeHolder the session whose node stores the code: the target session, or a replica of the service
+    /// @param codes the code store of that node, or the local store for a cloud instance
+    /// @param redeemUrl the URL that redeems the code, without the code parameter
+    private record Target(Origin origin, SessionId codeHolder, HandOverCodes codes, String redeemUrl) {}
 
-    /// 2, on the portal: may they? Then back with a code.
-    Answer promise(Request request, Principal who) throws InterruptedException {
+    /// Step 2, on the portal: checks access and redirects back with a single-use code.
+    Answer authorize(Request request, Principal principal) throws InterruptedException {
         RequestHead head = request.head();
-        boolean visits = who.user() instanceof Visitor;
-        boolean meant = visits ? Navigation.wantsVisit(head) : Navigation.wantsPage(head) || Navigation.isFrame(head);
-        if (!meant) return Problems.of(head, 403, "this URL only works when it is opened as a page in a browser");
+        boolean isVisitor = principal.user() instanceof Visitor;
+        boolean isNavigation =
+                isVisitor ? Navigation.wantsVisitorPage(head) : Navigation.wantsPage(head) || Navigation.isFrame(head);
+        if (!isNavigation)
+            return ProblemResponses.of(head, 403, "this URL only works when it is opened as a page in a browser");
         boolean service = request.parameters().containsKey("service");
-        Optional<Goal> goal = service ? service(request, who) : session(request, who);
-        if (goal.isEmpty()) return past(request);
+        Optional<Target> target = service ? service(request, principal) : session(request, principal);
+        if (target.isEmpty()) return targetNotFound(request);
         try {
-            return onward(request, who, goal.get(), "")
-                    .orElseGet(() -> means.refusal(
+            return redirectWithCode(request, principal, target.get(), "")
+                    .orElseGet(() -> context.refusal(
                             request,
                             400,
                             "bad-request",
                             "Could not open the session",
                             "Open the session again from its own URL or from your list of sessions."));
-        } catch (IOException silent) {
-            return unreached(request, goal.get().keeper(), silent, "/web");
+        } catch (IOException failure) {
+            return nodeUnreachable(request, target.get().codeHolder(), failure, "/web");
         }
     }
 
@@ -119,142 +126,156 @@ final class OriginHandoverPages {
         return request.parameters().containsKey(QUIET);
     }
 
-    /// 2, quietly: for the user whose page it is alone, also where others may use the session.
-    Answer promiseQuietly(Request request) throws InterruptedException {
+    /// Step 2 in quiet mode. It succeeds only for the user whom the open page belongs to, even if others may use
+    /// the session.
+    Answer authorizeQuietly(Request request) throws InterruptedException {
         String user = request.parameters().getOrDefault(QUIET, "");
-        Optional<Principal> who =
+        Optional<Principal> principal =
                 request.principal().filter(it -> it.user().value().equals(user));
-        if (who.isEmpty() || !Navigation.wantsPage(request.head())) return stay();
-        Optional<Goal> goal = session(request, who.get());
-        if (goal.isEmpty()) return stay();
+        if (principal.isEmpty() || !Navigation.wantsPage(request.head())) return noContent();
+        Optional<Target> target = session(request, principal.get());
+        if (target.isEmpty()) return noContent();
         try {
-            return onward(request, who.get(), goal.get(), QUIET + "&").orElseGet(OriginHandoverPages::stay);
+            return redirectWithCode(request, principal.get(), target.get(), QUIET + "&")
+                    .orElseGet(OriginHandoverPages::noContent);
         } catch (IOException _) {
-            return stay(); // the page asks again
+            return noContent(); // The page will retry.
         }
     }
 
-    private static Answer.Whole stay() {
+    private static Answer.Whole noContent() {
         return Answer.empty(204).with("Cache-Control", "no-store");
     }
 
-    /// @param more parameters before the code
-    /// @return empty when no code was made
-    private Optional<Answer.Whole> onward(Request request, Principal who, Goal goal, String more)
+    /// @param more query parameters to place before the code
+    /// @return empty if no code was issued
+    private Optional<Answer.Whole> redirectWithCode(Request request, Principal principal, Target target, String more)
             throws IOException, InterruptedException {
         RequestHead head = request.head();
-        Optional<String> code = code(head, who, goal, request.parameters().getOrDefault("challenge", ""));
+        Optional<String> code =
+                issueCode(head, principal, target, request.parameters().getOrDefault("challenge", ""));
         if (code.isEmpty()) return Optional.empty();
-        means.audit()
-                .note(noted(Entry.of(What.HAND_OVER, who.user(), Entry.OK), goal.origin())
-                        .asked(head));
+        context.audit()
+                .note(withOrigin(Entry.of(EventType.HAND_OVER, principal.user(), Entry.OK), target.origin())
+                        .withRequest(head));
         String next = SafePath.orRoot(request.parameters().getOrDefault("next", "/"));
         return Optional.of(PageWriter.redirect(
-                302, goal.enter() + more + "code=" + code.get() + "&next=" + PageContext.encoded(next)));
+                302, target.redeemUrl() + more + "code=" + code.get() + "&next=" + PageContext.encoded(next)));
     }
 
-    /// By the cookie that they were known by.
-    private Optional<String> code(RequestHead head, Principal who, Goal goal, String challenge)
+    /// Issues a code based on the cookie that authenticated the request.
+    private Optional<String> issueCode(RequestHead head, Principal principal, Target target, String challenge)
             throws IOException, InterruptedException {
-        if (who.user() instanceof Visitor)
-            return means.auth().promiseVisitor(goal.codes(), head, goal.keeper(), challenge);
+        if (principal.user() instanceof Visitor)
+            return context.auth().issueVisitorHandoverCode(target.codes(), head, target.codeHolder(), challenge);
         return Navigation.isFrame(head)
-                ? means.auth().frames().promise(goal.codes(), head, goal.keeper(), challenge)
-                : means.auth().promise(goal.codes(), head, goal.keeper(), challenge);
+                ? context.auth().frames().issueHandoverCode(target.codes(), head, target.codeHolder(), challenge)
+                : context.auth().issueHandoverCode(target.codes(), head, target.codeHolder(), challenge);
     }
 
-    /// The address may be of a session that ended last week.
-    private Answer past(Request request) throws InterruptedException {
-        Optional<Answer> bookmark = new BookmarkRedirect(means).ofHandover(request);
+    /// Handles a target that was not found, which may be a session that ended some time ago.
+    private Answer targetNotFound(Request request) throws InterruptedException {
+        Optional<Answer> bookmark = new BookmarkRedirect(context).ofHandover(request);
         if (bookmark.isPresent()) return bookmark.get();
         String id = request.parameters().getOrDefault("session", "");
-        Optional<Answer.Whole> past =
-                SessionId.isWellFormed(id) ? means.past(request, new SessionId(id), "", "/web") : Optional.empty();
-        return past.isPresent() ? past.get() : means.absent(request);
+        Optional<Answer.Whole> past = SessionId.isWellFormed(id)
+                ? context.pastSessionPage(request, new SessionId(id), "", "/web")
+                : Optional.empty();
+        return past.isPresent() ? past.get() : context.notFound(request);
     }
 
-    /// One that they may use, and on an origin of its own.
-    private Optional<Goal> session(Request request, Principal who) throws InterruptedException {
+    /// Finds the target session, if the user may use it and it has its own origin.
+    private Optional<Target> session(Request request, Principal principal) throws InterruptedException {
         RequestHead head = request.head();
         String id = request.parameters().getOrDefault("session", "");
-        Addresses addresses = means.addresses().get();
+        Addresses addresses = context.addresses().get();
         if (!SessionId.isWellFormed(id) || addresses.contentDomain().isEmpty()) return Optional.empty();
         SessionId own = new SessionId(id);
-        boolean isMachine = means.mayUse(own, who).isEmpty();
-        if (isMachine && !means.machines().isOf(own, who.user())) return Optional.empty();
-        HandOverCodes codes = isMachine ? means.auth().codes() : means.codes();
+        boolean isMachine = context.findUsableSession(own, principal).isEmpty();
+        if (isMachine && !context.machines().isAssignedTo(own, principal.user())) return Optional.empty();
+        HandOverCodes codes = isMachine ? context.auth().codes() : context.codes();
         String origin = addresses.originFor(own, head.scheme(), head.authority());
-        return Optional.of(new Goal(new Origin.OfSession(own), own, codes, origin + Addresses.BESIDE + "/enter?"));
+        return Optional.of(
+                new Target(new Origin.OfSession(own), own, codes, origin + Addresses.RESERVED_PREFIX + "/enter?"));
     }
 
-    /// Whether they may use it is for its agent to say; who they are is told to hosts of our settings alone.
-    private Optional<Goal> service(Request request, Principal who) {
+    /// Finds the target service. The user's identity is sent only to configured hosts, and the service's agent
+    /// checks access.
+    private Optional<Target> service(Request request, Principal principal) {
         RequestHead head = request.head();
         String host = request.parameters().getOrDefault("host", "");
         String named = request.parameters().getOrDefault("service", "");
-        Optional<AppId> app = means.addresses().get().services().at(host);
+        Optional<AppId> app = context.addresses().get().services().serviceAt(host);
         if (app.isEmpty() || !app.get().value().equals(named)) return Optional.empty();
         String origin = head.scheme() + "://" + host + Addresses.portIn(head.authority());
-        return means.views().current().sessions().values().stream()
+        return context.views().current().sessions().values().stream()
                 .filter(session -> session.owner().is(Role.SERVICE)
                         && session.app().equals(app.get())
                         && session.state() instanceof SessionState.Ready)
                 .map(Session::id)
                 .min(Comparator.naturalOrder())
-                .map(copy -> new Goal(
+                .map(replica -> new Target(
                         new Origin.OfService(app.get()),
-                        copy,
-                        means.codes(),
-                        origin + Addresses.BESIDE + "/enter?copy=" + copy + "&"));
+                        replica,
+                        context.codes(),
+                        origin + Addresses.RESERVED_PREFIX + "/enter?copy=" + replica + "&"));
     }
 
-    /// 3, on the session's origin: the code against the cookie
-    Answer enter(Request request, Destination.Beside place) throws InterruptedException {
-        return enter(request, place.id(), place.origin(), place.prefix() + Addresses.BESIDE + "/web");
+    /// Step 3, on the session's origin: exchanges the code for a cookie.
+    Answer redeem(Request request, Destination.SessionResource destination) throws InterruptedException {
+        return redeem(
+                request,
+                destination.id(),
+                destination.origin(),
+                destination.prefix() + Addresses.RESERVED_PREFIX + "/web");
     }
 
-    /// 3, on the service's host
-    Answer enter(Request request, Destination.BesideService place) throws InterruptedException {
-        String copy = request.parameters().getOrDefault("copy", "");
-        if (!SessionId.isWellFormed(copy))
-            return Problems.of(
+    /// Step 3, on the service's host: exchanges the code for a cookie.
+    Answer redeem(Request request, Destination.ServiceResource destination) throws InterruptedException {
+        String replica = request.parameters().getOrDefault("copy", "");
+        if (!SessionId.isWellFormed(replica))
+            return ProblemResponses.of(
                     request.head(), 400, "the URL is incomplete: the parameter 'copy' is missing or invalid");
-        Origin origin = new Origin.OfService(place.app());
-        return enter(request, new SessionId(copy), origin, Addresses.BESIDE + "/web");
+        Origin origin = new Origin.OfService(destination.app());
+        return redeem(request, new SessionId(replica), origin, Addresses.RESERVED_PREFIX + "/web");
     }
 
-    private Answer enter(Request request, SessionId keeper, Origin origin, String web) throws InterruptedException {
+    private Answer redeem(Request request, SessionId codeHolder, Origin origin, String web)
+            throws InterruptedException {
         RequestHead head = request.head();
         if (!Navigation.wantsPage(head) && !Navigation.isFrame(head))
-            return Problems.of(head, 403, "this URL only works when it is opened as a page in a browser");
+            return ProblemResponses.of(head, 403, "this URL only works when it is opened as a page in a browser");
         String next = SafePath.orRoot(request.parameters().getOrDefault("next", "/"));
         String code = request.parameters().getOrDefault("code", "");
         Optional<Header> cookie;
         try {
-            cookie = means.auth().handOver().redeem(means.codes(), code, keeper, origin, head);
-        } catch (IOException silent) {
-            return isQuiet(request) ? stay() : unreached(request, keeper, silent, web);
+            cookie = context.auth().handOver().redeem(context.codes(), code, codeHolder, origin, head);
+        } catch (IOException failure) {
+            return isQuiet(request) ? noContent() : nodeUnreachable(request, codeHolder, failure, web);
         }
         if (cookie.isEmpty()) {
-            means.audit()
-                    .note(noted(Entry.of(What.HAND_OVER, "", "refused"), origin).asked(head));
-            if (isQuiet(request)) return stay();
-            Optional<Session> visit = visits.visit(keeper)
-                    .or(() -> means.views()
+            context.audit()
+                    .note(withOrigin(Entry.of(EventType.HAND_OVER, "", "refused"), origin)
+                            .withRequest(head));
+            if (isQuiet(request)) return noContent();
+            Optional<Session> visit = visitorPages
+                    .findVisitorSession(codeHolder)
+                    .or(() -> context.views()
                             .current()
-                            .session(keeper)
+                            .session(codeHolder)
                             .filter(it -> Navigation.isFrame(head)
-                                    && means.embedded(it.app().value()).isPresent()));
+                                    && context.findEmbeddableApp(it.app().value())
+                                            .isPresent()));
             return visit.isPresent()
-                    ? visits.withoutCookies(request, visit.get(), web, means.portal(head))
-                    : tooOften(request, next, web);
+                    ? visitorPages.withoutCookies(request, visit.get(), web, context.portalOrigin(head))
+                    : invalidCodePage(request, next, web);
         }
-        return SignInPages.with(
-                isQuiet(request) ? stay() : PageWriter.redirect(302, next),
+        return SignInPages.withHeaders(
+                isQuiet(request) ? noContent() : PageWriter.redirect(302, next),
                 List.of(cookie.get(), AuthCookies.clear(head.scheme(), AuthCookies.VERIFIER)));
     }
 
-    private static Entry noted(Entry entry, Origin origin) {
+    private static Entry withOrigin(Entry entry, Origin origin) {
         return switch (origin) {
             case Origin.OfSession(var id) -> entry.with("session", id);
             case Origin.OfService(var app) -> entry.with("service", app);
@@ -262,33 +283,34 @@ final class OriginHandoverPages {
         };
     }
 
-    private Answer unreached(Request request, SessionId session, IOException silent, String web) {
+    private Answer nodeUnreachable(Request request, SessionId session, IOException failure, String web) {
         LOG.warn(
                 "could not forward a user's sign-in to the session's node session={} cause=\"{}\"",
                 session,
-                silent.getMessage());
-        Optional<Session> own = request.principal().flatMap(who -> means.own(session, who));
-        if (own.isPresent() && means.isUnreachable(session))
+                failure.getMessage());
+        Optional<Session> own = request.principal().flatMap(principal -> context.findOwnSession(session, principal));
+        if (own.isPresent() && context.isUnreachable(session))
             return PageWriter.redirect(
                     302,
-                    means.portal(request.head())
+                    context.portalOrigin(request.head())
                             + PageContext.startPath(own.get().key()));
-        String why = "Your session is probably still running; try again in a moment.";
-        if (!Navigation.wantsPage(request.head())) return Problems.named(request.head(), 503, "unreachable", why);
-        String portal = means.portal(request.head()) + "/";
-        return means.notice(
+        String message = "Your session is probably still running; try again in a moment.";
+        if (!Navigation.wantsPage(request.head()))
+            return ProblemResponses.withCode(request.head(), 503, "unreachable", message);
+        String portal = context.portalOrigin(request.head()) + "/";
+        return context.notice(
                 request,
                 503,
                 "unreachable",
                 "The session's server is not responding",
-                why,
+                message,
                 portal,
                 "Back to your sessions",
                 web);
     }
 
-    private Answer tooOften(Request request, String next, String web) {
-        return means.notice(
+    private Answer invalidCodePage(Request request, String next, String web) {
+        return context.notice(
                 request,
                 400,
                 "cookies",

@@ -10,15 +10,24 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.carrel.web.api.Me;
 import org.carrel.auth.Auth;
 import org.carrel.auth.ProviderSignIn;
+import org.carrel.auth.identity.UserStatuses;
+import org.carrel.base.audit.Audit;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Feed;
+import org.carrel.base.http.Request;
+import org.carrel.base.http.RequestHead;
+import org.carrel.cluster.History;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
+import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.LogReaders;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.ProxyRules;
-import org.carrel.domain.app.LogReaders;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
@@ -28,36 +37,27 @@ import org.carrel.domain.session.SessionState;
 import org.carrel.domain.sharing.ShareRole;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.http.Answer;
-import org.carrel.base.http.Feed;
-import org.carrel.base.http.Request;
-import org.carrel.base.http.RequestHead;
-import org.carrel.web.page.PageFacts.EndedFacts;
-import org.carrel.web.page.PageFacts.NoticeFacts;
-import org.carrel.session.access.Admission;
-import org.carrel.config.catalog.AppCatalog;
-import org.carrel.base.audit.Audit;
-import org.carrel.session.access.HandOverCodes;
-import org.carrel.cluster.History;
-import org.carrel.session.access.Machines;
 import org.carrel.feature.pools.service.Pools;
 import org.carrel.session.Sessions;
 import org.carrel.session.Starts;
-import org.carrel.auth.identity.UserStatuses;
-import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.Views;
-import org.carrel.web.rest.Problems;
-import org.carrel.web.rest.SharingDesk;
+import org.carrel.session.access.Admission;
+import org.carrel.session.access.HandOverCodes;
+import org.carrel.session.access.Machines;
+import org.carrel.web.api.Me;
+import org.carrel.web.page.PageFacts.EndedFacts;
+import org.carrel.web.page.PageFacts.NoticeFacts;
+import org.carrel.web.rest.ProblemResponses;
+import org.carrel.web.rest.SharingService;
 import org.jspecify.annotations.Nullable;
 
-/// What every page's handler needs: the parts, the addresses, and the pages that say no.
-/// @param rules how sessions of a kind are addressed
+/// The dependencies, URL builders and error pages that all page handlers share.
+/// @param rules returns the proxy rules that determine the URLs of a kind's sessions
 public record PageContext(
         Starts starts,
         Sessions sessions,
         Views views,
         History history,
-        AppCatalog catalogue,
+        AppCatalog catalog,
         Auth auth,
         UserStatuses users,
         ProviderSignIn providers,
@@ -66,21 +66,23 @@ public record PageContext(
         Pools pools,
         Admission admission,
         Audit audit,
-        SharingDesk sharing,
+        SharingService sharing,
         Supplier<Addresses> addresses,
         Function<KindId, ProxyRules> rules,
         PortalSettings settings,
         PageWriter writer) {
-    /// for what answers in a moment
-    private static final Duration MOMENT = Duration.ofSeconds(1);
-    /// Starts that usually take no longer are waited for.
-    private static final Duration SOON = MOMENT.dividedBy(2);
+    /// How long a request waits for a session that is about to become ready.
+    private static final Duration READY_WAIT = Duration.ofSeconds(1);
+    /// A request waits for a session only if the app typically starts within this time.
+    private static final Duration FAST_START = READY_WAIT.dividedBy(2);
 
-    /// A page that leads on at once, as if the user had clicked on a link of ours.
-    Answer.Whole onward(RequestHead head, String where) {
-        String words = writer.words(head).getOrDefault("notice.next", "Continue");
-        Map<String, String> places = Map.of("onward", PageWriter.escaped(where), "words", PageWriter.escaped(words));
-        return writer.page(head, 200, new PageFacts.OnwardFacts(), "/web", List.of(), places);
+    /// Returns a page that redirects immediately, so that the browser treats the next request as coming from the
+    /// portal.
+    Answer.Whole redirectPage(RequestHead head, String where) {
+        String label = writer.messages(head).getOrDefault("notice.next", "Continue");
+        Map<String, String> placeholders =
+                Map.of("onward", PageWriter.escapeHtml(where), "words", PageWriter.escapeHtml(label));
+        return writer.page(head, 200, new PageFacts.OnwardFacts(), "/web", List.of(), placeholders);
     }
 
     public boolean isIsolated(Request request) {
@@ -88,60 +90,61 @@ public record PageContext(
     }
 
     public String title() {
-        return settings.house().branding().name();
+        return settings.liveBranding().branding().name();
     }
 
-    public Me me(Request request, Principal who) {
+    public Me me(Request request, Principal principal) {
         return new Me(
-                who.user().value(),
-                who.groups().stream().sorted().toList(),
-                who.isAdmin(),
+                principal.user().value(),
+                principal.groups().stream().sorted().toList(),
+                principal.isAdmin(),
                 auth.csrf().tokenFor(request.head()),
-                users.realNameOf(who.user()).orElse(null));
+                users.realNameOf(principal.user()).orElse(null));
     }
 
     String titleOf(AppId app) {
-        return catalogue.find(app).map(entry -> entry.app().title()).orElse(app.value());
+        return catalog.find(app).map(entry -> entry.app().title()).orElse(app.value());
     }
 
-    /// An app that other sites may show to users with an account. One that is open to visitors they show as that.
-    Optional<App> embedded(String id) {
+    /// Finds an app that other sites may embed for signed-in users. Apps that are open to visitors are excluded,
+    /// because they are embedded in visitor mode.
+    Optional<App> findEmbeddableApp(String id) {
         if (!AppId.isWellFormed(id)) return Optional.empty();
-        return catalogue
-                .find(new AppId(id))
+        return catalog.find(new AppId(id))
                 .map(AppCatalog.Entry::app)
                 .filter(app -> app.audience().embedding().isAllowed()
                         && app.audience().visitors().isEmpty());
     }
 
-    /// A live or lately ended session of this very user. Others' sessions are as absent as those that never were.
-    Optional<Session> own(SessionId id, Principal who) {
-        return views.current().session(id).filter(it -> AccessPolicy.owns(who.user(), it, users));
+    /// Finds a live or recently ended session that the user owns. Other users' sessions are treated as nonexistent.
+    Optional<Session> findOwnSession(SessionId id, Principal principal) {
+        return views.current().session(id).filter(it -> AccessPolicy.owns(principal.user(), it, users));
     }
 
     /// The live session that the key's owner has under this key.
-    Optional<Session> live(SessionKey key) {
+    Optional<Session> findLiveSession(SessionKey key) {
         return views.current().live(key).filter(it -> AccessPolicy.owns(key.owner(), it, users));
     }
 
     Optional<App> appOf(Session session) {
-        return catalogue.definition(session.app());
+        return catalog.definition(session.app());
     }
 
-    /// What was at an address of this very user that leads to nothing any more.
-    /// @param portal scheme, host and port; empty on the portal itself
-    /// @param web    where the static files lie for this page
-    Optional<Answer.Whole> past(Request request, SessionId id, String portal, String web) throws InterruptedException {
-        Optional<Principal> who = request.principal();
-        if (who.isEmpty() || !Navigation.wantsPage(request.head())) return Optional.empty();
+    /// Returns the "session ended" page if the history contains this session and the user owned it.
+    /// @param portal the portal's origin, or an empty string on the portal itself
+    /// @param web the base path of the static files
+    Optional<Answer.Whole> pastSessionPage(Request request, SessionId id, String portal, String web)
+            throws InterruptedException {
+        Optional<Principal> principal = request.principal();
+        if (principal.isEmpty() || !Navigation.wantsPage(request.head())) return Optional.empty();
         return history.find(id)
-                .filter(it -> AccessPolicy.owns(who.get().user(), it, users))
+                .filter(it -> AccessPolicy.owns(principal.get().user(), it, users))
                 .flatMap(session -> session.state() instanceof SessionState.Ended(var end, var _)
-                        ? Optional.of(ended(request, session, end, portal, web))
+                        ? Optional.of(endedPage(request, session, end, portal, web))
                         : Optional.empty());
     }
 
-    Answer.Whole ended(Request request, Session session, End end, String portal, String web) {
+    Answer.Whole endedPage(Request request, Session session, End end, String portal, String web) {
         EndedFacts facts = new EndedFacts(
                 title(),
                 titleOf(session.app()),
@@ -152,24 +155,25 @@ public record PageContext(
                 portal + restartPath(session, request.head()),
                 portal + "/",
                 session.owner().value());
-        return writer.everyday(request.head(), 410, facts, web);
+        return writer.statusPage(request.head(), 410, facts, web);
     }
 
-    /// One's own, or one whose user has let this one in.
-    Optional<Session> mayUse(SessionId id, Principal who) {
-        return own(id, who)
+    /// Finds a session that the user owns or has joined as a participant.
+    Optional<Session> findUsableSession(SessionId id, Principal principal) {
+        return findOwnSession(id, principal)
                 .or(() -> views.current()
                         .session(id)
-                        .filter(it -> it.sharing().participant(who.user()).isPresent())
-                        .filter(it -> AccessPolicy.admits(who, it, appOf(it), users)));
+                        .filter(it -> it.sharing().participant(principal.user()).isPresent())
+                        .filter(it -> AccessPolicy.admits(principal, it, appOf(it), users)));
     }
 
-    /// What others may do in a session of this kind, by their words. To look without changing anything needs pages
-    /// whose other end holds them to that, which are those that mark what is said on them.
-    /// Of others nobody knows whether the session's user has programmed them. On the portal's own host such pages
-    /// could do all that their visitor can do there.
-    /// @return empty when they can't be shared at this address
-    List<String> roles(Session session, RequestHead head) {
+    /// Returns the names of the roles with which the session can be shared.
+    ///
+    /// View-only access requires a kind whose messages are marked, so that the app's server can enforce it. The
+    /// pages of other kinds may contain the owner's code, which on the portal's host could act with a participant's
+    /// permissions. Those kinds can be shared only on their own origins.
+    /// @return an empty list if the session cannot be shared on this host
+    List<String> sharingRoles(Session session, RequestHead head) {
         boolean marked = rules.apply(session.kind()).marked().isPresent();
         if (!marked && !addresses.get().hasOwnOrigins(head.host())) return List.of();
         return Stream.of(ShareRole.VIEW, ShareRole.WORK)
@@ -178,39 +182,39 @@ public record PageContext(
                 .toList();
     }
 
-    /// Whether its machine is silent.
+    /// Returns whether the session's node is unreachable.
     boolean isUnreachable(SessionId id) {
         View view = views.current();
         return view.session(id)
                 .filter(session -> session.state().isLive())
-                .flatMap(view::silentSince)
+                .flatMap(view::unreachableSince)
                 .isPresent();
     }
 
-    /// where a ready session is used
+    /// Returns the URL of a ready session.
     String addressOf(Session session, RequestHead head) {
         return addresses.get().addressOf(session.id(), rules.apply(session.kind()), head.scheme(), head.authority());
     }
 
-    /// Scheme, host and port of the portal. On its own host, where sessions lie in path mode, they are those of the
-    /// browser.
-    String portal(RequestHead head) {
-        boolean isThere = addresses.get().hosts().contains(head.host());
-        String authority = isThere ? head.authority() : settings.portalHost() + Addresses.portIn(head.authority());
+    /// Returns the portal's origin. On a portal host, which also serves path mode sessions, this is the request's
+    /// origin.
+    String portalOrigin(RequestHead head) {
+        boolean isPortalHost = addresses.get().hosts().contains(head.host());
+        String authority = isPortalHost ? head.authority() : settings.portalHost() + Addresses.portIn(head.authority());
         return head.scheme() + "://" + authority;
     }
 
-    /// where in its session a link to an app leads
-    public DeepLink landing(RequestHead head) {
+    /// Returns the location within the session that the requested app link points to.
+    public DeepLink deepLink(RequestHead head) {
         return DeepLink.of(RestartLinks.withoutSignature(head.query()), settings.wholeLinks());
     }
 
     /// The path and query that a link to an app asks for, relative to the session's address.
-    String landingIn(Session session, RequestHead head) {
+    String deepLinkPath(Session session, RequestHead head) {
         boolean wholeQuery = appOf(session)
                 .filter(app -> app.launching().hosting().wholeQuery())
                 .isPresent();
-        return DeepLink.of(head.query(), settings.wholeLinks() || wholeQuery).below();
+        return DeepLink.of(head.query(), settings.wholeLinks() || wholeQuery).relativeUrl();
     }
 
     static String startPath(SessionKey key) {
@@ -218,22 +222,22 @@ public record PageContext(
         return key.name().equals(SessionKey.DEFAULT_NAME) ? path : path + "/" + key.name();
     }
 
-    /// Where one like it begins: with what was chosen for it, as far as its app still offers that.
-    private String againPath(Session past) {
-        String chosen = catalogue
-                .find(past.app())
-                .map(entry -> entry.app().choices().unusual(past.chosen()))
+    /// Returns the path that starts a similar session, with the same options if the app still offers them.
+    private String startPathWithOptions(Session past) {
+        String chosen = catalog.find(past.app())
+                .map(entry -> entry.app().choices().withoutDefaults(past.chosen()))
                 .map(options -> options.toString().replace(',', '&'))
                 .orElse("");
         return startPath(past.key()) + (chosen.isEmpty() ? "" : "?" + chosen);
     }
 
-    /// The same for a button on the page that was requested, which may be on the session's own origin.
+    /// Returns the path for a restart button. The path is signed if the button is shown on the session's own
+    /// origin.
     String restartPath(Session past, RequestHead head) {
         boolean isOnPortal = addresses.get().hosts().contains(head.host());
         return isOnPortal || !(past.owner() instanceof UserId)
-                ? againPath(past)
-                : restartLinks().sign(againPath(past), past.owner());
+                ? startPathWithOptions(past)
+                : restartLinks().sign(startPathWithOptions(past), past.owner());
     }
 
     RestartLinks restartLinks() {
@@ -252,14 +256,16 @@ public record PageContext(
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
-    /// On the portal: a page for people, with their menu, and problem+json for programs.
+    /// Returns an error from the portal: a page with the user's menu for browsers, or problem+json for other
+    /// clients.
     /// @param text a sentence with the cause and the next step
     public Answer.Whole refusal(Request request, int status, String kind, String heading, String text) {
         if (!Navigation.wantsPage(request.head()) && !request.head().method().equals("POST"))
-            return Problems.named(request.head(), status, kind, text);
+            return ProblemResponses.withCode(request.head(), status, kind, text);
         Me me = request.principal()
-                .filter(who -> request.proof() == Request.Proof.COOKIE && who.user() instanceof UserId)
-                .map(who -> me(request, who))
+                .filter(principal ->
+                        request.authMethod() == Request.AuthMethod.COOKIE && principal.user() instanceof UserId)
+                .map(principal -> me(request, principal))
                 .orElse(null);
         NoticeFacts facts = new NoticeFacts(
                 title(), status, kind, heading, text, "/", "Back to your sessions", null, null, List.of(), me);
@@ -279,15 +285,16 @@ public record PageContext(
         return writer.page(request.head(), status, facts, web);
     }
 
-    /// Nothing begins now, but may later. Full machines are an everyday state; the other causes are failures.
-    public Answer.Whole notNow(Request request, String kind, String heading, String text, Duration retryAfter) {
+    /// Returns a page that asks the user to try again later. Full servers count as a normal state, and other causes
+    /// count as failures.
+    public Answer.Whole tryLaterPage(Request request, String kind, String heading, String text, Duration retryAfter) {
         long seconds = Math.max(1, retryAfter.plusMillis(999).toSeconds());
         NoticeFacts facts = new NoticeFacts(title(), 503, kind, heading, text, "/", "Back to your sessions", seconds);
-        int status = kind.equals("full") ? ExpectedRefusals.everyday(request.head(), 503) : 503;
+        int status = kind.equals("full") ? ExpectedRefusals.navigationStatus(request.head(), 503) : 503;
         return writer.page(request.head(), status, facts).with("Retry-After", Long.toString(seconds));
     }
 
-    public Answer.Whole absent(Request request) {
+    public Answer.Whole notFound(Request request) {
         return refusal(
                 request,
                 404,
@@ -300,15 +307,15 @@ public record PageContext(
         return refusal(request, 403, "admins-only", "Access denied", "Only administrators can open this page.");
     }
 
-    /// absent unless its app is a published one
+    /// Returns the owners of the session's app, or null if it is not a published app.
     @Nullable
     List<String> appOwners(Session session) {
-        return catalogue.logReaders(session).map(LogReaders::names).orElse(null);
+        return catalog.logReaders(session).map(LogReaders::names).orElse(null);
     }
 
-    /// of the log of the asker's session that ended by itself
+    /// Returns the last log lines of a session that exited or failed, if the user may read them.
     List<String> lastLines(Request request, Session session, End end) {
-        Optional<LogReaders> readers = catalogue.logReaders(session);
+        Optional<LogReaders> readers = catalog.logReaders(session);
         if (readers.isPresent()
                 && request.principal().filter(readers.get()::include).isEmpty()) return List.of();
         return switch (end) {
@@ -318,33 +325,33 @@ public record PageContext(
         };
     }
 
-    /// A warm session was launched before it was begun, and a forked one is there at once: a page between would only
-    /// flash.
-    /// @return as it is then
-    Session answering(Session begun) throws InterruptedException {
-        if (!isSoonReady(begun)) return begun;
-        long until = System.nanoTime() + MOMENT.toNanos();
+    /// Waits briefly for a session that is about to be ready, such as a warm or forked session, so that the waiting
+    /// page does not flash.
+    /// @return the session's state after the wait
+    Session awaitFastStart(Session started) throws InterruptedException {
+        if (!isSoonReady(started)) return started;
+        long until = System.nanoTime() + READY_WAIT.toNanos();
         try (Feed<View> views = views().follow()) {
             while (System.nanoTime() < until) {
                 Optional<Session> now = views.next(Duration.ofNanos(Math.max(0, until - System.nanoTime())))
-                        .flatMap(view -> view.session(begun.id()))
-                        // what is known of another machine may still show it as nobody's
-                        .filter(known -> known.key().equals(begun.key()))
+                        .flatMap(view -> view.session(started.id()))
+                        // The view of another node may still show the session as unclaimed.
+                        .filter(known -> known.key().equals(started.key()))
                         .filter(known -> !(known.state() instanceof SessionState.Reserved)
                                 && !(known.state() instanceof SessionState.Starting));
                 if (now.isPresent()) return now.get();
             }
         }
-        return begun;
+        return started;
     }
 
-    private boolean isSoonReady(Session begun) {
-        boolean launched = begun.state() instanceof SessionState.Starting starting
+    private boolean isSoonReady(Session started) {
+        boolean launched = started.state() instanceof SessionState.Starting starting
                 && starting.workload().isPresent();
         return launched
                 || sessions()
-                        .usualStart(begun.key())
-                        .filter(usual -> usual.compareTo(SOON) <= 0)
+                        .typicalStartTime(started.key())
+                        .filter(typical -> typical.compareTo(FAST_START) <= 0)
                         .isPresent();
     }
 }

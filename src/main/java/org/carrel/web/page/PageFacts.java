@@ -4,39 +4,41 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import org.carrel.web.api.Me;
 import org.carrel.feature.notices.NoticeInfo;
+import org.carrel.web.api.Me;
 import org.carrel.web.api.SharingInfo;
 import org.carrel.web.api.WaitInfo;
 import org.jspecify.annotations.Nullable;
 
-/// What a page is told when it is sent: the JSON in `<script type="application/json" id="facts">{{facts}}</script>`.
-/// Absent fields are left out. A template may also hold `{{lang}}` (`en`, `fr`, …), `{{nonce}}` (of this answer's
-/// policy) and `{{web}}`: where the static files lie for this page, `/web` on the portal. Pages may be shown on a
-/// session's own origin too, where `/web` is the app's; so scripts find their files relative to `import.meta.url`.
+/// The data that is embedded in a page as JSON, in `<script type="application/json" id="facts">{{facts}}</script>`.
+/// Null fields are omitted.
+///
+/// A template may also contain `{{lang}}` (such as `en`), `{{nonce}}` (the response's CSP nonce) and `{{web}}` (the
+/// base path of the static files, `/web` on the portal). Pages can also be served on a session's origin, where `/web`
+/// belongs to the app. Scripts must therefore locate files relative to `import.meta.url`.
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public sealed interface PageFacts {
-    /// name of the template below `web/`, without `.html`
+    /// Returns the name of the template in `web/`, without `.html`.
     String page();
 
-    /// In the facts of every page, as `house`.
-    /// @param logo    whether it has a picture: `logo` beside the static files
-    /// @param contact whom to ask, may be empty
-    /// @param notices to all users, now
-    record HouseFacts(boolean logo, String contact, List<NoticeInfo> notices) {}
+    /// The branding and notices, which every page receives in the JSON field "house".
+    /// @param logo whether a logo is available as `logo` among the static files
+    /// @param contact the support contact, which may be empty
+    /// @param notices the current notices for all users
+    record BrandingFacts(boolean logo, String contact, List<NoticeInfo> notices) {}
 
-    /// `signin.html`: a form that posts `user`, `password`, `next` as `application/x-www-form-urlencoded` to
-    /// `/sign-in`.
-    /// @param title   of the installation, shown to people
-    /// @param next    where to go afterwards; a path on the portal, to be sent back as it is
-    /// @param user    as typed before, when the page is shown again
-    /// @param problem why it is shown again: `wrong | wait | busy | form | signed-out`; the bundle has the sentence
-    /// @param message the same as an English sentence, for pages that know no such word
-    /// @param retryAfterSeconds with `wait` and `busy`
-    /// @param providers where one may sign in instead; a button each
-    /// @param provider  by its title: where it went wrong
-    /// @param theirs    with `clocks`: its time
-    /// @param ours      with `clocks`: this machine's time
+    /// The data for `signin.html`, whose form posts `user`, `password` and `next` to `/sign-in` as
+    /// `application/x-www-form-urlencoded`.
+    /// @param title the display name of the installation
+    /// @param next the portal path to open after the sign-in, which the form must send back unchanged
+    /// @param user the name that the user typed, if the page is shown again
+    /// @param problem the message key for why the page is shown again: `wrong | wait | busy | form | signed-out`
+    /// @param message the English text to show if the message key is unknown
+    /// @param retryAfterSeconds the waiting time for `wait` and `busy`
+    /// @param providers the identity providers, each of which gets a button
+    /// @param provider the title of the provider at which the sign-in failed
+    /// @param theirs the provider's time, for the problem `clocks`
+    /// @param ours this machine's time, for the problem `clocks`
     record SignInFacts(
             String title,
             String next,
@@ -49,7 +51,7 @@ public sealed interface PageFacts {
             @Nullable Instant theirs,
             @Nullable Instant ours)
             implements PageFacts {
-        /// @param url absolute where the provider sends browsers back to one address only
+        /// @param url the sign-in URL, which is absolute if the provider redirects back to only one host
         record Provider(String title, String url) {}
 
         @Override
@@ -58,8 +60,8 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `onward.html`: leads on at once. A redirect would still count as one from the site that led here, and one that
-    /// answers a form may not lead to another site.
+    /// The data for `onward.html`, which redirects immediately. An HTTP redirect would still count as coming from
+    /// the referring site, and after a form submission it may not lead to another site.
     record OnwardFacts() implements PageFacts {
         @Override
         public String page() {
@@ -67,9 +69,9 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `home.html`: catalogue and my sessions.
-    /// @param manages some app, and so may plan courses
-    /// @param publishes owns a published app, or may publish one
+    /// The data for `home.html`, which shows the app catalog and the user's sessions.
+    /// @param manages whether the user manages an app, and can therefore schedule courses
+    /// @param publishes whether the user owns a published app or may publish one
     record HomeFacts(String title, Me me, boolean manages, boolean publishes) implements PageFacts {
         @Override
         public String page() {
@@ -77,7 +79,8 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `cluster.html`: the nodes, for everybody who is signed in; only administrators may drain them.
+    /// The data for `cluster.html`, which shows the nodes to all signed-in users. Only administrators may drain
+    /// nodes.
     record ClusterFacts(String title, Me me) implements PageFacts {
         @Override
         public String page() {
@@ -85,7 +88,7 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `admin.html`; only sent to administrators.
+    /// The data for `admin.html`, which only administrators can open.
     record AdminFacts(String title, Me me) implements PageFacts {
         @Override
         public String page() {
@@ -93,8 +96,8 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `usage.html`: who used what; for who is no administrator their own part.
-    /// @param zone in which days begin, as in `UsageInfo`
+    /// The data for `usage.html`, the usage report. Users who are not administrators see only their own usage.
+    /// @param zone the time zone for day boundaries, as in `UsageInfo`
     record UsageFacts(String title, Me me, String zone) implements PageFacts {
         @Override
         public String page() {
@@ -102,8 +105,8 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `app.html`, at `/apps/<id>`: who uses an app, for whoever manages it.
-    /// @param startUrl absolute, to be handed out
+    /// The data for `app.html` at `/apps/<id>`, which shows an app's usage to its managers.
+    /// @param startUrl the absolute URL to give to users
     record AppFacts(String title, Me me, String app, String appTitle, String description, String startUrl)
             implements PageFacts {
         @Override
@@ -112,10 +115,10 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `published.html`: the published apps that the reader manages, and how to publish.
-    /// @param mostBytes of an upload
-    /// @param password  as in `AccountFacts`
-    /// @param again     as in `PeopleFacts`
+    /// The data for `published.html`, which lists the user's published apps and explains how to publish.
+    /// @param mostBytes the maximum size of an upload
+    /// @param password as in `AccountFacts`
+    /// @param again as in `PeopleFacts`
     record PublishedListFacts(
             String title,
             Me me,
@@ -131,8 +134,9 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `publishedapp.html`, at `/published/<guid>`, for its owners and administrators. As `PublishedListFacts`.
-    /// @param pathMode sessions have no origins of their own
+    /// The data for `publishedapp.html` at `/published/<guid>`, which the app's owners and administrators can open.
+    /// See also `PublishedListFacts`.
+    /// @param pathMode whether sessions are served in path mode rather than on their own origins
     record PublishedAppFacts(
             String title,
             Me me,
@@ -150,8 +154,9 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `history.html`: sessions that have ended; for who is no administrator their own.
-    /// @param zone in which days begin
+    /// The data for `history.html`, which lists ended sessions. Users who are not administrators see only their
+    /// own.
+    /// @param zone the time zone for day boundaries
     record HistoryFacts(String title, Me me, String zone) implements PageFacts {
         @Override
         public String page() {
@@ -159,8 +164,8 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `audit.html`: who did what; only sent to administrators.
-    /// @param zone in which days begin
+    /// The data for `audit.html`, which shows the audit log to administrators.
+    /// @param zone the time zone for day boundaries
     record AuditFacts(String title, Me me, String zone) implements PageFacts {
         @Override
         public String page() {
@@ -168,7 +173,7 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `courses.html`: those whose apps the reader manages.
+    /// The data for `courses.html`, which lists the courses for the apps that the user manages.
     record CoursesFacts(String title, Me me) implements PageFacts {
         @Override
         public String page() {
@@ -176,12 +181,12 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `people.html`: users; only sent to administrators.
-    /// @param mail     whether invitations can be sent
-    /// @param proxies  providers whose people choose a password here, too
+    /// The data for `people.html`, where administrators manage users.
+    /// @param mail whether invitations can be sent by email
+    /// @param proxies the providers whose users also choose a password in Carrel
     /// @param password as in `AccountFacts`
-    /// @param again    where this user proves again who they are; the page adds where to come back to. Absent: by a
-    ///                 password, on the page
+    /// @param again the URL for re-authentication, to which the page appends the return path; null if the user
+    ///     re-authenticates with a password
     /// @param isolated whether the tab may keep a confirmation for other pages (ADR 61)
     record PeopleFacts(
             String title,
@@ -198,10 +203,10 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `account.html`: one's own.
-    /// @param password where it is kept: `here`, `file` (the users file) or `elsewhere` (at a provider). `none`: it
-    ///                 could be here, and isn't chosen yet
-    /// @param again    as in `PeopleFacts`
+    /// The data for `account.html`, the user's own account page.
+    /// @param password where the password is stored: `here` (the user registry), `file` (the users file),
+    ///     `elsewhere` (a provider) or `none` (not chosen yet)
+    /// @param again as in `PeopleFacts`
     /// @param publishes as in `HomeFacts`
     record AccountFacts(
             String title, Me me, String password, @Nullable String again, boolean isolated, boolean publishes)
@@ -212,10 +217,10 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `invitation.html`: a form that posts `code`, `user` and `password` to `/invitation`.
-    /// @param user    whose link it is; absent: somebody new, who chooses a name too
-    /// @param typed   the name, when the page is shown again
-    /// @param message why it is
+    /// The data for `invitation.html`, whose form posts `code`, `user` and `password` to `/invitation`.
+    /// @param user the invited user; null if a new user must also choose a name
+    /// @param typed the name that the user typed, if the page is shown again
+    /// @param message the reason why the page is shown again
     record InvitationFacts(
             String title,
             String code,
@@ -228,7 +233,7 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `pools.html`; only sent to administrators.
+    /// The data for `pools.html`, which only administrators can open.
     record PoolsFacts(String title, Me me) implements PageFacts {
         @Override
         public String page() {
@@ -236,14 +241,14 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `waiting.html`, at `/wait/<id>`. When the session is ready the page moves on to it.
-    /// @param session   its id
-    /// @param name      the user's name for it, mostly `default`
-    /// @param usualMs   from asking to ready, when this app was started before
-    /// @param eventsUrl server-sent events: `/api/v1/sessions/<id>/events`
-    /// @param sessionUrl `/api/v1/sessions/<id>`, for DELETE
-    /// @param startUrl  to try again after a failure
-    /// @param landing   where in the session it moves on to: what follows the session's address, mostly nothing
+    /// The data for `waiting.html` at `/wait/<id>`, which opens the session once it is ready.
+    /// @param session the session ID
+    /// @param name the user's name for the session, usually `default`
+    /// @param usualMs the typical startup time, if the app has been started before
+    /// @param eventsUrl the event stream, `/api/v1/sessions/<id>/events`
+    /// @param sessionUrl the URL for a DELETE request, `/api/v1/sessions/<id>`
+    /// @param startUrl the URL for trying again after a failure
+    /// @param landing the path and query to append to the session's URL, usually empty
     /// @param appOwners as in `SessionInfo`
     record WaitingFacts(
             String title,
@@ -265,15 +270,15 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `ended.html`, with status 410; also served on a session's own origin, where scripts and styles lie below
-    /// `/.carrel/web/`.
-    /// @param sentence  why it ended
-    /// @param endedAt   absent where it was somebody else's
-    /// @param lastLines of its log, for who may read it; may be empty
+    /// The data for `ended.html`, which has status 410. The page is also served on a session's origin, where the
+    /// static files are under `/.carrel/web/`.
+    /// @param sentence the reason why the session ended
+    /// @param endedAt the end time; null for another user's session
+    /// @param lastLines the last log lines, if the user may read them
     /// @param appOwners as in `SessionInfo`
-    /// @param startUrl  absolute, starts it again
-    /// @param portalUrl absolute
-    /// @param reader    the user who is "you" in the sentence; empty where it was somebody else's
+    /// @param startUrl the absolute URL that starts the session again
+    /// @param portalUrl the absolute URL of the portal
+    /// @param reader the user whom the reason refers to as "you"; empty for another user's session
     record EndedFacts(
             String title,
             String appTitle,
@@ -291,16 +296,16 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `notice.html`: anything else that has to be said.
-    /// @param kind  a word for pages that have a better sentence in their bundle: `not-found | forbidden | full |
-    ///              draining | impossible | busy | dead | bad-request | cookies | refused`
-    /// @param heading one line
-    /// @param text  a sentence with the cause and the next step
-    /// @param nextUrl where the button leads; `""`: the same page once more
-    /// @param nextText on the button
-    /// @param retryAfterSeconds when it may be worth trying again
-    /// @param waits             of who waits
-    /// @param instead           the user's own sessions, of which ending one makes room
+    /// The data for `notice.html`, the generic message page.
+    /// @param kind the key of a more specific message in the bundle, such as `not-found`, `forbidden`, `full`,
+    ///     `draining`, `impossible`, `busy`, `dead`, `bad-request`, `cookies` or `refused`
+    /// @param heading a one-line heading
+    /// @param text a sentence with the cause and the next step
+    /// @param nextUrl the button's target, or `""` to reload the page
+    /// @param nextText the button's label
+    /// @param retryAfterSeconds the suggested delay before trying again
+    /// @param waits the queue status, if the user is waiting
+    /// @param instead the user's own sessions, any of which can be stopped to allow the new one
     record NoticeFacts(
             String title,
             int status,
@@ -310,11 +315,11 @@ public sealed interface PageFacts {
             String nextUrl,
             String nextText,
             @Nullable Long retryAfterSeconds,
-            @Nullable Waits waits,
-            List<Own> instead,
+            @Nullable QueueStatus waits,
+            List<StoppableSession> instead,
             @Nullable Me me)
             implements PageFacts {
-        /// For anybody.
+        /// Creates a notice without a user menu.
         public NoticeFacts(
                 String title,
                 int status,
@@ -324,12 +329,12 @@ public sealed interface PageFacts {
                 String nextUrl,
                 String nextText,
                 @Nullable Long retryAfterSeconds,
-                @Nullable Waits waits,
-                List<Own> instead) {
+                @Nullable QueueStatus waits,
+                List<StoppableSession> instead) {
             this(title, status, kind, heading, text, nextUrl, nextText, retryAfterSeconds, waits, instead, null);
         }
 
-        /// Without anything that waits or ends.
+        /// Creates a notice without a queue status or sessions to stop.
         public NoticeFacts(
                 String title,
                 int status,
@@ -342,17 +347,19 @@ public sealed interface PageFacts {
             this(title, status, kind, heading, text, nextUrl, nextText, retryAfterSeconds, null, List.of());
         }
 
-        /// @param sessionUrl below the root of the API; to be deleted
-        /// @param title      of its app, with its name where it has one
-        record Own(String sessionUrl, String title, Instant since) {}
+        /// A session that the user can stop.
+        /// @param sessionUrl the URL for a DELETE request, relative to the API root
+        /// @param title the app's title, followed by the session's name if it has one
+        record StoppableSession(String sessionUrl, String title, Instant since) {}
 
-        /// @param position     in line; 1 is next
-        /// @param expected     how long it will take yet, when that is known
-        /// @param eventsUrl    keeps the place while it is followed; below the root of this host
-        /// @param elsewhereUrl where it goes on without the machine that is silent
-        /// @param ticketUrl    to be deleted by who gives up
-        /// @param user         whose place it is
-        public record Waits(
+        /// The status of a queued request.
+        /// @param position the position in the queue, starting at 1
+        /// @param expected the remaining waiting time, if known
+        /// @param eventsUrl the path of the event stream that keeps the position while it is open
+        /// @param elsewhereUrl the URL that continues without waiting for an unreachable node
+        /// @param ticketUrl the URL for a DELETE request that leaves the queue
+        /// @param user the waiting user
+        public record QueueStatus(
                 @Nullable Integer position,
                 @Nullable WaitInfo expected,
                 String eventsUrl,
@@ -366,14 +373,14 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `silent.html`, at `/app/<app>`: the machine that has the session doesn't answer.
-    /// @param since        it has been silent
-    /// @param sessionUrl   below the root of the API
-    /// @param startUrl     leads back to the session when its machine answers
-    /// @param elsewhereUrl begins anew on another machine
-    /// @param anewAt       when that is done without asking, by `startUrl`
-    /// @param filesOf      the user with whose files its app works; absent: it keeps none
-    record SilentFacts(
+    /// The data for `silent.html` at `/app/<app>`, which is shown when the session's node is unreachable.
+    /// @param since when the node became unreachable
+    /// @param sessionUrl the session's URL, relative to the API root
+    /// @param startUrl the URL that returns to the session once the node responds
+    /// @param elsewhereUrl the URL that starts a new session on another node
+    /// @param anewAt the time after which `startUrl` starts a new session automatically
+    /// @param filesOf the user whose files the app uses; null if the app keeps no files
+    record NodeUnreachableFacts(
             String title,
             String appTitle,
             String node,
@@ -390,18 +397,18 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `visit.html`: everything that is said to somebody without an account. Its words are in the page itself; a script
-    /// makes it go on without being loaded again.
-    /// @param state     `entering | queued | fetching | starting | answering | line | address | over | failed |
-    ///                  silent | unreachable | closed | cookies | window`; for users in a frame also `sign-in |
-    ///                  signed-in | forbidden | hindered | ended`
-    /// @param next      where it goes on by itself; `""`: this page once more
-    /// @param pauseMs   before that
-    /// @param elapsedMs of a start
-    /// @param usualMs   from asking to ready, when this app was started before
-    /// @param beside    the address below which `events` tell of the session
-    /// @param stages    what is said at each stage of a start
-    /// @param grant     for the frame that opened this window
+    /// The data for `visit.html`, which shows every status to anonymous visitors. The text is rendered on the
+    /// server, and a script updates it without reloading.
+    /// @param state `entering`, `queued`, `fetching`, `starting`, `answering`, `line`, `address`, `over`, `failed`,
+    ///     `silent`, `unreachable`, `closed`, `cookies` or `window`; for users in a frame also `sign-in`,
+    ///     `signed-in`, `forbidden`, `hindered` or `ended`
+    /// @param next the URL to open automatically, or `""` to reload the page
+    /// @param pauseMs the delay before opening `next`
+    /// @param elapsedMs the time since the session was requested
+    /// @param usualMs the typical startup time, if the app has been started before
+    /// @param beside the base path of the session's `events` stream
+    /// @param stages the text for each startup stage
+    /// @param grant the sign-in grant for the frame that opened this window
     record VisitFacts(
             String state,
             @Nullable String next,
@@ -418,8 +425,9 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `consent.html`: a link from elsewhere asks to start something; a form with one button posts `csrf` to `action`.
-    /// @param name of the session
+    /// The data for `consent.html`, which asks before a link from another site starts a session. Its form posts
+    /// `csrf` to `action`.
+    /// @param name the session's name
     record ConsentFacts(String title, String appTitle, String app, String name, String csrf, String action, Me me)
             implements PageFacts {
         @Override
@@ -428,16 +436,17 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `join.html`, at `/join`: a way into somebody else's session. A form posts `csrf` and `code`, or `session` and
-    /// `role`, to `/join`.
-    /// @param owner   whose session it is
-    /// @param code    of the link that led here; absent: an administrator wants in, and asks
-    /// @param session with an administrator, its id
-    /// @param role    `view` or `work`, by the link
-    /// @param until   when the stay would end
-    /// @param roles   of which an administrator chooses one
-    /// @param asked   they have: the page waits for the answer, and leads to `sessionUrl` then
-    /// @param welcome they come in without asking
+    /// The data for `join.html`, which offers to join another user's session. Its form posts `csrf` to `/join`,
+    /// with either `code` or both `session` and `role`.
+    /// @param owner the session's owner
+    /// @param code the code of the sharing link; null if an administrator is requesting access
+    /// @param session the session ID, for an administrator's request
+    /// @param role the link's role, `view` or `work`
+    /// @param until when the access would expire
+    /// @param roles the roles that an administrator can choose from
+    /// @param asked whether a request is pending, in which case the page waits for approval and then opens
+    ///     `sessionUrl`
+    /// @param welcome whether administrators can join without approval
     record JoinFacts(
             String title,
             String owner,
@@ -458,7 +467,7 @@ public sealed interface PageFacts {
         }
     }
 
-    /// `signout.html`: a form with one button posts the csrf of `me` to `/sign-out`.
+    /// The data for `signout.html`, whose form posts the CSRF token in `me` to `/sign-out`.
     record SignOutFacts(String title, Me me) implements PageFacts {
         @Override
         public String page() {
@@ -466,27 +475,29 @@ public sealed interface PageFacts {
         }
     }
 
-    /// Not a page: `GET /.carrel/state` beside a session, and each `state` event of `/.carrel/events`, for the bar.
-    /// `POST /.carrel/extend` and `POST /.carrel/stop` (header `X-Carrel-Token: bar`, no body) answer with it too.
-    /// @param user    who looks at the page
-    /// @param owner   whose session it is, where that is somebody else
-    /// @param role    what they may do in it then: `view` or `work`
-    /// @param state   `reserved | starting | ready | draining | ended`, or `left`: they are no longer let in
-    /// @param stage   of a start: `queued | fetching | starting | answering`
-    /// @param percent of what is being fetched
-    /// @param visitor they have no account, so nothing but this session is theirs
-    /// @param verdict `keep | warn | stop`, when known
-    /// @param reason  a sentence: why it is kept, would be stopped, or ended
-    /// @param stopsAt when it would be stopped if nothing changes
-    /// @param stopsAnyway then it is stopped also when it is used
-    /// @param silentSince since when its machine doesn't answer: the rest is as it was then
-    /// @param roles       that its user may give to others; none: nobody can be invited
-    /// @param adminsEnter administrators come in without asking
-    /// @param sharing     for its user: who else may use it
-    /// @param notices to all users, now
-    /// @param version of a published app: `current | superseded | withdrawn`
-    /// @param names   real names by user name: of the guests for the owner, and of the owner for a guest
-    record BesideState(
+    /// The toolbar's state. It is returned by `GET /.carrel/state` and sent in each `state` event of
+    /// `/.carrel/events`. It is also the response to `POST /.carrel/extend` and `POST /.carrel/stop`, which take
+    /// the header `X-Carrel-Token: bar` and no body.
+    /// @param user the user who is viewing the page
+    /// @param owner the session's owner, if that is another user
+    /// @param role a participant's role, `view` or `work`
+    /// @param state `reserved | starting | ready | draining | ended`, or `left` if the user no longer has access
+    /// @param stage the startup stage: `queued | fetching | starting | answering`
+    /// @param percent the progress of the fetching stage
+    /// @param visitor whether the user is an anonymous visitor, who has only this session
+    /// @param verdict the result of the idle check, if known: `keep | warn | stop`
+    /// @param reason a sentence on why the session is kept, will be stopped or has ended
+    /// @param stopsAt when the session will be stopped if nothing changes
+    /// @param stopsAnyway whether the session will be stopped even if it is in use
+    /// @param silentSince when the session's node became unreachable; the other fields date from that time
+    /// @param roles the roles that the owner can give to others; empty if the session cannot be shared
+    /// @param adminsEnter whether administrators can join without approval
+    /// @param sharing the sharing details, which only the owner receives
+    /// @param notices the current notices for all users
+    /// @param version the status of a published app's version: `current | superseded | withdrawn`
+    /// @param names real names by user name; the owner gets those of the participants, and a participant gets that
+    ///     of the owner
+    record ToolbarState(
             String session,
             String app,
             String appTitle,

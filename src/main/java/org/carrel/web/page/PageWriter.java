@@ -9,17 +9,17 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.carrel.base.json.Json;
-import org.carrel.feature.notices.NoticeInfo;
-import org.carrel.domain.route.Addresses;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.RequestHead;
-import org.carrel.web.page.PageFacts.HouseFacts;
+import org.carrel.base.json.Json;
 import org.carrel.config.catalog.LiveBranding;
+import org.carrel.domain.route.Addresses;
+import org.carrel.feature.notices.NoticeInfo;
 import org.carrel.feature.notices.Notices;
+import org.carrel.web.page.PageFacts.BrandingFacts;
 
-/// Puts facts into templates, and around each page the policy that keeps others' scripts, frames and forms out.
+/// Renders page templates, and adds the security headers that restrict scripts, framing and form targets.
 public final class PageWriter {
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -34,54 +34,56 @@ public final class PageWriter {
         this.files = files;
         this.branded = branded;
         this.addresses = addresses;
-        this.house = settings.house();
+        this.house = settings.liveBranding();
         this.notices = settings.notices();
         this.bundles = files.bundles();
     }
 
-    /// a page of the portal
+    /// Renders a page on the portal's origin.
     public Answer.Whole page(RequestHead head, int status, PageFacts pageFacts) {
         return page(head, status, pageFacts, "/web");
     }
 
-    /// A page of the portal that shows no failure, such as a place in line.
-    /// @param status as programs get it
-    public Answer.Whole everyday(RequestHead head, int status, PageFacts pageFacts) {
-        return everyday(head, status, pageFacts, "/web");
+    /// Renders a page that shows a normal state, such as a queue position. Browser navigations get status 200.
+    /// @param status the status for all other clients
+    public Answer.Whole statusPage(RequestHead head, int status, PageFacts pageFacts) {
+        return statusPage(head, status, pageFacts, "/web");
     }
 
-    Answer.Whole everyday(RequestHead head, int status, PageFacts pageFacts, String web) {
-        return page(head, ExpectedRefusals.everyday(head, status), pageFacts, web);
+    Answer.Whole statusPage(RequestHead head, int status, PageFacts pageFacts, String web) {
+        return page(head, ExpectedRefusals.navigationStatus(head, status), pageFacts, web);
     }
 
-    /// @param web where the static files lie, as this page's address sees it
+    /// @param web the base path of the static files on the page's origin
     Answer.Whole page(RequestHead head, int status, PageFacts pageFacts, String web) {
         return page(head, status, pageFacts, web, List.of(), Map.of());
     }
 
-    /// @param sites  whose pages may show this one within them; `*`: all
-    /// @param places in the template, with the HTML for them
+    /// @param sites the sites that may frame this page, or `*` for all sites
+    /// @param placeholders the HTML for each placeholder in the template
     Answer.Whole page(
             RequestHead head,
             int status,
             PageFacts pageFacts,
             String web,
             List<String> sites,
-            Map<String, String> places) {
+            Map<String, String> placeholders) {
         byte[] random = new byte[16];
         RANDOM.nextBytes(random);
         String nonce = Base64.getEncoder().encodeToString(random);
-        String template = files.template(pageFacts.page()).orElse(PLAIN);
+        String template = files.template(pageFacts.page()).orElse(FALLBACK_TEMPLATE);
         String html = template.replace("=\"/web/", "=\"" + web + "/").replace("{{web}}", web);
-        for (var place : places.entrySet()) html = html.replace("{{" + place.getKey() + "}}", place.getValue());
+        for (var placeholder : placeholders.entrySet())
+            html = html.replace("{{" + placeholder.getKey() + "}}", placeholder.getValue());
         html = html.replace("{{lang}}", language(head))
                 .replace("{{nonce}}", nonce)
-                .replace("{{name}}", escaped(house.branding().name()))
-                .replace("{{facts}}", inScript(facts(pageFacts)));
-        List<Header> headers = new ArrayList<>(SAFETY);
-        if (!sites.isEmpty()) headers.removeIf(it -> it.name().equals("X-Frame-Options")); // it knows no lists
+                .replace("{{name}}", escapeHtml(house.branding().name()))
+                .replace("{{facts}}", escapeForScript(facts(pageFacts)));
+        List<Header> headers = new ArrayList<>(SECURITY_HEADERS);
+        // It has no allowlist.
+        if (!sites.isEmpty()) headers.removeIf(it -> it.name().equals("X-Frame-Options"));
         String frames = sites.isEmpty() ? "'none'" : "'self' " + String.join(" ", sites);
-        headers.add(new Header("Content-Security-Policy", policy(head, nonce, frames)));
+        headers.add(new Header("Content-Security-Policy", contentSecurityPolicy(head, nonce, frames)));
         headers.add(new Header("Vary", "Accept-Language"));
         Answer.Whole answer = Answer.html(status, html);
         headers.addAll(answer.headers());
@@ -91,21 +93,21 @@ public final class PageWriter {
     private String facts(PageFacts pageFacts) {
         return Json.text(new AllFacts(
                 pageFacts,
-                new HouseFacts(
-                        house.houseLogo().isPresent(),
+                new BrandingFacts(
+                        house.portalLogo().isPresent(),
                         house.branding().contact(),
                         notices.shown().stream().map(NoticeInfo::of).toList())));
     }
 
-    /// @param page its fields stand beside `house`
-    private record AllFacts(@JsonUnwrapped PageFacts page, HouseFacts house) {}
+    /// @param page the page's data, whose fields are serialized at the top level
+    private record AllFacts(@JsonUnwrapped PageFacts page, BrandingFacts house) {}
 
-    /// For pages and redirects alike.
+    /// The security headers for pages and redirects.
     ///
-    /// The Referrer-Policy is not `no-referrer`: with that, browsers send `Origin: null` with the forms of a page,
-    /// and the check of the exact Origin would have nothing to hold on to. `same-origin` tells other sites as
-    /// little. Source: Fetch standard, "append a request Origin header".
-    static final List<Header> SAFETY = List.of(
+    /// The Referrer-Policy is not `no-referrer`, because browsers would then send `Origin: null` with forms, which
+    /// defeats the Origin check. `same-origin` reveals just as little to other sites. Source: Fetch standard,
+    /// "append a request Origin header".
+    static final List<Header> SECURITY_HEADERS = List.of(
             new Header("Cache-Control", "no-store"),
             new Header("X-Content-Type-Options", "nosniff"),
             new Header("Referrer-Policy", "same-origin"),
@@ -114,18 +116,19 @@ public final class PageWriter {
             new Header("Cross-Origin-Resource-Policy", "same-origin"));
 
     public static Answer.Whole redirect(int status, String location) {
-        List<Header> headers = new ArrayList<>(SAFETY);
+        List<Header> headers = new ArrayList<>(SECURITY_HEADERS);
         headers.add(new Header("Location", location));
         return new Answer.Whole(status, headers, new byte[0]);
     }
 
-    private String policy(RequestHead head, String nonce, String frames) {
+    private String contentSecurityPolicy(RequestHead head, String nonce, String frames) {
         return "default-src 'none'; script-src 'self' 'nonce-" + nonce + "'; style-src 'self'; img-src 'self' data:; "
                 + "connect-src 'self'; font-src 'self'; form-action 'self'" + contentOrigins(head)
                 + "; frame-ancestors " + frames + "; base-uri 'none'";
     }
 
-    /// Browsers hold the redirect that answers a form to `form-action` too.
+    /// Returns the session and service origins for `form-action`, which browsers also apply to the redirect after a
+    /// form submission.
     private String contentOrigins(RequestHead head) {
         Addresses now = addresses.get();
         List<String> names = new ArrayList<>(
@@ -141,8 +144,9 @@ public final class PageWriter {
         return origins.toString();
     }
 
-    /// `<` could end the script or begin a comment; U+2028 and U+2029 end lines in older engines.
-    static String inScript(String json) {
+    /// Escapes JSON for a script element. A `<` could end the script or start a comment, and older engines treat
+    /// U+2028 and U+2029 as line breaks.
+    static String escapeForScript(String json) {
         return json.replace("<", "\\u003c")
                 .replace(">", "\\u003e")
                 .replace("&", "\\u0026")
@@ -150,8 +154,8 @@ public final class PageWriter {
                 .replace("\u2029", "\\u2029");
     }
 
-    /// for text and attributes of a template
-    static String escaped(String text) {
+    /// Escapes text for use in a template's HTML content or attributes.
+    static String escapeHtml(String text) {
         return text.replace("&", "&amp;")
                 .replace("<", "&lt;")
                 .replace(">", "&gt;")
@@ -159,12 +163,13 @@ public final class PageWriter {
                 .replace("{", "&#123;");
     }
 
-    /// The words for this browser, by their keys.
-    Map<String, String> words(RequestHead head) {
+    /// Returns the message bundle for the browser's language.
+    Map<String, String> messages(RequestHead head) {
         return bundles.getOrDefault(language(head), Map.of());
     }
 
-    /// the first language of the browser's list that is offered; the weights are in falling order in practice
+    /// Returns the first offered language in Accept-Language. Weights are ignored, because browsers list languages
+    /// in descending order.
     private String language(RequestHead head) {
         Set<String> offered = branded.languages().keySet();
         String accepted = head.header("Accept-Language").orElse("");
@@ -176,8 +181,8 @@ public final class PageWriter {
         return offered.stream().findFirst().orElse("en");
     }
 
-    /// when the program was built without its pages
-    private static final String PLAIN = "<!doctype html><html lang=\"{{lang}}\"><title>Carrel</title>"
+    /// The template to use if Carrel was built without its web files.
+    private static final String FALLBACK_TEMPLATE = "<!doctype html><html lang=\"{{lang}}\"><title>Carrel</title>"
             + "<script type=\"application/json\" id=\"facts\">{{facts}}</script>"
             + "<form method=post action=/sign-in><input name=user><input name=password type=password><button>Sign in";
 }

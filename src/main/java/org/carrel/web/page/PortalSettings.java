@@ -3,27 +3,27 @@ package org.carrel.web.page;
 import static org.carrel.domain.Require.require;
 
 import java.util.Optional;
-import org.carrel.domain.visitor.VisitorLimits;
 import org.carrel.config.catalog.LiveBranding;
+import org.carrel.domain.visitor.VisitorLimits;
 import org.carrel.feature.notices.Notices;
 
-/// What the pages have to know of this installation.
-/// @param house      whose portal it is
-/// @param notices    to all users
-/// @param portalHost host name by which sessions' own origins lead back to the portal; the port and the scheme are
-///                   those of the request
-/// @param visitors   how many people without an account there may be at once
-/// @param defaultUrl where pages lead that aren't there; without a `/` at its end
-/// @param wholeLinks every parameter of a link to an app is the app's
-/// @param elsewhere  when apps are started anew whose machine is silent
+/// The settings that the portal's pages need.
+/// @param liveBranding the organization's branding
+/// @param notices the notices for all users
+/// @param portalHost the host name for links from a session's origin to the portal; the scheme and port come from the
+///     request
+/// @param visitors the limits on concurrent anonymous visitors
+/// @param defaultUrl the base URL to which unknown paths are redirected, without a trailing `/`
+/// @param wholeLinks whether all query parameters of an app link are passed to the app
+/// @param failover when to start a new session because a session's node is unreachable
 public record PortalSettings(
-        LiveBranding house,
+        LiveBranding liveBranding,
         Notices notices,
         String portalHost,
         VisitorLimits visitors,
         Optional<String> defaultUrl,
         boolean wholeLinks,
-        ElsewhereRule elsewhere) {
+        SessionFailoverRule failover) {
     public PortalSettings {
         require(portalHost.matches("[a-z0-9.-]+|\\[[0-9a-f:]+]"), "invalid host name: " + portalHost);
     }

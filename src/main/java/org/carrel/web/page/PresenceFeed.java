@@ -3,17 +3,17 @@ package org.carrel.web.page;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.carrel.domain.session.SessionId;
-import org.carrel.domain.user.Principal;
 import org.carrel.base.http.Answer.Event;
 import org.carrel.base.http.Feed;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.Principal;
 import org.carrel.session.access.AccessRequest;
 import org.carrel.session.access.Admission;
 import org.carrel.session.access.Admission.Verdict;
 import org.carrel.session.access.Lease;
 
-/// A feed whose reader is there: as long as it is open, a page of the session is, whichever gateway it is read through.
-/// So its node knows when a visitor has left, also of an app that keeps no connection of its own.
+/// Counts an open event stream as a connection to the session, on whichever gateway it is read. The session's node can
+/// then detect that a visitor has left, even if the app keeps no connection open.
 final class PresenceFeed implements Feed<Event> {
     private final Feed<Event> feed;
     private final Lease lease;
@@ -25,7 +25,7 @@ final class PresenceFeed implements Feed<Event> {
         lease.connections(1);
     }
 
-    /// @return the feed as it is while its session is starting
+    /// @return the wrapped feed, or the original feed if the session is still starting
     static Feed<Event> of(Feed<Event> feed, Admission admission, SessionId session, Principal by)
             throws InterruptedException {
         return admission.admit(new AccessRequest(session, by, AccessRequest.Traffic.WEBSOCKET))
@@ -35,8 +35,8 @@ final class PresenceFeed implements Feed<Event> {
     }
 
     @Override
-    public Optional<Event> next(Duration patience) throws InterruptedException {
-        return feed.next(patience);
+    public Optional<Event> next(Duration timeout) throws InterruptedException {
+        return feed.next(timeout);
     }
 
     @Override

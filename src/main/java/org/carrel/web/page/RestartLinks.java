@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import org.carrel.auth.Signer;
 import org.carrel.domain.user.Owner;
 
-/// The links behind Carrel's own "Restart" buttons on a session's origin. A browser reports such a click as coming from
-/// another site, so the link carries a signature instead. It is valid for one user and one exact address
+/// Signs and verifies the links of Carrel's "Restart" buttons on a session's origin. A browser reports such a click as
+/// coming from another site, so the link needs a signature. The signature is valid for one user and one exact URL
 /// (docs/adr/0064).
 record RestartLinks(Signer signer, InstantSource clock) {
     private static final String PURPOSE = "restart of a session";
@@ -18,7 +18,7 @@ record RestartLinks(Signer signer, InstantSource clock) {
 
     /// @param target path and query
     String sign(String target, Owner user) {
-        // A time of day would change the link, and with it the session bar's state, at every update.
+        // Sign only the date. A time of day would change the link, and thus the toolbar's state, at every update.
         return withParameter(target) + signer.sign(purpose(target, user), Long.toString(today()));
     }
 

@@ -4,182 +4,207 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.auth.identity.Identities.Identity;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Request;
+import org.carrel.base.http.RequestHead;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.route.Destination;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
-import org.carrel.base.http.Answer;
-import org.carrel.base.http.Request;
-import org.carrel.base.http.RequestHead;
+import org.carrel.session.access.Admission.ProxyFailure;
+import org.carrel.session.access.Admission.Verdict;
 import org.carrel.web.page.PageFacts.EndedFacts;
 import org.carrel.web.page.PageFacts.NoticeFacts;
-import org.carrel.session.access.Admission.Hindrance;
-import org.carrel.session.access.Admission.Verdict;
-import org.carrel.auth.identity.Identities.Identity;
-import org.carrel.web.rest.Problems;
+import org.carrel.web.rest.ProblemResponses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What is answered in a session's stead. People get a page that says why and what to do, scripts get problem+json.
+/// Responds to requests that cannot be forwarded to their session. Browsers get a page with the cause and the next
+/// step, and scripts get problem+json.
 final class SessionUnavailablePages {
     private static final Logger LOG = LoggerFactory.getLogger(SessionUnavailablePages.class);
-    /// after which somebody's page looks again whether a machine answers
-    private static final Duration BOOTING = Duration.ofSeconds(5);
+    /// How often the page retries while a cloud instance is booting.
+    private static final Duration BOOT_RETRY_INTERVAL = Duration.ofSeconds(5);
 
-    private final PageContext means;
+    private final PageContext context;
     private final OriginHandoverPages handOver;
-    private final VisitorPages visits;
+    private final VisitorPages visitorPages;
     private final FramePages frames;
 
-    SessionUnavailablePages(PageContext means, OriginHandoverPages handOver, VisitorPages visits, FramePages frames) {
+    SessionUnavailablePages(
+            PageContext context, OriginHandoverPages handOver, VisitorPages visitorPages, FramePages frames) {
         this.frames = frames;
-        this.visits = visits;
-        this.means = means;
+        this.visitorPages = visitorPages;
+        this.context = context;
         this.handOver = handOver;
     }
 
-    Answer answer(Request request, Destination.InSession place, Hindrance hindrance) throws InterruptedException {
+    Answer answer(Request request, Destination.InSession destination, ProxyFailure hindrance)
+            throws InterruptedException {
         boolean isClosed = hindrance instanceof Verdict.Gone
                 || hindrance instanceof Verdict.Absent
-                || hindrance instanceof Hindrance.Unproved && !place.ownOrigin();
+                || hindrance instanceof ProxyFailure.Unauthenticated && !destination.ownOrigin();
         Optional<Answer> bookmark = isClosed
-                ? new BookmarkRedirect(means).of(request, place.id(), Navigation.target(request.head()))
+                ? new BookmarkRedirect(context).of(request, destination.id(), Navigation.target(request.head()))
                 : Optional.empty();
         if (bookmark.isPresent()) return bookmark.get();
-        Optional<Session> visit = visits.visit(place.id());
+        Optional<Session> visit = visitorPages.findVisitorSession(destination.id());
         Optional<Answer> special = visit.isEmpty() && Navigation.isFrame(request.head())
-                ? frames.instead(request, place, hindrance, base(request, place), web(place))
-                : visit.flatMap(it -> visits.instead(request, place, it, hindrance, base(request, place)));
-        return special.isPresent() ? special.get() : ordinary(request, place, hindrance);
+                ? frames.unavailablePage(
+                        request,
+                        destination,
+                        hindrance,
+                        portalOrigin(request, destination),
+                        staticBasePath(destination))
+                : visit.flatMap(it -> visitorPages.unavailablePage(
+                        request, destination, it, hindrance, portalOrigin(request, destination)));
+        return special.isPresent() ? special.get() : defaultResponse(request, destination, hindrance);
     }
 
-    private Answer ordinary(Request request, Destination.InSession place, Hindrance hindrance)
+    private Answer defaultResponse(Request request, Destination.InSession destination, ProxyFailure hindrance)
             throws InterruptedException {
-        boolean unheard = hindrance instanceof Verdict.Unreachable
-                || hindrance instanceof Hindrance.Silent
-                || hindrance instanceof Hindrance.BrokeOff;
-        if (unheard && means.isUnreachable(place.id())) {
-            Optional<Session> own = request.principal().flatMap(who -> means.own(place.id(), who));
-            if (own.isPresent()) return elsewhere(request, place, own.get());
+        boolean noResponse = hindrance instanceof Verdict.Unreachable
+                || hindrance instanceof ProxyFailure.NotResponding
+                || hindrance instanceof ProxyFailure.ConnectionClosed;
+        if (noResponse && context.isUnreachable(destination.id())) {
+            Optional<Session> own =
+                    request.principal().flatMap(principal -> context.findOwnSession(destination.id(), principal));
+            if (own.isPresent()) return nodeUnreachable(request, destination, own.get());
         }
         return switch (hindrance) {
-            case Hindrance.Unproved(var identity) -> unproved(request, place, identity);
-            case Verdict.NotYet(var session) -> notYet(request, place, session);
-            case Verdict.Booting() -> booting(request, place);
-            case Verdict.Gone(var end) -> gone(request, place, end);
-            case Verdict.Absent() -> absent(request, place);
-            case Verdict.Unreachable(var why) -> silent(request, place, false, why);
-            case Hindrance.Silent(var busy, var detail) -> silent(request, place, busy, detail);
-            case Hindrance.BrokeOff(var how) -> dead(request, place, how);
-            case Hindrance.Unsound(var how) ->
-                say(
+            case ProxyFailure.Unauthenticated(var identity) -> notSignedIn(request, destination, identity);
+            case Verdict.NotYet(var session) -> stillStarting(request, destination, session);
+            case Verdict.Booting() -> booting(request, destination);
+            case Verdict.Gone(var end) -> ended(request, destination, end);
+            case Verdict.Absent() -> notFound(request, destination);
+            case Verdict.Unreachable(var reason) -> notResponding(request, destination, false, reason);
+            case ProxyFailure.NotResponding(var busy, var detail) -> notResponding(request, destination, busy, detail);
+            case ProxyFailure.ConnectionClosed(var description) -> connectionFailed(request, destination, description);
+            case ProxyFailure.InvalidResponse(var description) ->
+                error(
                         request,
-                        place,
+                        destination,
                         502,
                         "unsound",
                         "The app sent an invalid response",
-                        how + " Try again. If the problem continues, contact the"
+                        description + " Try again. If the problem continues, contact the"
                                 + " app's author. The app's log may show the cause.");
-            case Hindrance.SigningOut() -> PageWriter.redirect(303, base(request, place) + "/sign-out");
-            case Hindrance.Refused(var status, var why) ->
-                say(request, place, status, "refused", "The request was refused", why);
+            case ProxyFailure.SigningOut() ->
+                PageWriter.redirect(303, portalOrigin(request, destination) + "/sign-out");
+            case ProxyFailure.Refused(var status, var reason) ->
+                error(request, destination, status, "refused", "The request was refused", reason);
         };
     }
 
-    /// Its machine is silent; where the app is started one can begin anew.
-    private Answer elsewhere(Request request, Destination.InSession place, Session session) {
+    /// Handles an unreachable node by redirecting to the app's start page, which offers a new session.
+    private Answer nodeUnreachable(Request request, Destination.InSession destination, Session session) {
         if (!Navigation.wantsPage(request.head()))
-            return Problems.retry(
+            return ProblemResponses.retry(
                     request.head(),
                     503,
                     "unreachable",
                     "the session's server is not responding; start the app again, or try again later",
                     Duration.ofSeconds(5));
-        return PageWriter.redirect(302, base(request, place) + PageContext.startPath(session.key()));
+        return PageWriter.redirect(302, portalOrigin(request, destination) + PageContext.startPath(session.key()));
     }
 
-    private Answer unproved(Request request, Destination.InSession place, Identity identity) {
+    private Answer notSignedIn(Request request, Destination.InSession destination, Identity identity) {
         RequestHead head = request.head();
-        if (identity instanceof Identity.Refused(var status, var why) && status != 401)
-            return say(request, place, status, "bad-request", "The request is invalid", why);
-        Optional<Session> visit = visits.visit(place.id()).filter(it -> Navigation.wantsVisit(head));
-        if (visit.isPresent() && !place.ownOrigin()) return visits.own(visit.get(), "");
+        if (identity instanceof Identity.Refused(var status, var reason) && status != 401)
+            return error(request, destination, status, "bad-request", "The request is invalid", reason);
+        Optional<Session> visit =
+                visitorPages.findVisitorSession(destination.id()).filter(it -> Navigation.wantsVisitorPage(head));
+        if (visit.isPresent() && !destination.ownOrigin()) return visitorPages.redirectToApp(visit.get(), "");
         if (visit.isEmpty() && !Navigation.wantsPage(head))
-            return Problems.named(head, 401, "signed-out", "you are not signed in; reload the page to sign in")
+            return ProblemResponses.withCode(
+                            head, 401, "signed-out", "you are not signed in; reload the page to sign in")
                     .with("WWW-Authenticate", "Bearer realm=\"carrel\"");
-        if (place.ownOrigin()) {
+        if (destination.ownOrigin()) {
             Optional<Origin> service =
-                    means.addresses().get().services().at(head.host()).map(Origin.OfService::new);
-            return handOver.begin(head, service.orElseGet(place::origin));
+                    context.addresses().get().services().serviceAt(head.host()).map(Origin.OfService::new);
+            return handOver.start(head, service.orElseGet(destination::origin));
         }
         return PageWriter.redirect(302, PageContext.signInPath(Navigation.target(head)));
     }
 
-    private Answer notYet(Request request, Destination.InSession place, Session session) {
+    private Answer stillStarting(Request request, Destination.InSession destination, Session session) {
         if (!Navigation.wantsPage(request.head()))
-            return Problems.retry(
+            return ProblemResponses.retry(
                     request.head(), 503, "starting", "the session is still starting", Duration.ofSeconds(1));
-        return PageWriter.redirect(302, base(request, place) + PageContext.waitPath(session.id()));
+        return PageWriter.redirect(302, portalOrigin(request, destination) + PageContext.waitPath(session.id()));
     }
 
-    private Answer booting(Request request, Destination.InSession place) {
-        String why = "your machine is starting, which takes a minute or two";
-        if (!Navigation.wantsPage(request.head())) return Problems.retry(request.head(), 503, "booting", why, BOOTING);
-        NoticeFacts facts = new NoticeFacts(
-                means.title(), 503, "booting", "Your machine is starting", why, "", "", BOOTING.toSeconds());
-        return means.writer()
-                .everyday(request.head(), 503, facts, web(place))
-                .with("Retry-After", Long.toString(BOOTING.toSeconds()));
-    }
-
-    private Answer gone(Request request, Destination.InSession place, End end) {
-        Optional<Session> session = request.principal().flatMap(who -> means.own(place.id(), who));
+    private Answer booting(Request request, Destination.InSession destination) {
+        String reason = "your machine is starting, which takes a minute or two";
         if (!Navigation.wantsPage(request.head()))
-            return Problems.named(request.head(), 410, "ended", "the session has ended: " + end.sentence());
-        String portal = base(request, place);
-        if (session.isPresent()) return means.ended(request, session.get(), end, portal, web(place));
-        EndedFacts facts = new EndedFacts(
-                means.title(), "The session", end.sentence(), null, List.of(), null, portal + "/", portal + "/", "");
-        return means.writer().everyday(request.head(), 410, facts, web(place));
+            return ProblemResponses.retry(request.head(), 503, "booting", reason, BOOT_RETRY_INTERVAL);
+        NoticeFacts facts = new NoticeFacts(
+                context.title(),
+                503,
+                "booting",
+                "Your machine is starting",
+                reason,
+                "",
+                "",
+                BOOT_RETRY_INTERVAL.toSeconds());
+        return context.writer()
+                .statusPage(request.head(), 503, facts, staticBasePath(destination))
+                .with("Retry-After", Long.toString(BOOT_RETRY_INTERVAL.toSeconds()));
     }
 
-    /// Somebody's bookmark may be of a session that ended last week.
-    private Answer absent(Request request, Destination.InSession place) throws InterruptedException {
-        Optional<Session> own = request.principal().flatMap(who -> means.own(place.id(), who));
-        if (own.isPresent() && !AccessPolicy.ownerHasAccess(own.get(), means.appOf(own.get()), means.users()))
-            return say(
+    private Answer ended(Request request, Destination.InSession destination, End end) {
+        Optional<Session> session =
+                request.principal().flatMap(principal -> context.findOwnSession(destination.id(), principal));
+        if (!Navigation.wantsPage(request.head()))
+            return ProblemResponses.withCode(request.head(), 410, "ended", "the session has ended: " + end.sentence());
+        String portal = portalOrigin(request, destination);
+        if (session.isPresent())
+            return context.endedPage(request, session.get(), end, portal, staticBasePath(destination));
+        EndedFacts facts = new EndedFacts(
+                context.title(), "The session", end.sentence(), null, List.of(), null, portal + "/", portal + "/", "");
+        return context.writer().statusPage(request.head(), 410, facts, staticBasePath(destination));
+    }
+
+    /// Handles a session that was not found. The URL may be a bookmark of a session that ended some time ago.
+    private Answer notFound(Request request, Destination.InSession destination) throws InterruptedException {
+        Optional<Session> own =
+                request.principal().flatMap(principal -> context.findOwnSession(destination.id(), principal));
+        if (own.isPresent() && !AccessPolicy.ownerHasAccess(own.get(), context.appOf(own.get()), context.users()))
+            return error(
                     request,
-                    place,
+                    destination,
                     403,
                     "no-access",
                     "You no longer have access to this app",
                     "Your files were not deleted. Ask an administrator or the app's owners for access.");
-        Optional<Answer.Whole> past = means.past(request, place.id(), base(request, place), web(place));
+        Optional<Answer.Whole> past = context.pastSessionPage(
+                request, destination.id(), portalOrigin(request, destination), staticBasePath(destination));
         return past.isPresent()
                 ? past.get()
-                : say(
+                : error(
                         request,
-                        place,
+                        destination,
                         404,
                         "not-found",
                         "Page not found",
                         "This session does not exist, or it belongs to another user.");
     }
 
-    private Answer silent(Request request, Destination.InSession place, boolean busy, String detail) {
-        // the detail may name the target: for the log, never for the page
+    private Answer notResponding(Request request, Destination.InSession destination, boolean busy, String detail) {
+        // The detail may contain an internal address, so log it but never show it.
         LOG.info(
                 "session not responding session={} busy={} request={} detail={}",
-                place.id(),
+                destination.id(),
                 busy,
                 request.head().id(),
                 detail);
-        if (!busy) return dead(request, place, "The connection to the app failed.");
-        return say(
+        if (!busy) return connectionFailed(request, destination, "The connection to the app failed.");
+        return error(
                         request,
-                        place,
+                        destination,
                         504,
                         "busy",
                         "The session is busy",
@@ -188,38 +213,38 @@ final class SessionUnavailablePages {
                 .with("Retry-After", "5");
     }
 
-    /// @param how a sentence
-    private Answer dead(Request request, Destination.InSession place, String how) {
-        return say(
+    /// @param description a sentence that describes the failure
+    private Answer connectionFailed(Request request, Destination.InSession destination, String description) {
+        return error(
                         request,
-                        place,
+                        destination,
                         502,
                         "dead",
                         "The session is not responding",
-                        how + " Try again. If the problem continues, stop the session and start it again.")
+                        description + " Try again. If the problem continues, stop the session and start it again.")
                 .with("Retry-After", "2");
     }
 
-    private Answer.Whole say(
-            Request request, Destination.InSession place, int status, String kind, String heading, String text) {
-        if (!Navigation.wantsPage(request.head())) return Problems.named(request.head(), status, kind, text);
-        boolean again = Set.of("busy", "dead", "unsound").contains(kind);
-        return means.notice(
+    private Answer.Whole error(
+            Request request, Destination.InSession destination, int status, String kind, String heading, String text) {
+        if (!Navigation.wantsPage(request.head())) return ProblemResponses.withCode(request.head(), status, kind, text);
+        boolean retryable = Set.of("busy", "dead", "unsound").contains(kind);
+        return context.notice(
                 request,
                 status,
                 kind,
                 heading,
                 text,
-                again ? "" : base(request, place) + "/",
-                again ? "Try again" : "Back to your sessions",
-                web(place));
+                retryable ? "" : portalOrigin(request, destination) + "/",
+                retryable ? "Try again" : "Back to your sessions",
+                staticBasePath(destination));
     }
 
-    private String base(Request request, Destination.InSession place) {
-        return place.ownOrigin() ? means.portal(request.head()) : "";
+    private String portalOrigin(Request request, Destination.InSession destination) {
+        return destination.ownOrigin() ? context.portalOrigin(request.head()) : "";
     }
 
-    private static String web(Destination.InSession place) {
-        return place.ownOrigin() ? place.prefix() + Addresses.BESIDE + "/web" : "/web";
+    private static String staticBasePath(Destination.InSession destination) {
+        return destination.ownOrigin() ? destination.prefix() + Addresses.RESERVED_PREFIX + "/web" : "/web";
     }
 }

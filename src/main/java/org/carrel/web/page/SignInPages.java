@@ -8,69 +8,72 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.carrel.web.api.ApiWords;
-import org.carrel.base.json.Json;
 import org.carrel.auth.Csrf;
 import org.carrel.auth.ProxySignIn;
 import org.carrel.auth.RedirectProvider;
 import org.carrel.auth.RedirectProvider.Verdict;
-import org.carrel.auth.SignIn.Outcome;
-import org.carrel.domain.route.SafePath;
-import org.carrel.domain.user.Principal;
-import org.carrel.domain.user.UserId;
+import org.carrel.auth.SignInService.Outcome;
+import org.carrel.base.audit.Audit.Entry;
+import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.Request;
-import org.carrel.base.http.Request.Proof;
+import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.base.http.RequestHead;
+import org.carrel.base.json.Json;
+import org.carrel.domain.route.SafePath;
+import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.UserId;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.page.PageFacts.SignInFacts;
 import org.carrel.web.page.PageFacts.SignOutFacts;
-import org.carrel.base.audit.Audit.Entry;
-import org.carrel.base.audit.Audit.What;
-import org.carrel.web.rest.Problems;
+import org.carrel.web.rest.ProblemResponses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// `/sign-in` and `/sign-out`.
+/// Serves `/sign-in` and `/sign-out`.
 public final class SignInPages {
     private static final Logger LOG = LoggerFactory.getLogger(SignInPages.class);
-    /// until somebody who wasn't heard may be asked again
-    static final Duration SILENCE = Duration.ofSeconds(15);
+    /// The suggested delay before retrying when the user directory is unreachable.
+    static final Duration UNREACHABLE_RETRY_DELAY = Duration.ofSeconds(15);
 
-    /// The proxy that signed this browser in named nobody at the page that led here.
+    /// The query parameter that marks a redirect from a page for which the authenticating proxy sent no user name.
     private static final String UNNAMED = "unnamed";
 
-    private final PageContext means;
+    private final PageContext context;
 
-    public SignInPages(PageContext means) {
-        this.means = means;
+    public SignInPages(PageContext context) {
+        this.context = context;
     }
 
-    /// From a page that only users may see.
-    Answer.Whole leadThere(RequestHead head) {
-        String there = PageContext.signInPath(Navigation.target(head));
-        return PageWriter.redirect(302, means.auth().proxySignIn().isUnnamed(head) ? there + "&" + UNNAMED : there);
+    /// Redirects to the sign-in page from a page that requires authentication.
+    Answer.Whole redirectToSignIn(RequestHead head) {
+        String target = PageContext.signInPath(Navigation.target(head));
+        return PageWriter.redirect(
+                302, context.auth().proxySignIn().isIdentityMissing(head) ? target + "&" + UNNAMED : target);
     }
 
     Answer show(Request request) throws IOException, InterruptedException {
         String next = SafePath.orRoot(request.parameters().getOrDefault("next", "/"));
-        if (Navigation.fromElsewhere(request.head())) next = DeepLink.askingFirst(next);
-        if (request.principal().isPresent() && request.proof() == Proof.COOKIE) {
+        if (Navigation.isCrossOrigin(request.head())) next = DeepLink.requiringConsent(next);
+        if (request.principal().isPresent() && request.authMethod() == AuthMethod.COOKIE) {
             Optional<String> header = request.parameters().containsKey(UNNAMED)
-                    ? means.auth().proxySignIn().naming(request.head())
+                    ? context.auth().proxySignIn().identityHeader(request.head())
                     : Optional.empty();
-            return header.isPresent() ? namedHereOnly(request, next, header.get()) : PageWriter.redirect(302, next);
+            return header.isPresent()
+                    ? proxyMisconfigured(request, next, header.get())
+                    : PageWriter.redirect(302, next);
         }
         boolean out = request.parameters().containsKey("out");
-        // who has just signed out isn't signed in again unasked
-        Optional<Answer> known = out ? Optional.empty() : byProxy(request, next);
+        // Do not automatically sign in a user who has just signed out.
+        Optional<Answer> known = out ? Optional.empty() : signInByProxy(request, next);
         if (known.isPresent()) return known.get();
         return form(request, 200, next, "", out ? "signed-out" : "", "", Optional.empty());
     }
 
-    /// That page would lead back here, for ever.
-    private Answer namedHereOnly(Request request, String next, String header) {
-        return means.notice(
+    /// Reports a proxy that identifies the user only on the sign-in page. Redirecting would cause an endless loop.
+    private Answer proxyMisconfigured(Request request, String next, String header) {
+        return context.notice(
                 request,
                 500,
                 "proxy",
@@ -85,21 +88,21 @@ public final class SignInPages {
                 "/web");
     }
 
-    /// Whoever has signed in at a proxy in front doesn't see the form.
-    private Optional<Answer> byProxy(Request request, String next) throws IOException, InterruptedException {
+    /// Signs in a user whom a reverse proxy has authenticated, without showing the form.
+    private Optional<Answer> signInByProxy(Request request, String next) throws IOException, InterruptedException {
         RequestHead head = request.head();
-        if (!head.method().equals("GET") || Navigation.isAhead(head)) return Optional.empty();
-        return means.auth().proxySignIn().attempt(head).map(attempt -> switch (attempt) {
-            case ProxySignIn.Attempt.Welcome(var cookie) -> with(PageWriter.redirect(302, next), cookie);
-            case ProxySignIn.Attempt.Refused(var word, var why) ->
-                form(request, 403, next, "", word, why, Optional.empty());
+        if (!head.method().equals("GET") || Navigation.isPrefetch(head)) return Optional.empty();
+        return context.auth().proxySignIn().attempt(head).map(attempt -> switch (attempt) {
+            case ProxySignIn.Attempt.Success(var cookie) -> withHeaders(PageWriter.redirect(302, next), cookie);
+            case ProxySignIn.Attempt.Refused(var messageKey, var reason) ->
+                form(request, 403, next, "", messageKey, reason, Optional.empty());
         });
     }
 
     Answer signIn(Request request) throws IOException, InterruptedException {
-        Optional<String> foreign = Csrf.foreign(request.head());
+        Optional<String> foreign = Csrf.checkOrigin(request.head());
         if (foreign.isPresent())
-            return means.refusal(
+            return context.refusal(
                     request, 403, "refused", "Sign-in failed", "Use this portal's own sign-in page: " + foreign.get());
         Optional<FormFields> form = FormFields.read(request);
         if (form.isEmpty())
@@ -113,22 +116,23 @@ public final class SignInPages {
                     Optional.empty());
         String next = SafePath.orRoot(form.get().field("next"));
         String user = form.get().field("user");
-        return switch (means.auth().signIn().attempt(user, form.get().field("password"), request.head())) {
-            case Outcome.Welcome(var account) -> {
-                // whoever was signed in here before is out: a sign-in is never continued as somebody else
-                means.auth().signOut(request.head());
-                yield with(PageWriter.redirect(303, next), means.auth().welcome(account, request.head()));
+        return switch (context.auth().signIn().attempt(user, form.get().field("password"), request.head())) {
+            case Outcome.Success(var account) -> {
+                // Sign out any previous user, so that a sign-in never continues under another identity.
+                context.auth().signOut(request.head());
+                yield withHeaders(
+                        PageWriter.redirect(303, next), context.auth().newSignInCookie(account, request.head()));
             }
-            case Outcome.Wrong() ->
+            case Outcome.InvalidCredentials() ->
                 form(
                         request,
-                        ExpectedRefusals.everyday(request.head(), 401),
+                        ExpectedRefusals.navigationStatus(request.head(), 401),
                         next,
                         user,
                         "wrong",
                         "Incorrect user name or password",
                         Optional.empty());
-            case Outcome.Wait(var left) ->
+            case Outcome.Throttled(var left) ->
                 form(request, 429, next, user, "wait", "Too many sign-in attempts; try again later", Optional.of(left));
             case Outcome.Busy(var left) ->
                 form(
@@ -148,9 +152,10 @@ public final class SignInPages {
                         "confirms-only",
                         "This password only confirms sensitive changes; sign in with your organization's account",
                         Optional.empty());
-            case Outcome.Barred(var bar) ->
-                form(request, 403, next, user, bar.word(), bar.sentence(), Optional.empty());
-            case Outcome.Refused(var word, var why) -> form(request, 403, next, user, word, why, Optional.empty());
+            case Outcome.Blocked(var restriction) ->
+                form(request, 403, next, user, restriction.code(), restriction.message(), Optional.empty());
+            case Outcome.Refused(var messageKey, var reason) ->
+                form(request, 403, next, user, messageKey, reason, Optional.empty());
             case Outcome.Unreachable() ->
                 form(
                         request,
@@ -159,60 +164,61 @@ public final class SignInPages {
                         user,
                         "silent",
                         "The user directory is not responding; try again",
-                        Optional.of(SILENCE));
+                        Optional.of(UNREACHABLE_RETRY_DELAY));
         };
     }
 
-    /// A page with the button: a GET alone signs nobody out.
+    /// Shows a confirmation page, because a GET request must not sign the user out.
     Answer offerSignOut(Request request) {
         return request.principal()
-                .<Answer>map(who -> means.writer()
-                        .page(request.head(), 200, new SignOutFacts(means.title(), means.me(request, who))))
+                .<Answer>map(principal -> context.writer()
+                        .page(request.head(), 200, new SignOutFacts(context.title(), context.me(request, principal))))
                 .orElseGet(() -> PageWriter.redirect(302, "/sign-in?out"));
     }
 
     Answer signOut(Request request) throws IOException, InterruptedException {
-        boolean script = request.head().header(ApiWords.CSRF_HEADER).isPresent();
-        if (request.proof() == Proof.COOKIE) {
+        boolean script = request.head().header(ApiProtocol.CSRF_HEADER).isPresent();
+        if (request.authMethod() == AuthMethod.COOKIE) {
             Optional<String> objection = script
-                    ? means.auth().csrf().objection(request)
-                    : means.auth()
+                    ? context.auth().csrf().checkRequest(request)
+                    : context.auth()
                             .csrf()
-                            .objectionToForm(
+                            .checkForm(
                                     request,
                                     FormFields.read(request)
                                             .map(it -> it.field("csrf"))
                                             .orElse(""));
             if (objection.isPresent())
                 return script
-                        ? Problems.named(request.head(), 403, "not-meant", objection.get())
-                        : means.refusal(request, 403, "refused", "Sign-out failed", objection.get());
-            means.auth().signOut(request.head());
+                        ? ProblemResponses.withCode(request.head(), 403, "not-meant", objection.get())
+                        : context.refusal(request, 403, "refused", "Sign-out failed", objection.get());
+            context.auth().signOut(request.head());
             if (request.principal().map(Principal::user).orElse(null) instanceof UserId user)
-                means.sharing().leaveAll(user, means.views().current(), request.head());
+                context.sharing().leaveAll(user, context.views().current(), request.head());
             request.principal()
-                    .ifPresent(who -> means.audit()
-                            .note(Entry.of(What.SIGN_OUT, who.user(), Entry.OK).asked(request.head())));
+                    .ifPresent(principal -> context.audit()
+                            .note(Entry.of(EventType.SIGN_OUT, principal.user(), Entry.OK)
+                                    .withRequest(request.head())));
             request.principal()
-                    .ifPresent(who -> LOG.info(
+                    .ifPresent(principal -> LOG.info(
                             "user signed out user={} request={}",
-                            who.user(),
+                            principal.user(),
                             request.head().id()));
         }
-        Optional<URI> there = means.providers()
-                .wayOut(request.head())
-                .or(() -> means.auth().proxySignIn().wayOut(request.head()));
+        Optional<URI> target = context.providers()
+                .signOutUrl(request.head())
+                .or(() -> context.auth().proxySignIn().signOutUrl(request.head()));
         Answer.Whole answer;
-        if (script) answer = there.map(SignInPages::next).orElseGet(() -> Answer.empty(204));
+        if (script) answer = target.map(SignInPages::next).orElseGet(() -> Answer.empty(204));
         else
-            answer = there.map(where -> means.onward(request.head(), where.toString()))
+            answer = target.map(where -> context.redirectPage(request.head(), where.toString()))
                     .orElseGet(() -> PageWriter.redirect(303, "/sign-in?out"));
-        return with(answer, means.auth().signedOut(request.head()));
+        return withHeaders(answer, context.auth().clearCookies(request.head()));
     }
 
-    /// Where our script goes in the end.
-    private static Answer.Whole next(URI there) {
-        return Answer.json(200, Json.bytes(Map.of("next", there.toString())));
+    /// Returns the URL that the page's script should open after the sign-out.
+    private static Answer.Whole next(URI target) {
+        return Answer.json(200, Json.bytes(Map.of("next", target.toString())));
     }
 
     private Answer.Whole form(
@@ -226,7 +232,7 @@ public final class SignInPages {
         Optional<Long> seconds =
                 retryAfter.map(it -> Math.max(1, it.plusMillis(999).toSeconds()));
         SignInFacts facts = new SignInFacts(
-                means.title(),
+                context.title(),
                 next,
                 user.isEmpty() || user.length() > 64 ? null : user,
                 problem.isEmpty() ? null : problem,
@@ -240,11 +246,11 @@ public final class SignInPages {
         return seconds.isPresent() ? page.with("Retry-After", seconds.get().toString()) : page;
     }
 
-    /// The page again, after nobody could be signed in at a provider.
-    /// @param problem a word of the bundle
-    /// @param message the same as an English sentence
-    /// @param clocks  its time and ours, where they are the problem
-    Answer.Whole notByProvider(
+    /// Shows the sign-in page again after a sign-in at a provider has failed.
+    /// @param problem the key in the message bundle
+    /// @param message the same message in English
+    /// @param clocks the provider's time and the local time, if they differ too much
+    Answer.Whole providerError(
             Request request,
             int status,
             String next,
@@ -253,7 +259,7 @@ public final class SignInPages {
             String message,
             Optional<Verdict.ClocksDiffer> clocks) {
         SignInFacts facts = new SignInFacts(
-                means.title(),
+                context.title(),
                 next,
                 null,
                 problem,
@@ -266,38 +272,38 @@ public final class SignInPages {
         return page(request, status, facts);
     }
 
-    /// Without JavaScript a browser shows only what the markup has.
+    /// Renders the providers and the message on the server, so that the page works without JavaScript.
     private Answer.Whole page(Request request, int status, SignInFacts facts) {
         String providers = facts.providers().stream()
-                .map(it -> "<a class=\"button plain whole\" href=\"" + PageWriter.escaped(it.url()) + "\">"
-                        + PageWriter.escaped(it.title()) + "</a>")
+                .map(it -> "<a class=\"button plain whole\" href=\"" + PageWriter.escapeHtml(it.url()) + "\">"
+                        + PageWriter.escapeHtml(it.title()) + "</a>")
                 .collect(Collectors.joining("\n"));
         String message = Optional.ofNullable(facts.message())
-                .map(it -> "<p class=\"alert\">" + PageWriter.escaped(it) + "</p>")
+                .map(it -> "<p class=\"alert\">" + PageWriter.escapeHtml(it) + "</p>")
                 .orElse("");
-        Map<String, String> places =
-                Map.of("providers", providers, "message", message, "next", PageWriter.escaped(facts.next()));
-        return means.writer().page(request.head(), status, facts, "/web", List.of(), places);
+        Map<String, String> placeholders =
+                Map.of("providers", providers, "message", message, "next", PageWriter.escapeHtml(facts.next()));
+        return context.writer().page(request.head(), status, facts, "/web", List.of(), placeholders);
     }
 
     private List<SignInFacts.Provider> providers(RequestHead head, String next) {
         String query = "?next=" + PageContext.encoded(next);
         return Stream.concat(
-                        means.auth().proxySignIn().title(head).stream()
+                        context.auth().proxySignIn().title(head).stream()
                                 .map(title -> new SignInFacts.Provider(title, "/sign-in" + query)),
-                        means.providers().providers().stream()
+                        context.providers().providers().stream()
                                 .map(it -> new SignInFacts.Provider(
                                         it.title(), it.portal() + ProviderPages.SIGN_IN + it.id() + query)))
                 .toList();
     }
 
-    public static Answer.Whole with(Answer.Whole answer, Header header) {
+    public static Answer.Whole withHeaders(Answer.Whole answer, Header header) {
         return answer.with(header.name(), header.value());
     }
 
-    static Answer.Whole with(Answer.Whole answer, List<Header> headers) {
+    static Answer.Whole withHeaders(Answer.Whole answer, List<Header> headers) {
         Answer.Whole more = answer;
-        for (Header header : headers) more = with(more, header);
+        for (Header header : headers) more = withHeaders(more, header);
         return more;
     }
 }

@@ -25,17 +25,17 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
-import org.carrel.base.json.Json;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.RequestHead;
+import org.carrel.base.json.Json;
 
-/// The static files of the pages, read from the program once. Only what was found then is ever served, so no
-/// path can lead anywhere else.
+/// Serves the static web files, which are loaded once from the class path. Only the loaded files are served, so path
+/// traversal is impossible.
 final class StaticFiles {
     static final String ROOT = "web/";
-    private static final int WORTH_COMPRESSING = 1024;
-    private static final Set<String> TEXTS = Set.of("js", "css", "svg", "json", "html", "txt");
+    private static final int MIN_GZIP_BYTES = 1024;
+    private static final Set<String> TEXT_EXTENSIONS = Set.of("js", "css", "svg", "json", "html", "txt");
     private static final Map<String, String> TYPES = Map.of(
             "js", "text/javascript; charset=utf-8",
             "css", "text/css; charset=utf-8",
@@ -46,7 +46,7 @@ final class StaticFiles {
             "woff2", "font/woff2",
             "txt", "text/plain; charset=utf-8");
 
-    /// name below `web/` -> file
+    /// The files by their path relative to `web/`.
     private final Map<String, WebFile> files;
     private final Map<String, String> templates;
 
@@ -64,11 +64,11 @@ final class StaticFiles {
             for (Map.Entry<String, byte[]> read : contents().entrySet()) {
                 String name = read.getKey();
                 byte[] content = read.getValue();
-                String ending = name.substring(name.lastIndexOf('.') + 1);
-                if (ending.equals("html"))
+                String extension = name.substring(name.lastIndexOf('.') + 1);
+                if (extension.equals("html"))
                     templates.put(name.substring(0, name.length() - 5), new String(content, StandardCharsets.UTF_8));
-                Optional<String> type = Optional.ofNullable(TYPES.get(ending));
-                if (type.isPresent()) files.put(name, file(content, ending, type.get()));
+                Optional<String> type = Optional.ofNullable(TYPES.get(extension));
+                if (type.isPresent()) files.put(name, file(content, extension, type.get()));
             }
         } catch (IOException unreadable) {
             throw new UncheckedIOException("could not read Carrel's built-in web files", unreadable);
@@ -80,46 +80,46 @@ final class StaticFiles {
         return Optional.ofNullable(templates.get(page));
     }
 
-    /// The words of the pages in each language we speak, by their keys.
+    /// Returns the message bundle of each supported language.
     Map<String, Map<String, String>> bundles() {
         Map<String, Map<String, String>> bundles = new HashMap<>();
-        for (String language : words("languages").keySet()) bundles.put(language, words(language));
+        for (String language : messages("languages").keySet()) bundles.put(language, messages(language));
         return bundles;
     }
 
-    /// in the order of the file
-    Map<String, String> words(String name) {
+    /// Returns the entries of a message file, in file order.
+    Map<String, String> messages(String name) {
         WebFile file = files.get("messages/" + name + ".json");
-        if (file == null) return Map.of(); // the program was built without its pages
-        Map<String, String> words = new LinkedHashMap<>();
+        if (file == null) return Map.of(); // Carrel was built without its web files.
+        Map<String, String> messages = new LinkedHashMap<>();
         try {
-            for (var word : Json.readTree(file.plain()).properties())
-                words.put(word.getKey(), word.getValue().asText());
+            for (var entry : Json.readTree(file.plain()).properties())
+                messages.put(entry.getKey(), entry.getValue().asText());
         } catch (IOException broken) {
             throw new UncheckedIOException("could not read Carrel's built-in message file: " + name, broken);
         }
-        return words;
+        return messages;
     }
 
     Optional<String> text(String name) {
         return Optional.ofNullable(files.get(name)).map(file -> new String(file.plain(), StandardCharsets.UTF_8));
     }
 
-    /// @param name below `web/`
-    Optional<Answer.Whole> answer(RequestHead head, String name) {
-        return Optional.ofNullable(files.get(name)).map(file -> answer(head, file));
+    /// @param name a path relative to `web/`
+    Optional<Answer.Whole> serve(RequestHead head, String name) {
+        return Optional.ofNullable(files.get(name)).map(file -> serve(head, file));
     }
 
-    /// What is no file of the program, sent as if it were one.
-    static Answer.Whole answer(RequestHead head, byte[] content, String type) {
-        return answer(head, new WebFile(content, Optional.empty(), type, etag(content)));
+    /// Serves generated content with the same headers as a static file.
+    static Answer.Whole serve(RequestHead head, byte[] content, String type) {
+        return serve(head, new WebFile(content, Optional.empty(), type, etag(content)));
     }
 
-    private static Answer.Whole answer(RequestHead head, WebFile file) {
+    private static Answer.Whole serve(RequestHead head, WebFile file) {
         List<Header> headers = new ArrayList<>();
         headers.add(new Header("Content-Type", file.type()));
         headers.add(new Header("ETag", file.etag()));
-        // asked for again each time, which costs a 304: a new version of the program shows at once
+        // Browsers revalidate on every use. This costs a 304 response, but an upgrade takes effect immediately.
         headers.add(new Header("Cache-Control", "no-cache"));
         headers.add(new Header("Vary", "Accept-Encoding"));
         headers.add(new Header("X-Content-Type-Options", "nosniff"));
@@ -134,9 +134,9 @@ final class StaticFiles {
         return new Answer.Whole(200, headers, file.gzip().orElseThrow());
     }
 
-    private static WebFile file(byte[] content, String ending, String type) throws IOException {
+    private static WebFile file(byte[] content, String extension, String type) throws IOException {
         Optional<byte[]> gzip = Optional.empty();
-        if (TEXTS.contains(ending) && content.length >= WORTH_COMPRESSING) {
+        if (TEXT_EXTENSIONS.contains(extension) && content.length >= MIN_GZIP_BYTES) {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream(content.length);
             try (GZIPOutputStream out = new GZIPOutputStream(bytes)) {
                 out.write(content);
@@ -151,11 +151,12 @@ final class StaticFiles {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(content);
             return "\"" + HexFormat.of().formatHex(digest, 0, 8) + "\"";
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible); // every Java has SHA-256
+            throw new IllegalStateException(impossible); // Every Java runtime supports SHA-256.
         }
     }
 
-    /// By their names below `web/`. From the jar itself: a class loader would ask each module of Java's for each file.
+    /// Reads all files, keyed by their path relative to `web/`. The JAR is read directly, because a class loader
+    /// would search every JDK module for each file.
     private static Map<String, byte[]> contents() throws IOException {
         URL root = StaticFiles.class.getClassLoader().getResource(ROOT);
         if (root == null)

@@ -14,7 +14,7 @@ import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.web.PublishedPages;
 import org.carrel.feature.usage.UsageInfo;
-import org.carrel.feature.users.Users;
+import org.carrel.feature.users.UserAdministration;
 import org.carrel.web.page.PageFacts.AccountFacts;
 import org.carrel.web.page.PageFacts.AdminFacts;
 import org.carrel.web.page.PageFacts.AppFacts;
@@ -28,131 +28,140 @@ import org.jspecify.annotations.Nullable;
 
 /// The portal pages that only show data to a signed-in user. `PortalPages` has checked each page's access rule.
 final class UserPages {
-    /// The pages of an app's managers.
+    /// The path prefix of the pages for an app's managers.
     static final String APPS = "/apps/";
 
-    private final PageContext means;
-    private final Users users;
+    private final PageContext context;
+    private final UserAdministration users;
     private final PublishedPages published;
 
-    UserPages(PageContext means, Users users, PublishedPages published) {
-        this.means = means;
+    UserPages(PageContext context, UserAdministration users, PublishedPages published) {
+        this.context = context;
         this.users = users;
         this.published = published;
     }
 
-    Answer home(Request request, Principal who) {
-        boolean manages = means.catalogue().entries().stream()
-                .anyMatch(it -> it.app().audience().isManagedBy(who));
-        return page(request, new HomeFacts(means.title(), means.me(request, who), manages, published.concern(who)));
+    Answer home(Request request, Principal principal) {
+        boolean manages = context.catalog().entries().stream()
+                .anyMatch(it -> it.app().audience().isManagedBy(principal));
+        return page(
+                request,
+                new HomeFacts(
+                        context.title(), context.me(request, principal), manages, published.isRelevantTo(principal)));
     }
 
-    Answer cluster(Request request, Principal who) {
-        return page(request, new ClusterFacts(means.title(), means.me(request, who)));
+    Answer cluster(Request request, Principal principal) {
+        return page(request, new ClusterFacts(context.title(), context.me(request, principal)));
     }
 
-    Answer history(Request request, Principal who) {
-        return page(request, new HistoryFacts(means.title(), means.me(request, who), zone()));
+    Answer history(Request request, Principal principal) {
+        return page(request, new HistoryFacts(context.title(), context.me(request, principal), zone()));
     }
 
-    Answer courses(Request request, Principal who) {
-        return page(request, new PageFacts.CoursesFacts(means.title(), means.me(request, who)));
+    Answer courses(Request request, Principal principal) {
+        return page(request, new PageFacts.CoursesFacts(context.title(), context.me(request, principal)));
     }
 
-    Answer usage(Request request, Principal who) {
-        return page(request, new UsageFacts(means.title(), means.me(request, who), zone()));
+    Answer usage(Request request, Principal principal) {
+        return page(request, new UsageFacts(context.title(), context.me(request, principal), zone()));
     }
 
-    Answer account(Request request, Principal who) {
-        UserId user = who.person();
+    Answer account(Request request, Principal principal) {
+        UserId user = principal.person();
         return page(
                 request,
                 new AccountFacts(
-                        means.title(),
-                        means.me(request, who),
-                        passwordOf(user),
-                        again(user),
-                        means.isIsolated(request),
-                        published.concern(who)));
+                        context.title(),
+                        context.me(request, principal),
+                        passwordLocation(user),
+                        reauthenticationUrl(user),
+                        context.isIsolated(request),
+                        published.isRelevantTo(principal)));
     }
 
-    Answer published(Request request, Principal who) {
-        return published.show(request, who, passwordOf(who.person()), again(who.person()));
+    Answer published(Request request, Principal principal) {
+        return published.show(
+                request, principal, passwordLocation(principal.person()), reauthenticationUrl(principal.person()));
     }
 
-    Answer administration(Request request, Principal who) {
-        return page(request, new AdminFacts(means.title(), means.me(request, who)));
+    Answer administration(Request request, Principal principal) {
+        return page(request, new AdminFacts(context.title(), context.me(request, principal)));
     }
 
-    Answer audit(Request request, Principal who) {
-        return page(request, new PageFacts.AuditFacts(means.title(), means.me(request, who), zone()));
+    Answer audit(Request request, Principal principal) {
+        return page(request, new PageFacts.AuditFacts(context.title(), context.me(request, principal), zone()));
     }
 
-    Answer pools(Request request, Principal who) {
-        return page(request, new PoolsFacts(means.title(), means.me(request, who)));
+    Answer pools(Request request, Principal principal) {
+        return page(request, new PoolsFacts(context.title(), context.me(request, principal)));
     }
 
-    Answer people(Request request, Principal who) {
-        List<String> proxies = users.desk().passwordProviders().stream()
+    Answer people(Request request, Principal principal) {
+        List<String> proxies = users.service().passwordProviders().stream()
                 .map(ProviderId::value)
                 .sorted()
                 .toList();
-        UserId user = who.person();
+        UserId user = principal.person();
         return page(
                 request,
                 new PeopleFacts(
-                        means.title(),
-                        means.me(request, who),
-                        users.post().isPresent(),
+                        context.title(),
+                        context.me(request, principal),
+                        users.invitationSender().isPresent(),
                         proxies,
-                        passwordOf(user),
-                        again(user),
-                        means.isIsolated(request)));
+                        passwordLocation(user),
+                        reauthenticationUrl(user),
+                        context.isIsolated(request)));
     }
 
     private Answer page(Request request, PageFacts facts) {
-        return means.writer().page(request.head(), 200, facts);
+        return context.writer().page(request.head(), 200, facts);
     }
 
     private static String zone() {
         return UsageInfo.zone(ZoneId.systemDefault());
     }
 
-    Answer managedApp(Request request, Principal who) {
+    Answer managedApp(Request request, Principal principal) {
         RequestHead head = request.head();
         String id = head.path().substring(APPS.length());
-        Optional<App> managed = means.catalogue().entries().stream()
+        Optional<App> managed = context.catalog().entries().stream()
                 .map(AppCatalog.Entry::app)
-                .filter(app -> app.id().value().equals(id) && app.audience().isManagedBy(who))
+                .filter(app -> app.id().value().equals(id) && app.audience().isManagedBy(principal))
                 .findFirst();
-        if (managed.isEmpty()) return means.absent(request);
+        if (managed.isEmpty()) return context.notFound(request);
         App app = managed.get();
         Optional<String> own = app.launching().published().map(it -> PublishedPages.pathOf(it.guid()));
         if (own.isPresent()) return PageWriter.redirect(302, own.get());
         String startUrl = head.scheme() + "://" + head.authority() + "/app/" + id;
-        return means.writer()
+        return context.writer()
                 .page(
                         head,
                         200,
                         new AppFacts(
-                                means.title(), means.me(request, who), id, app.title(), app.description(), startUrl));
+                                context.title(),
+                                context.me(request, principal),
+                                id,
+                                app.title(),
+                                app.description(),
+                                startUrl));
     }
 
-    private @Nullable String again(UserId user) {
-        return users.desk()
+    private @Nullable String reauthenticationUrl(UserId user) {
+        return users.service()
                 .user(user)
                 .flatMap(RegisteredUser::subject)
                 .map(subject -> subject.provider().value())
-                .filter(_ -> users.desk().confirmsByRedirect(user))
+                .filter(_ -> users.service().confirmsByRedirect(user))
                 .map(provider -> ProviderPages.SIGN_IN + provider + "?anew&next=")
                 .orElse(null);
     }
 
-    private String passwordOf(UserId user) {
+    private String passwordLocation(UserId user) {
         if (users.file().find(user).isPresent()) return "file";
-        if (users.desk().confirmsByRedirect(user)) return "elsewhere";
-        Optional<RegisteredUser> registered = users.desk().user(user);
-        if (registered.filter(it -> !users.desk().mayHavePassword(it)).isPresent()) return "elsewhere";
+        if (users.service().confirmsByRedirect(user)) return "elsewhere";
+        Optional<RegisteredUser> registered = users.service().user(user);
+        if (registered.filter(it -> !users.service().mayHavePassword(it)).isPresent()) return "elsewhere";
         return registered
                         .filter(it -> it.administered().passwordHash().isEmpty())
                         .isPresent()

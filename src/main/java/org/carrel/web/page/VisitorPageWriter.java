@@ -1,6 +1,6 @@
 package org.carrel.web.page;
 
-import static org.carrel.web.page.PageWriter.escaped;
+import static org.carrel.web.page.PageWriter.escapeHtml;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -11,22 +11,23 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.carrel.domain.DurationFormat;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.RequestHead;
+import org.carrel.domain.DurationFormat;
 import org.carrel.web.page.PageFacts.VisitFacts;
 
-/// The one page for visitors and frames, in any state: whole as it is sent, so that it says all without scripts
-/// too, and goes on by itself then by being loaded again. The words are those of all pages: `wait.stage.<state>` is
-/// what it says of a start, as the page of signed-in users does, else `visit.<state>`; `visit.<state>.more` is one
-/// line below, `visit.<state>.button` leads on.
+/// Renders the status page for visitors and frames. The page is complete without JavaScript, and then advances by
+/// reloading itself.
+///
+/// Its text comes from the shared message bundles. The main line is `wait.stage.<state>` during a start and
+/// `visit.<state>` otherwise. The second line is `visit.<state>.more`, and the button label is `visit.<state>.button`.
 final class VisitorPageWriter {
-    private static final Pattern NAME = Pattern.compile("\\{(\\w+)}");
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
     private static final String STAGE = "wait.stage.";
     private static final String VISIT = "visit.";
     private static final String GRANT = "grant";
-    /// states whose button opens another window
-    private static final Set<String> AWAY = Set.of("window", "cookies", "hindered", "sign-in");
+    /// The states whose button opens a new window.
+    private static final Set<String> NEW_WINDOW_STATES = Set.of("window", "cookies", "hindered", "sign-in");
 
     private final PageWriter writer;
 
@@ -34,15 +35,16 @@ final class VisitorPageWriter {
         this.writer = writer;
     }
 
-    /// @param state  decides about the words
-    /// @param title  of the app
-    /// @param web    where the static files lie
-    /// @param values for the places in the words
-    /// @param next   where it goes on by itself; `""`: here; empty: it doesn't
-    /// @param pause  before that
-    /// @param button where the button leads
-    /// @param facts  of a start, for the script
-    record Shown(
+    /// The content of the page.
+    /// @param state selects the messages
+    /// @param title the app's title
+    /// @param web the base path of the static files
+    /// @param values the values for the placeholders in the messages
+    /// @param next the URL to open automatically, if any; `""` reloads the page
+    /// @param pause the delay before opening `next`
+    /// @param button the button's target
+    /// @param start the startup progress, for the script
+    record PageModel(
             String state,
             String title,
             String web,
@@ -52,38 +54,38 @@ final class VisitorPageWriter {
             Optional<String> button,
             Optional<Start> start) {
 
-        /// @param fetched percent of what is being fetched
-        /// @param beside  the address below which its progress is told
-        record Start(Duration elapsed, Optional<Duration> usual, OptionalInt fetched, String beside) {}
+        /// @param fetched the progress of the fetching stage, in percent
+        /// @param eventsBase the base path of the session's progress events
+        record Start(Duration elapsed, Optional<Duration> typical, OptionalInt fetched, String eventsBase) {}
 
-        static Shown of(String state, String title, String web) {
-            return new Shown(
+        static PageModel of(String state, String title, String web) {
+            return new PageModel(
                     state, title, web, Map.of(), Optional.empty(), Duration.ZERO, Optional.empty(), Optional.empty());
         }
 
-        Shown goingOnTo(String next, Duration pause) {
-            return new Shown(state, title, web, values, Optional.of(next), pause, button, start);
+        PageModel withRefresh(String next, Duration pause) {
+            return new PageModel(state, title, web, values, Optional.of(next), pause, button, start);
         }
 
-        Shown withButton(String where) {
-            return new Shown(state, title, web, values, next, pause, Optional.of(where), start);
+        PageModel withButton(String where) {
+            return new PageModel(state, title, web, values, next, pause, Optional.of(where), start);
         }
 
-        Shown granting(String grant) {
-            return new Shown(state, title, web, Map.of(GRANT, grant), next, pause, button, start);
+        PageModel withGrant(String grant) {
+            return new PageModel(state, title, web, Map.of(GRANT, grant), next, pause, button, start);
         }
 
-        Shown inLine(int place, Optional<Duration> expected) {
+        PageModel withQueuePosition(int position, Optional<Duration> expected) {
             Map<String, String> more = new HashMap<>(values);
-            more.put("place", Integer.toString(place));
-            expected.ifPresent(time -> more.put("time", DurationFormat.words(time)));
-            return new Shown(state, title, web, more, next, pause, button, start);
+            more.put("place", Integer.toString(position));
+            expected.ifPresent(time -> more.put("time", DurationFormat.format(time)));
+            return new PageModel(state, title, web, more, next, pause, button, start);
         }
 
-        Shown starting(Duration elapsed, Optional<Duration> usual, OptionalInt fetched, String beside) {
+        PageModel starting(Duration elapsed, Optional<Duration> typical, OptionalInt fetched, String eventsBase) {
             Map<String, String> more = new HashMap<>(values);
-            usual.ifPresent(time -> more.put("time", DurationFormat.words(time)));
-            return new Shown(
+            typical.ifPresent(time -> more.put("time", DurationFormat.format(time)));
+            return new PageModel(
                     state,
                     title,
                     web,
@@ -91,102 +93,104 @@ final class VisitorPageWriter {
                     next,
                     pause,
                     button,
-                    Optional.of(new Start(elapsed, usual, fetched, beside)));
+                    Optional.of(new Start(elapsed, typical, fetched, eventsBase)));
         }
 
-        /// Of the whole, from 0 to 100: by the usual time, ever slower, and never whole before it is. The script
-        /// goes on with the same.
-        Optional<Integer> done() {
+        /// Returns the progress from 0 to 100. An estimate from the typical startup time slows down as it
+        /// approaches 100. The page's script uses the same formula.
+        Optional<Integer> percentDone() {
             if (start.isPresent() && start.get().fetched().isPresent())
                 return Optional.of(start.get().fetched().getAsInt());
-            return start.flatMap(it -> it.usual().filter(Duration::isPositive).map(usual ->
-                    (int) (100 * (1 - Math.exp(-1.6 * it.elapsed().toMillis() / usual.toMillis())))));
+            return start.flatMap(it -> it.typical().filter(Duration::isPositive).map(typical ->
+                    (int) (100 * (1 - Math.exp(-1.6 * it.elapsed().toMillis() / typical.toMillis())))));
         }
     }
 
-    /// One that shows no failure, such as a place in line.
-    /// @param status as programs get it
-    Answer.Whole everyday(RequestHead head, int status, Shown shown, List<String> sites) {
-        return page(head, ExpectedRefusals.everyday(head, status), shown, sites);
+    /// Renders a page that shows a normal state, such as a queue position. Browser navigations get status 200.
+    /// @param status the status for all other clients
+    Answer.Whole statusPage(RequestHead head, int status, PageModel model, List<String> sites) {
+        return page(head, ExpectedRefusals.navigationStatus(head, status), model, sites);
     }
 
-    /// @param sites that may show it within their pages
-    Answer.Whole page(RequestHead head, int status, Shown shown, List<String> sites) {
-        Map<String, String> bundle = writer.words(head);
-        boolean inLine = shown.values().containsKey("place");
-        String more = said(
+    /// @param sites the sites that may frame the page
+    Answer.Whole page(RequestHead head, int status, PageModel model, List<String> sites) {
+        Map<String, String> bundle = writer.messages(head);
+        boolean queued = model.values().containsKey("place");
+        String more = format(
                 bundle,
-                VISIT + (shown.start().isPresent() ? "usual" : inLine ? "expected" : shown.state() + ".more"),
-                shown);
-        // how long it takes isn't known yet
-        if (more.isEmpty() && inLine) more = bundle.getOrDefault("visit.by-itself", "");
-        Map<String, String> places = new HashMap<>();
-        places.put("state", shown.state());
-        places.put("title", escaped(shown.title()));
-        places.put("said", escaped(said(bundle, (shown.start().isPresent() ? STAGE : VISIT) + shown.state(), shown)));
-        places.put("more", escaped(more));
-        places.put(
-                "again", shown.next().map(next -> refresh(next, shown.pause())).orElse(""));
-        places.put("progress", shown.start().isPresent() ? progress(shown, bundle) : "");
-        places.put(
+                VISIT + (model.start().isPresent() ? "usual" : queued ? "expected" : model.state() + ".more"),
+                model);
+        // The waiting time is not known yet.
+        if (more.isEmpty() && queued) more = bundle.getOrDefault("visit.by-itself", "");
+        Map<String, String> placeholders = new HashMap<>();
+        placeholders.put("state", model.state());
+        placeholders.put("title", escapeHtml(model.title()));
+        placeholders.put(
+                "said", escapeHtml(format(bundle, (model.start().isPresent() ? STAGE : VISIT) + model.state(), model)));
+        placeholders.put("more", escapeHtml(more));
+        placeholders.put(
+                "again", model.next().map(next -> refresh(next, model.pause())).orElse(""));
+        placeholders.put("progress", model.start().isPresent() ? progress(model, bundle) : "");
+        placeholders.put(
                 "button",
-                shown.button()
-                        .map(where -> button(where, shown.state(), bundle))
+                model.button()
+                        .map(where -> button(where, model.state(), bundle))
                         .orElse(""));
-        return writer.page(head, status, facts(shown, bundle), shown.web(), sites, places);
+        return writer.page(head, status, facts(model, bundle), model.web(), sites, placeholders);
     }
 
-    private static VisitFacts facts(Shown shown, Map<String, String> bundle) {
+    private static VisitFacts facts(PageModel model, Map<String, String> bundle) {
         Map<String, String> stages = new HashMap<>();
-        if (shown.start().isPresent())
+        if (model.start().isPresent())
             for (String stage : List.of("queued", "fetching", "starting", "answering"))
                 stages.put(stage, bundle.getOrDefault(STAGE + stage, stage));
         return new VisitFacts(
-                shown.state(),
-                shown.next().orElse(null),
-                shown.pause().toMillis(),
-                shown.start().map(it -> it.elapsed().toMillis()).orElse(null),
-                shown.start()
-                        .flatMap(Shown.Start::usual)
+                model.state(),
+                model.next().orElse(null),
+                model.pause().toMillis(),
+                model.start().map(it -> it.elapsed().toMillis()).orElse(null),
+                model.start()
+                        .flatMap(PageModel.Start::typical)
                         .map(Duration::toMillis)
                         .orElse(null),
-                shown.start().map(Shown.Start::beside).orElse(null),
+                model.start().map(PageModel.Start::eventsBase).orElse(null),
                 stages,
-                shown.values().get(GRANT));
+                model.values().get(GRANT));
     }
 
-    /// @return empty when a place in it has no value: what isn't known isn't said
-    private static String said(Map<String, String> bundle, String key, Shown shown) {
+    /// Formats a message. Returns an empty string if a placeholder has no value.
+    private static String format(Map<String, String> bundle, String key, PageModel model) {
         StringBuilder text = new StringBuilder();
-        Matcher names = NAME.matcher(bundle.getOrDefault(key, ""));
+        Matcher names = PLACEHOLDER.matcher(bundle.getOrDefault(key, ""));
         while (names.find()) {
             String value = names.group(1).equals("title")
-                    ? shown.title()
-                    : shown.values().get(names.group(1));
+                    ? model.title()
+                    : model.values().get(names.group(1));
             if (value == null) return "";
             names.appendReplacement(text, Matcher.quoteReplacement(value));
         }
         return names.appendTail(text).toString();
     }
 
-    /// With a script the page asks more often, and without being loaded again.
+    /// Returns the meta refresh tag. With JavaScript, the page polls more often instead, without reloading.
     private static String refresh(String next, Duration pause) {
-        String where = next.isEmpty() ? "" : ";url=" + escaped(next);
+        String where = next.isEmpty() ? "" : ";url=" + escapeHtml(next);
         String meta = "<meta http-equiv=\"refresh\" content=\"" + pause.toSeconds() + where + "\">";
         return pause.isZero() ? meta : "<noscript>" + meta + "</noscript>";
     }
 
-    private static String progress(Shown shown, Map<String, String> bundle) {
-        String value = shown.done().map(done -> " value=\"" + done + "\"").orElse("");
-        return "<progress max=\"100\"" + value + " aria-label=\"" + escaped(bundle.getOrDefault("wait.progress", ""))
+    private static String progress(PageModel model, Map<String, String> bundle) {
+        String value =
+                model.percentDone().map(done -> " value=\"" + done + "\"").orElse("");
+        return "<progress max=\"100\"" + value + " aria-label=\"" + escapeHtml(bundle.getOrDefault("wait.progress", ""))
                 + "\"></progress>";
     }
 
-    /// What can't go on within somebody's page goes on beside it.
+    /// Renders the button. It opens a new window if the next step cannot happen inside a frame.
     private static String button(String where, String state, Map<String, String> bundle) {
-        String words = bundle.getOrDefault(VISIT + state + ".button", bundle.getOrDefault("visit.again", ""));
-        boolean away = AWAY.contains(state);
-        return "<p><a class=\"button primary\" href=\"" + escaped(where) + "\""
-                + (away ? " target=\"_blank\" rel=\"noopener\"" : "") + ">" + escaped(words) + "</a></p>";
+        String label = bundle.getOrDefault(VISIT + state + ".button", bundle.getOrDefault("visit.again", ""));
+        boolean newWindow = NEW_WINDOW_STATES.contains(state);
+        return "<p><a class=\"button primary\" href=\"" + escapeHtml(where) + "\""
+                + (newWindow ? " target=\"_blank\" rel=\"noopener\"" : "") + ">" + escapeHtml(label) + "</a></p>";
     }
 }

@@ -6,42 +6,43 @@ import java.time.format.DateTimeParseException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.carrel.auth.identity.UserStatuses;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Request;
+import org.carrel.base.http.RequestHead;
 import org.carrel.base.json.Json;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.user.Principal;
-import org.carrel.base.http.Answer;
-import org.carrel.base.http.Request;
-import org.carrel.base.http.RequestHead;
-import org.carrel.auth.identity.UserStatuses;
 
-/// One request on its way through a route, already allowed to call it.
-/// @param who   who asks; empty only for operations that anyone may call
-/// @param names what stands for the names in the path
-public record ApiCall(Request request, Optional<Principal> who, Map<String, String> names, UserStatuses users) {
+/// An API request that has been matched to a route and authorized.
+/// @param principal the authenticated caller; empty only for operations that need no authentication
+/// @param pathParameters the values of the path parameters, by name
+public record ApiCall(
+        Request request, Optional<Principal> principal, Map<String, String> pathParameters, UserStatuses users) {
     public RequestHead head() {
         return request.head();
     }
 
-    public Principal asker() {
-        return who.orElseThrow(); // the router lets nobody else in
+    public Principal caller() {
+        return principal.orElseThrow(); // The router rejects unauthenticated requests.
     }
 
     boolean owns(Session session) {
-        return AccessPolicy.owns(asker().user(), session, users);
+        return AccessPolicy.owns(caller().user(), session, users);
     }
 
     boolean mayManage(Session session) {
-        return AccessPolicy.mayManage(asker(), session, users);
+        return AccessPolicy.mayManage(caller(), session, users);
     }
 
-    /// the same, asked by whom it was proved to be
-    ApiCall by(Principal proven) {
-        return new ApiCall(request, Optional.of(proven), names, users);
+    /// Returns a copy of this call with the re-authenticated principal as the caller.
+    ApiCall withCaller(Principal authenticated) {
+        return new ApiCall(request, Optional.of(authenticated), pathParameters, users);
     }
 
-    public String name(String key) {
-        String value = names.get(key);
+    public String pathParameter(String key) {
+        String value = pathParameters.get(key);
         if (value == null)
             throw new IllegalArgumentException("internal error: the API route has no path parameter {" + key + "}");
         return value;
@@ -59,24 +60,24 @@ public record ApiCall(Request request, Optional<Principal> who, Map<String, Stri
         };
     }
 
-    public int number(String name, int otherwise, int least, int most) {
+    public int number(String name, int defaultValue, int min, int max) {
         Optional<String> given = parameter(name);
-        if (given.isEmpty()) return otherwise;
-        String wanted = name + ": must be a whole number from " + least + " to " + most;
+        if (given.isEmpty()) return defaultValue;
+        String errorMessage = name + ": must be a whole number from " + min + " to " + max;
         try {
             int value = Integer.parseInt(given.get());
-            if (value < least || value > most) throw refuse(400, wanted);
+            if (value < min || value > max) throw refuse(400, errorMessage);
             return value;
         } catch (NumberFormatException _) {
-            throw refuse(400, wanted);
+            throw refuse(400, errorMessage);
         }
     }
 
-    /// A name of the domain, such as that of an app.
-    /// @param make throws `IllegalArgumentException` with what is wrong
-    public <T> Optional<T> value(String name, Function<String, T> make) {
+    /// Parses a query parameter into a domain value, such as an app ID.
+    /// @param parser parses the text, and throws `IllegalArgumentException` with an explanation if it is invalid
+    public <T> Optional<T> value(String name, Function<String, T> parser) {
         try {
-            return parameter(name).map(make);
+            return parameter(name).map(parser);
         } catch (IllegalArgumentException wrong) {
             throw refuse(400, name + ": " + wrong.getMessage());
         }
@@ -90,7 +91,7 @@ public record ApiCall(Request request, Optional<Principal> who, Map<String, Stri
         }
     }
 
-    /// An empty body is an empty object.
+    /// Parses the JSON request body. An empty body is treated as an empty object.
     public <T> T body(Class<T> type) throws IOException {
         byte[] bytes = request.body().readNBytes(Json.MAX_REQUEST_BYTES + 1);
         if (bytes.length > Json.MAX_REQUEST_BYTES)
@@ -103,16 +104,16 @@ public record ApiCall(Request request, Optional<Principal> who, Map<String, Stri
         }
     }
 
-    /// A body that is a file, whatever type the client calls it.
-    public byte[] file(int mostBytes) throws IOException {
-        byte[] bytes = request.body().readNBytes(mostBytes + 1);
-        if (bytes.length > mostBytes)
-            throw refuse(413, "the uploaded file is larger than the limit of " + mostBytes + " bytes");
+    /// Reads the request body as an uploaded file, regardless of its content type.
+    public byte[] file(int maxBytes) throws IOException {
+        byte[] bytes = request.body().readNBytes(maxBytes + 1);
+        if (bytes.length > maxBytes)
+            throw refuse(413, "the uploaded file is larger than the limit of " + maxBytes + " bytes");
         return bytes;
     }
 
-    public Refusal refuse(int status, String detail) {
-        return new Refusal(Problems.of(head(), status, detail));
+    public ApiRefusal refuse(int status, String detail) {
+        return new ApiRefusal(ProblemResponses.of(head(), status, detail));
     }
 
     public static Answer.Whole json(int status, Object value) {

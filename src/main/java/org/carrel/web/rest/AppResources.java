@@ -6,10 +6,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.carrel.web.api.ApiWords;
-import org.carrel.web.api.AppInfo;
-import org.carrel.web.api.ChoiceInfo;
+import org.carrel.base.http.Answer;
 import org.carrel.base.json.Items;
+import org.carrel.config.catalog.AppCatalog;
+import org.carrel.config.catalog.AppCatalog.Entry;
+import org.carrel.config.catalog.AppCatalog.Logo;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.App;
@@ -18,17 +19,17 @@ import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Principal;
-import org.carrel.base.http.Answer;
-import org.carrel.config.catalog.AppCatalog;
-import org.carrel.config.catalog.AppCatalog.Entry;
-import org.carrel.config.catalog.AppCatalog.Logo;
 import org.carrel.session.Sessions;
 import org.carrel.session.Starts;
+import org.carrel.web.api.ApiProtocol;
+import org.carrel.web.api.AppInfo;
+import org.carrel.web.api.ChoiceInfo;
 import org.carrel.web.rest.Route.Parameter.Type;
 import org.carrel.web.rest.Route.Shape;
 import org.jspecify.annotations.Nullable;
 
-/// The catalogue, as far as the asker belongs to the audience of an app. Another app doesn't exist for them.
+/// Provides the REST endpoints for the app catalog. Apps whose audience does not include the caller are treated as
+/// nonexistent.
 public final class AppResources {
     private final AppCatalog appCatalog;
     private final Sessions sessions;
@@ -44,23 +45,23 @@ public final class AppResources {
 
     public List<Route> routes() {
         return List.of(
-                Route.get(ApiWords.APPS, "listApps", "List the apps that you can start")
-                        .to(AccessRule.USE)
+                Route.get(ApiProtocol.APPS, "listApps", "List the apps that you can start")
+                        .requires(AccessRule.USE)
                         .answers(
                                 200,
                                 new Shape.ListOf(AppInfo.class),
                                 "the response lists the apps, in the same order as in the app catalog")
-                        .by(this::list),
-                Route.get(ApiWords.APPS + "/{id}", "getApp", "Get an app")
-                        .to(AccessRule.USE)
+                        .handledBy(this::list),
+                Route.get(ApiProtocol.APPS + "/{id}", "getApp", "Get an app")
+                        .requires(AccessRule.USE)
                         .answers(200, new Shape.Record(AppInfo.class), "the app")
                         .fails(404, "the app does not exist, or you do not have access to it")
-                        .by(this::one),
+                        .handledBy(this::get),
                 Route.get(
-                                ApiWords.APPS + "/{id}/choices",
+                                ApiProtocol.APPS + "/{id}/choices",
                                 "getChoices",
                                 "List an app's startup options, with the estimated waiting time for each option")
-                        .to(AccessRule.USE)
+                        .requires(AccessRule.USE)
                         .parameter(
                                 "chosen",
                                 Type.TEXT,
@@ -71,21 +72,18 @@ public final class AppResources {
                                 new Shape.ListOf(ChoiceInfo.class),
                                 "the response lists the app's startup options, in the same order as in the settings file")
                         .fails(404, "the app does not exist, or you do not have access to it")
-                        .by(this::choices),
-                Route.get(ApiWords.APPS + "/{id}/logo", "getLogo", "Get an app's logo")
-                        .to(AccessRule.USE)
-                        .answers(
-                                200,
-                                new Shape.Picture(),
-                                "the response is the logo, as an SVG, PNG, JPEG or WebP image")
+                        .handledBy(this::choices),
+                Route.get(ApiProtocol.APPS + "/{id}/logo", "getLogo", "Get an app's logo")
+                        .requires(AccessRule.USE)
+                        .answers(200, new Shape.Image(), "the response is the logo, as an SVG, PNG, JPEG or WebP image")
                         .fails(404, "the app does not exist, you do not have access to it, or it has no logo")
-                        .by(this::logo));
+                        .handledBy(this::logo));
     }
 
-    /// @return the entry, when it exists and this asker belongs to its audience
-    static Optional<Entry> entryFor(Principal asker, String id, AppCatalog appCatalog) {
+    /// Returns the catalog entry if the app exists and the caller belongs to its audience.
+    static Optional<Entry> entryFor(Principal caller, String id, AppCatalog appCatalog) {
         if (!AppId.isWellFormed(id)) return Optional.empty();
-        return appCatalog.find(new AppId(id)).filter(entry -> AccessPolicy.mayStart(asker, entry.app()));
+        return appCatalog.find(new AppId(id)).filter(entry -> AccessPolicy.mayStart(caller, entry.app()));
     }
 
     private Answer list(ApiCall apiCall) {
@@ -93,83 +91,88 @@ public final class AppResources {
                 200,
                 new Items<>(Stream.concat(
                                 appCatalog.entries().stream()
-                                        .filter(entry -> AccessPolicy.mayStart(apiCall.asker(), entry.app()))
-                                        .map(entry -> info(entry, apiCall.asker())),
+                                        .filter(entry -> AccessPolicy.mayStart(apiCall.caller(), entry.app()))
+                                        .map(entry -> info(entry, apiCall.caller())),
                                 appCatalog.machines().stream()
-                                        .filter(app -> app.audience().includes(apiCall.asker()))
+                                        .filter(app -> app.audience().includes(apiCall.caller()))
                                         .map(this::info))
                         .toList()));
     }
 
-    private Answer one(ApiCall apiCall) {
-        return entryFor(apiCall.asker(), apiCall.name("id"), appCatalog)
-                .map(entry -> info(entry, apiCall.asker()))
-                .or(() ->
-                        appCatalog.machine(apiCall.name("id"), apiCall.asker()).map(this::info))
+    private Answer get(ApiCall apiCall) {
+        return entryFor(apiCall.caller(), apiCall.pathParameter("id"), appCatalog)
+                .map(entry -> info(entry, apiCall.caller()))
+                .or(() -> appCatalog
+                        .machine(apiCall.pathParameter("id"), apiCall.caller())
+                        .map(this::info))
                 .map(info -> ApiCall.json(200, info))
                 .orElseThrow(() -> apiCall.refuse(
-                        404, "app not found; see " + ApiWords.APPS + " for the apps that you can start"));
+                        404, "app not found; see " + ApiProtocol.APPS + " for the apps that you can start"));
     }
 
     private Answer choices(ApiCall apiCall) {
-        App app = entryFor(apiCall.asker(), apiCall.name("id"), appCatalog)
-                .orElseThrow(() ->
-                        apiCall.refuse(404, "app not found; see " + ApiWords.APPS + " for the apps that you can start"))
+        App app = entryFor(apiCall.caller(), apiCall.pathParameter("id"), appCatalog)
+                .orElseThrow(() -> apiCall.refuse(
+                        404, "app not found; see " + ApiProtocol.APPS + " for the apps that you can start"))
                 .app();
-        Selection chosen = Chosen.by(apiCall, app);
-        SessionKey key = new SessionKey(apiCall.asker().user(), app.id(), SessionKey.DEFAULT_NAME);
+        Selection chosen = SelectionParser.parse(apiCall, app);
+        SessionKey key = new SessionKey(apiCall.caller().user(), app.id(), SessionKey.DEFAULT_NAME);
         return ApiCall.json(
                 200,
                 new Items<>(
-                        choices.fold(app, apiCall.asker(), chosen, with -> Optional.of(starts.outlook(key, with)))));
+                        choices.toInfo(app, apiCall.caller(), chosen, with -> Optional.of(starts.outlook(key, with)))));
     }
 
     private Answer logo(ApiCall apiCall) throws IOException {
-        Logo logo = entryFor(apiCall.asker(), apiCall.name("id"), appCatalog)
+        Logo logo = entryFor(apiCall.caller(), apiCall.pathParameter("id"), appCatalog)
                 .map(entry -> entry.app().id())
-                .or(() ->
-                        appCatalog.machine(apiCall.name("id"), apiCall.asker()).map(MachineApp::id))
+                .or(() -> appCatalog
+                        .machine(apiCall.pathParameter("id"), apiCall.caller())
+                        .map(MachineApp::id))
                 .flatMap(appCatalog::logo)
                 .orElseThrow(() -> apiCall.refuse(404, "this app has no logo"));
-        // an SVG opened by itself is a page that could hold scripts
+        // The response is sandboxed, because an SVG image can run scripts when it is opened directly.
         return Answer.of(200, logo.type(), Files.readAllBytes(logo.file()))
                 .with("Cache-Control", "private, max-age=300")
                 .with("X-Content-Type-Options", "nosniff")
                 .with("Content-Security-Policy", "sandbox; default-src 'none'; style-src 'unsafe-inline'");
     }
 
-    /// Whether all that was asked for is of an app that the asker manages, who needn't be one of its users.
-    static boolean isManaged(ApiCall apiCall, Optional<String> app, AppCatalog appCatalog) {
+    /// Returns whether the request is restricted to an app that the caller manages. A manager does not have to be a
+    /// user of the app.
+    static boolean isManagedByCaller(ApiCall apiCall, Optional<String> app, AppCatalog appCatalog) {
         return appCatalog.entries().stream()
                 .map(Entry::app)
                 .filter(each -> app.equals(Optional.of(each.id().value())))
-                .anyMatch(each -> each.audience().isManagedBy(apiCall.asker()));
+                .anyMatch(each -> each.audience().isManagedBy(apiCall.caller()));
     }
 
-    private AppInfo info(Entry entry, Principal asker) {
+    private AppInfo info(Entry entry, Principal caller) {
         App app = entry.app();
-        Optional<String> obstacle = entry.obstacle().or(() -> tooLarge(app));
-        Optional<Duration> usual = sessions.usualStart(new SessionKey(asker.user(), app.id(), SessionKey.DEFAULT_NAME));
+        Optional<String> problem = entry.problem().or(() -> capacityProblem(app));
+        Optional<Duration> typicalStartTime =
+                sessions.typicalStartTime(new SessionKey(caller.user(), app.id(), SessionKey.DEFAULT_NAME));
         return new AppInfo(
                 app.id().value(),
                 app.kind().value(),
                 app.title(),
                 app.description(),
                 "/app/" + app.id(),
-                obstacle.isEmpty(),
-                obstacle.orElse(null),
+                problem.isEmpty(),
+                problem.orElse(null),
                 logoUrl(app.id()),
-                usual.map(Duration::toMillis).orElse(null),
+                typicalStartTime.map(Duration::toMillis).orElse(null),
                 app.category().orElse(null),
                 app.choices().offered().isEmpty()
                         ? null
-                        : choices.fold(app, asker, Selection.NONE, _ -> Optional.empty()),
-                app.audience().isManagedBy(asker) ? true : null,
+                        : choices.toInfo(app, caller, Selection.NONE, _ -> Optional.empty()),
+                app.audience().isManagedBy(caller) ? true : null,
                 app.audience().sharing().administrators() ? true : null);
     }
 
-    /// Where there is a choice, each option says so for itself.
-    private Optional<String> tooLarge(App app) {
+    /// Returns an error message if no node is large enough for the app. For apps with choices, this is reported per
+    /// option instead.
+    private Optional<String> capacityProblem(App app) {
         return app.choices().offered().isEmpty() && starts.isTooLarge(app)
                 ? Optional.of("this app needs more resources than any server has; ask an administrator")
                 : Optional.empty();
@@ -192,7 +195,7 @@ public final class AppResources {
     private @Nullable String logoUrl(AppId app) {
         return appCatalog
                 .logo(app)
-                .map(_ -> ApiWords.APPS + "/" + app + "/logo")
+                .map(_ -> ApiProtocol.APPS + "/" + app + "/logo")
                 .orElse(null);
     }
 }

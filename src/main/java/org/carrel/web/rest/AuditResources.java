@@ -6,39 +6,39 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.carrel.web.api.ApiWords;
-import org.carrel.web.api.AuditInfo;
-import org.carrel.web.api.AuditInfo.AuditEntryInfo;
-import org.carrel.domain.access.AccessRule;
-import org.carrel.domain.machine.NodeName;
-import org.carrel.domain.user.Owner;
-import org.carrel.base.http.Answer;
-import org.carrel.base.audit.Audit.What;
+import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.audit.AuditLine;
 import org.carrel.base.audit.AuditLine.Mark;
 import org.carrel.base.audit.AuditQuery;
+import org.carrel.base.http.Answer;
 import org.carrel.cluster.AuditTrail;
+import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.user.Owner;
+import org.carrel.web.api.ApiProtocol;
+import org.carrel.web.api.AuditInfo;
+import org.carrel.web.api.AuditInfo.AuditEntryInfo;
 import org.carrel.web.rest.Route.Parameter.Type;
 import org.carrel.web.rest.Route.Shape;
 
-/// Who did what, on all machines: for administrators.
+/// Provides the REST endpoint with which administrators read the audit log of all nodes.
 public final class AuditResources {
-    private static final int USUAL = 100;
-    private static final List<String> WHATS =
-            Stream.of(What.values()).map(What::word).toList();
+    private static final int DEFAULT_LIMIT = 100;
+    private static final List<String> EVENT_TYPES =
+            Stream.of(EventType.values()).map(EventType::word).toList();
 
     private final AuditTrail trail;
     private final ZoneId zone;
 
-    /// @param zone in which days begin
+    /// @param zone the time zone that determines day boundaries
     public AuditResources(AuditTrail trail, ZoneId zone) {
         this.trail = trail;
         this.zone = zone;
     }
 
     public List<Route> routes() {
-        return List.of(Route.get(ApiWords.AUDIT, "audit", "List the audit log entries of all nodes, newest first")
-                .to(AccessRule.ADMIN)
+        return List.of(Route.get(ApiProtocol.AUDIT, "audit", "List the audit log entries of all nodes, newest first")
+                .requires(AccessRule.ADMIN)
                 .parameter(
                         "user",
                         Type.TEXT,
@@ -47,7 +47,7 @@ public final class AuditResources {
                         "what",
                         Type.TEXT,
                         "return only the event types in this comma-separated list; valid types: "
-                                + String.join(", ", WHATS))
+                                + String.join(", ", EVENT_TYPES))
                 .parameter("day", Type.TEXT, "return only entries recorded on this date. Example: 2026-12-01")
                 .parameter(
                         "before",
@@ -56,37 +56,38 @@ public final class AuditResources {
                                 + " the field 'older' from the previous response")
                 .parameter(
                         "most",
-                        Type.WHOLE_NUMBER,
-                        "set the maximum number of entries to return, from 1 to " + AuditQuery.MOST + "; default: "
-                                + USUAL)
+                        Type.INTEGER,
+                        "set the maximum number of entries to return, from 1 to " + AuditQuery.MAX_LIMIT + "; default: "
+                                + DEFAULT_LIMIT)
                 .answers(200, new Shape.Record(AuditInfo.class), "the audit log entries")
-                .by(this::list));
+                .handledBy(this::list));
     }
 
     private Answer list(ApiCall apiCall) throws InterruptedException {
-        AskedDay day = AskedDay.of(apiCall, zone);
+        DayFilter day = DayFilter.of(apiCall, zone);
         Mark end = Mark.at(day.until());
         AuditTrail.Found found = trail.find(new AuditQuery(
                 apiCall.value("user", Owner::parse),
-                apiCall.value("what", AuditResources::whats).orElse(Set.of()),
+                apiCall.value("what", AuditResources::parseEventTypes).orElse(Set.of()),
                 day.from(),
                 apiCall.value("before", Mark::parse)
                         .filter(mark -> mark.isBefore(end))
                         .orElse(end),
-                apiCall.number("most", USUAL, 1, AuditQuery.MOST)));
+                apiCall.number("most", DEFAULT_LIMIT, 1, AuditQuery.MAX_LIMIT)));
         return ApiCall.json(
                 200,
                 new AuditInfo(
                         found.entries().stream().map(AuditResources::info).toList(),
                         found.older().map(Mark::text).orElse(null),
-                        found.silent().stream().map(NodeName::value).toList()));
+                        found.unreachable().stream().map(NodeName::value).toList()));
     }
 
-    /// A misspelt one must not look as if nothing had happened.
-    private static Set<String> whats(String text) {
-        List<String> words = List.of(text.split(",", -1));
-        require(WHATS.containsAll(words), "must be one or more of " + String.join(", ", WHATS));
-        return Set.copyOf(words);
+    /// Parses a comma-separated list of event types. Unknown types are rejected, because a typo would otherwise
+    /// look as if no events had occurred.
+    private static Set<String> parseEventTypes(String text) {
+        List<String> types = List.of(text.split(",", -1));
+        require(EVENT_TYPES.containsAll(types), "must be one or more of " + String.join(", ", EVENT_TYPES));
+        return Set.copyOf(types);
     }
 
     private static AuditEntryInfo info(AuditTrail.Written written) {

@@ -10,31 +10,31 @@ import org.carrel.base.http.Answer.Event;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.view.View;
 
-/// Turns views into events: everything shown once, then what differs from the view before. A slow reader skips
-/// views, so that no more is ever held than one view shows. One reader, on its own virtual thread; `close` may come
-/// from any thread.
+/// Converts a feed of views into events: first the full state, then the differences from the previous view. A slow
+/// reader skips views, so the feed never buffers more than the events of one view. The feed supports one reader on its
+/// own virtual thread, but any thread may call `close`.
 final class ChangeFeed implements Feed<Event> {
     private final Feed<View> views;
-    private final Function<View, List<Event>> news;
-    private final Predicate<View> last;
+    private final Function<View, List<Event>> newEvents;
+    private final Predicate<View> isLast;
     private final ArrayDeque<Event> pending = new ArrayDeque<>();
     private boolean finished;
 
-    /// @param news what one reader may see of a view, and has not been told yet
-    /// @param last after this view the feed ends
-    ChangeFeed(Feed<View> views, Function<View, List<Event>> news, Predicate<View> last) {
+    /// @param newEvents returns the events of a view that the reader may see and has not received yet
+    /// @param isLast tests whether the feed ends after a view
+    ChangeFeed(Feed<View> views, Function<View, List<Event>> newEvents, Predicate<View> isLast) {
         this.views = views;
-        this.news = news;
-        this.last = last;
+        this.newEvents = newEvents;
+        this.isLast = isLast;
     }
 
     @Override
-    public Optional<Event> next(Duration patience) throws InterruptedException {
-        long until = System.nanoTime() + patience.toNanos();
+    public Optional<Event> next(Duration timeout) throws InterruptedException {
+        long until = System.nanoTime() + timeout.toNanos();
         while (pending.isEmpty() && !finished) {
             long left = until - System.nanoTime();
             Optional<View> view = views.next(Duration.ofNanos(Math.max(0, left)));
-            if (view.isPresent()) tell(view.get());
+            if (view.isPresent()) enqueueEvents(view.get());
             else if (views.ended()) finished = true;
             else return Optional.empty();
         }
@@ -51,8 +51,8 @@ final class ChangeFeed implements Feed<Event> {
         views.close();
     }
 
-    private void tell(View view) {
-        pending.addAll(news.apply(view));
-        finished = last.test(view);
+    private void enqueueEvents(View view) {
+        pending.addAll(newEvents.apply(view));
+        finished = isLast.test(view);
     }
 }

@@ -5,9 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
-import org.carrel.web.api.ChoiceInfo;
-import org.carrel.web.api.ChoiceInfo.OptionInfo;
-import org.carrel.web.api.WaitInfo;
+import org.carrel.cluster.view.StartOutlook;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Choice;
 import org.carrel.domain.app.Selection;
@@ -15,58 +13,63 @@ import org.carrel.domain.machine.Resources;
 import org.carrel.domain.placement.ExpectedWait;
 import org.carrel.domain.quota.Prices;
 import org.carrel.domain.user.Principal;
-import org.carrel.cluster.view.Outlook;
+import org.carrel.web.api.ChoiceInfo;
+import org.carrel.web.api.ChoiceInfo.OptionInfo;
+import org.carrel.web.api.WaitInfo;
 import org.jspecify.annotations.Nullable;
 
-/// Folds what a user may choose of an app into what the REST interface shows.
+/// Converts the choices that an app offers to a user into their REST representation.
 public record ChoiceMapper(Prices prices) {
-    /// How it would go with what is chosen; empty: nobody asks.
-    interface Forecast extends Function<App, Optional<Outlook>> {}
+    /// Predicts whether the app could start with the selected options. The result is empty if no prediction is
+    /// needed.
+    interface Forecast extends Function<App, Optional<StartOutlook>> {}
 
-    /// @param selection of the other choices, when it is about one
-    List<ChoiceInfo> fold(App app, Principal who, Selection selection, Forecast forecast) {
-        return app.choices().of(who).offered().stream()
+    /// @param selection the options to assume for the other choices while each choice is evaluated
+    List<ChoiceInfo> toInfo(App app, Principal principal, Selection selection, Forecast forecast) {
+        return app.choices().availableTo(principal).offered().stream()
                 .map(choice -> new ChoiceInfo(
                         choice.name(),
                         choice.title(),
                         choice.options().stream()
-                                .map(option -> fold(option, app.chosen(with(selection, choice, option)), forecast))
+                                .map(option -> toInfo(
+                                        option, app.withSelection(withOption(selection, choice, option)), forecast))
                                 .toList()))
                 .toList();
     }
 
-    private static Selection with(Selection selection, Choice choice, Choice.Option option) {
+    private static Selection withOption(Selection selection, Choice choice, Choice.Option option) {
         Map<String, String> options = new TreeMap<>(selection.options());
         options.put(choice.name(), option.name());
         return new Selection(options);
     }
 
-    private OptionInfo fold(Choice.Option option, App chosen, Forecast forecast) {
+    private OptionInfo toInfo(Choice.Option option, App chosen, Forecast forecast) {
         Resources demand = chosen.demand();
-        Optional<Outlook> outlook = forecast.apply(chosen);
+        Optional<StartOutlook> outlook = forecast.apply(chosen);
         return new OptionInfo(
                 option.name(),
                 option.title(),
                 demand.cpuMillis() / 1000.0,
                 demand.memoryBytes(),
                 demand.gpus(),
-                outlook.map(Outlook.Room.class::isInstance).orElse(null),
-                outlook.map(ChoiceMapper::place).orElse(null),
-                outlook.map(ChoiceMapper::expected).orElse(null),
-                outlook.map(ChoiceMapper::obstacle).orElse(null),
+                outlook.map(StartOutlook.Available.class::isInstance).orElse(null),
+                outlook.map(ChoiceMapper::queuePosition).orElse(null),
+                outlook.map(ChoiceMapper::expectedWait).orElse(null),
+                outlook.map(ChoiceMapper::problem).orElse(null),
                 prices.equals(Prices.NONE) ? null : (Double) (prices.perHour(demand) / 1e6));
     }
 
-    private static @Nullable Integer place(Outlook outlook) {
-        return outlook instanceof Outlook.Line line ? (Integer) line.place() : null;
+    private static @Nullable Integer queuePosition(StartOutlook outlook) {
+        return outlook instanceof StartOutlook.Queued line ? (Integer) line.position() : null;
     }
 
-    private static @Nullable WaitInfo expected(Outlook outlook) {
-        Optional<ExpectedWait> expected = outlook instanceof Outlook.Line line ? line.expected() : Optional.empty();
-        return expected.map(Problems::fold).orElse(null);
+    private static @Nullable WaitInfo expectedWait(StartOutlook outlook) {
+        Optional<ExpectedWait> expected =
+                outlook instanceof StartOutlook.Queued line ? line.expected() : Optional.empty();
+        return expected.map(ProblemResponses::toInfo).orElse(null);
     }
 
-    private static @Nullable String obstacle(Outlook outlook) {
-        return outlook instanceof Outlook.Nowhere nowhere ? nowhere.why() : null;
+    private static @Nullable String problem(StartOutlook outlook) {
+        return outlook instanceof StartOutlook.Nowhere nowhere ? nowhere.reason() : null;
     }
 }

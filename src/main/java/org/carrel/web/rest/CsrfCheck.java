@@ -3,11 +3,13 @@ package org.carrel.web.rest;
 import java.util.Optional;
 import org.carrel.base.http.Request;
 
-/// Whether an unsafe request that a cookie proves was meant by its user: exact Origin, token in a header.
+/// Protects against cross-site request forgery. An unsafe request that is authenticated by a cookie must have the exact
+/// `Origin` and carry a token in a header.
 public interface CsrfCheck {
-    /// @return why it is refused; empty when it holds, or when the proof needs no such check
-    Optional<String> objection(Request request);
+    /// Returns the reason for rejecting the request, or empty if the check passes or the type of credential needs
+    /// no check.
+    Optional<String> rejectionReason(Request request);
 
-    /// @return the token for pages of this asker; empty for proofs that need none
+    /// Returns the CSRF token for the caller's pages, or an empty string if the type of credential needs no token.
     String tokenFor(Request request);
 }

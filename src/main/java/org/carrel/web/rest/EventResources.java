@@ -8,24 +8,24 @@ import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.session.Session;
-import org.carrel.feature.notices.NoticedViews;
+import org.carrel.feature.notices.NoticeAwareViewFeed;
 import org.carrel.feature.notices.Notices;
 import org.carrel.session.Sessions;
-import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.Route.Shape;
 import org.carrel.web.rest.SessionMapper.Viewer;
 
-/// What happens, as it happens: server-sent events.
+/// Provides the REST endpoints that stream live updates as server-sent events. The event types are:
 ///
-/// - `session`, data `SessionInfo`: first as it is, then whenever it changed
-/// - `progress`, data `ProgressInfo`: a stage of a start, the present one first
-/// - `node`, data `NodeInfo`: the same for nodes
-/// - `gone`, data `SessionGone`: a session left the lists
-/// - `notices`, data a list of `NoticeInfo`: what all users are told now
+/// - `session` (`SessionInfo`): the current state of a session, then every change
+/// - `progress` (`ProgressInfo`): the current startup stage, then every later stage
+/// - `node` (`NodeInfo`): the current state of a node, then every change
+/// - `gone` (`SessionGone`): a session is no longer listed
+/// - `notices` (a list of `NoticeInfo`): the notices that are currently shown to all users
 public final class EventResources {
     private final Sessions sessions;
     private final Views views;
-    private final SessionMapper folding;
+    private final SessionMapper mapper;
     private final NodeEvents nodes;
     private final Notices notices;
     private final EventStreams eventStreams;
@@ -33,7 +33,7 @@ public final class EventResources {
     public EventResources(
             Sessions sessions,
             Views views,
-            SessionMapper folding,
+            SessionMapper mapper,
             NodeMapper nodes,
             Notices notices,
             EventStreams eventStreams) {
@@ -41,23 +41,23 @@ public final class EventResources {
         this.notices = notices;
         this.sessions = sessions;
         this.views = views;
-        this.folding = folding;
+        this.mapper = mapper;
         this.eventStreams = eventStreams;
     }
 
     public List<Route> routes() {
         return List.of(
                 Route.get(
-                                SessionResources.ONE + "/events",
+                                SessionResources.SESSION_PATH + "/events",
                                 "followSession",
                                 "Stream the events of a session until the session ends")
-                        .to(AccessRule.USE)
+                        .requires(AccessRule.USE)
                         .answers(200, new Shape.Stream(), "the response is a stream of 'session' and 'progress' events")
                         .fails(404, "the session does not exist or belongs to another user")
                         .fails(429, "too many event streams are open")
-                        .by(this::ofOne),
-                Route.get(ApiWords.EVENTS, "followAll", "Stream changes to your sessions and to the nodes")
-                        .to(AccessRule.USE)
+                        .handledBy(this::streamSession),
+                Route.get(ApiProtocol.EVENTS, "followAll", "Stream changes to your sessions and to the nodes")
+                        .requires(AccessRule.USE)
                         .answers(
                                 200,
                                 new Shape.Stream(),
@@ -65,30 +65,30 @@ public final class EventResources {
                                         + " 'notices' events. The first events describe the current state")
                         .parameter(
                                 "all",
-                                Route.Parameter.Type.YES_OR_NO,
+                                Route.Parameter.Type.BOOLEAN,
                                 "include the sessions of all users (administrators only)")
                         .fails(429, "too many event streams are open")
-                        .by(this::ofAll));
+                        .handledBy(this::streamAll));
     }
 
-    private Answer ofOne(ApiCall apiCall) {
+    private Answer streamSession(ApiCall apiCall) {
         Session session = SessionResources.sessionFor(apiCall, views);
-        Viewer viewer = folding.viewerOf(apiCall);
-        return eventStreams.open(apiCall, asker -> {
-            Event first = EventStreams.event("session", folding.fold(session, views.current(), viewer));
-            return new SessionEvents(first, sessions.watch(session.id()), views, session, viewer, folding);
+        Viewer viewer = mapper.viewerOf(apiCall);
+        return eventStreams.open(apiCall, caller -> {
+            Event first = EventStreams.event("session", mapper.toInfo(session, views.current(), viewer));
+            return new SessionEvents(first, sessions.watch(session.id()), views, session, viewer, mapper);
         });
     }
 
-    private Answer ofAll(ApiCall apiCall) {
+    private Answer streamAll(ApiCall apiCall) {
         boolean all = apiCall.flag("all");
-        PortalAddress portal = folding.portalOf(apiCall.request());
-        return eventStreams.open(apiCall, asker -> {
-            boolean everybodys = all && asker.isAdmin();
-            PortalChanges changes =
-                    new PortalChanges(folding, nodes, notices, new Viewer(asker, portal), everybodys, apiCall.users());
-            Feed<View> followed = asker.isAdmin() ? views.follow() : views.follow(asker.user());
-            return new ChangeFeed(new NoticedViews(followed, notices), changes::in, _ -> false);
+        PortalAddress portal = mapper.portalOf(apiCall.request());
+        return eventStreams.open(apiCall, caller -> {
+            boolean includesAllUsers = all && caller.isAdmin();
+            PortalChanges changes = new PortalChanges(
+                    mapper, nodes, notices, new Viewer(caller, portal), includesAllUsers, apiCall.users());
+            Feed<View> followed = caller.isAdmin() ? views.follow() : views.follow(caller.user());
+            return new ChangeFeed(new NoticeAwareViewFeed(followed, notices), changes::newEvents, _ -> false);
         });
     }
 }

@@ -7,23 +7,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import org.carrel.base.json.Json;
-import org.carrel.domain.route.Origin;
-import org.carrel.domain.user.Owner;
-import org.carrel.domain.user.Principal;
+import org.carrel.auth.identity.Identities;
+import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Answer.Event;
 import org.carrel.base.http.Feed;
 import org.carrel.base.http.Request;
-import org.carrel.base.http.Request.Proof;
-import org.carrel.auth.identity.Identities;
-import org.carrel.auth.identity.Identities.Identity;
+import org.carrel.base.http.Request.AuthMethod;
+import org.carrel.base.json.Json;
+import org.carrel.domain.route.Origin;
+import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.Principal;
 
-/// Open event streams: at most so many for one user, and each asks again who is there, so that a sign-out or a
-/// revoked token ends it.
+/// Opens event streams and limits their number per user. Each stream periodically re-authenticates its client, so that
+/// signing out or revoking a token ends the stream.
 public final class EventStreams {
-    static final int MOST_PER_USER = 64;
-    static final Duration RECHECK = Duration.ofSeconds(60);
+    static final int MAX_STREAMS_PER_USER = 64;
+    static final Duration RECHECK_INTERVAL = Duration.ofSeconds(60);
 
     private final Identities identities;
     private final LongSupplier nanos;
@@ -33,31 +33,32 @@ public final class EventStreams {
         this(identities, System::nanoTime);
     }
 
-    /// @param nanos a clock that only rises
+    /// @param nanos a monotonic clock, in nanoseconds
     public EventStreams(Identities identities, LongSupplier nanos) {
         this.identities = identities;
         this.nanos = nanos;
     }
 
-    /// @throws Refusal with 429 when this user has too many open already
+    /// @throws ApiRefusal with status 429 if the user already has too many open streams
     public Answer open(ApiCall apiCall, Function<Principal, Feed<Event>> feed) {
-        Owner user = apiCall.asker().user();
-        if (open.merge(user, 1, Integer::sum) > MOST_PER_USER) {
+        Owner user = apiCall.caller().user();
+        if (open.merge(user, 1, Integer::sum) > MAX_STREAMS_PER_USER) {
             release(user);
             throw apiCall.refuse(
                     429,
-                    "you have reached the limit of " + MOST_PER_USER
+                    "you have reached the limit of " + MAX_STREAMS_PER_USER
                             + " open event streams; close a stream and try again");
         }
         try {
-            return new Answer.Events(new Watched(feed.apply(apiCall.asker()), apiCall.request(), apiCall.asker()));
+            return new Answer.Events(
+                    new AuthenticatedFeed(feed.apply(apiCall.caller()), apiCall.request(), apiCall.caller()));
         } catch (RuntimeException failed) {
             release(user);
             throw failed;
         }
     }
 
-    int openFor(Owner user) {
+    int countOpen(Owner user) {
         return open.getOrDefault(user, 0);
     }
 
@@ -65,38 +66,38 @@ public final class EventStreams {
         open.computeIfPresent(user, (_, count) -> count > 1 ? count - 1 : null);
     }
 
-    private boolean stillThere(Request request, Principal principal) {
-        if (request.proof() == Proof.LOCAL) return true;
+    private boolean isStillAuthenticated(Request request, Principal principal) {
+        if (request.authMethod() == AuthMethod.LOCAL) return true;
         return identities.identify(request.head(), Origin.PORTAL) instanceof Identity.Known known
                 && known.principal().equals(principal);
     }
 
-    private final class Watched implements Feed<Event> {
+    private final class AuthenticatedFeed implements Feed<Event> {
         private final Feed<Event> feed;
         private final Request request;
         private final Principal principal;
         private final AtomicBoolean closed = new AtomicBoolean();
-        private long checkAt = nanos.getAsLong() + RECHECK.toNanos();
-        private boolean dismissed;
+        private long checkAt = nanos.getAsLong() + RECHECK_INTERVAL.toNanos();
+        private boolean revoked;
 
-        Watched(Feed<Event> feed, Request request, Principal principal) {
+        AuthenticatedFeed(Feed<Event> feed, Request request, Principal principal) {
             this.feed = feed;
             this.request = request;
             this.principal = principal;
         }
 
         @Override
-        public Optional<Event> next(Duration patience) throws InterruptedException {
+        public Optional<Event> next(Duration timeout) throws InterruptedException {
             if (nanos.getAsLong() - checkAt >= 0) {
-                dismissed = !stillThere(request, principal);
-                checkAt = nanos.getAsLong() + RECHECK.toNanos();
+                revoked = !isStillAuthenticated(request, principal);
+                checkAt = nanos.getAsLong() + RECHECK_INTERVAL.toNanos();
             }
-            return dismissed ? Optional.empty() : feed.next(patience);
+            return revoked ? Optional.empty() : feed.next(timeout);
         }
 
         @Override
         public boolean ended() {
-            return dismissed || feed.ended();
+            return revoked || feed.ended();
         }
 
         @Override

@@ -3,46 +3,47 @@ package org.carrel.web.rest;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.web.api.ApiWords;
-import org.carrel.web.api.HistoryInfo;
+import org.carrel.base.http.Answer;
+import org.carrel.cluster.History;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
+import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.HistoryQuery;
 import org.carrel.domain.user.Owner;
-import org.carrel.base.http.Answer;
-import org.carrel.config.catalog.AppCatalog;
-import org.carrel.cluster.History;
-import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.Views;
+import org.carrel.web.api.ApiProtocol;
+import org.carrel.web.api.HistoryInfo;
 import org.carrel.web.rest.Route.Parameter.Type;
 import org.carrel.web.rest.Route.Shape;
 
-/// Sessions that ended in the last month: one's own, and everybody's for administrators.
+/// Provides the REST endpoint that lists the sessions that ended in the last month. Users see their own sessions, and
+/// administrators see all sessions.
 public final class HistoryResources {
-    private static final int USUAL = 50;
+    private static final int DEFAULT_LIMIT = 50;
 
     private final History history;
     private final Views views;
-    private final AppCatalog catalogue;
+    private final AppCatalog catalog;
     private final SessionMapper mapper;
     private final ZoneId zone;
 
-    /// @param zone in which days begin
-    public HistoryResources(History history, Views views, AppCatalog catalogue, SessionMapper mapper, ZoneId zone) {
+    /// @param zone the time zone that determines day boundaries
+    public HistoryResources(History history, Views views, AppCatalog catalog, SessionMapper mapper, ZoneId zone) {
         this.history = history;
         this.views = views;
-        this.catalogue = catalogue;
+        this.catalog = catalog;
         this.mapper = mapper;
         this.zone = zone;
     }
 
     public List<Route> routes() {
         return List.of(Route.get(
-                        ApiWords.HISTORY,
+                        ApiProtocol.HISTORY,
                         "history",
                         "List sessions that ended in the last month, starting with the most recent")
-                .to(AccessRule.USE)
+                .requires(AccessRule.USE)
                 .parameter(
                         "user",
                         Type.TEXT,
@@ -51,57 +52,57 @@ public final class HistoryResources {
                 .parameter("day", Type.TEXT, "return only sessions that ended on this date. Example: 2026-12-01")
                 .parameter(
                         "failed",
-                        Type.YES_OR_NO,
+                        Type.BOOLEAN,
                         "return only sessions that had an error; the latest 5,000 sessions are searched")
                 .parameter(
                         "all",
-                        Type.YES_OR_NO,
+                        Type.BOOLEAN,
                         "include the sessions of all users. Administrators can always use this option. App"
                                 + " managers can use it if the `app` parameter names an app that they manage")
                 .parameter(
                         "most",
-                        Type.WHOLE_NUMBER,
-                        "set the maximum number of sessions to return, from 1 to " + HistoryQuery.MOST + "; default: "
-                                + USUAL)
+                        Type.INTEGER,
+                        "set the maximum number of sessions to return, from 1 to " + HistoryQuery.MAX_LIMIT
+                                + "; default: " + DEFAULT_LIMIT)
                 .answers(200, new Shape.Record(HistoryInfo.class), "the sessions")
-                .by(this::list));
+                .handledBy(this::list));
     }
 
     private Answer list(ApiCall apiCall) throws InterruptedException {
-        AskedDay day = AskedDay.of(apiCall, zone);
+        DayFilter day = DayFilter.of(apiCall, zone);
         HistoryQuery query = new HistoryQuery(
                 owner(apiCall),
                 apiCall.value("app", AppId::new),
                 Optional.empty(),
                 day.from(),
                 day.until(),
-                apiCall.number("most", USUAL, 1, HistoryQuery.MOST));
+                apiCall.number("most", DEFAULT_LIMIT, 1, HistoryQuery.MAX_LIMIT));
         History.Found found =
-                apiCall.flag("failed") ? history.search(query, mapper::hasFailed, query.most()) : history.find(query);
+                apiCall.flag("failed") ? history.search(query, mapper::hasFailed, query.limit()) : history.find(query);
         View view = views.current();
         return ApiCall.json(
                 200,
                 new HistoryInfo(
                         found.sessions().stream()
-                                .filter(session -> seesOthers(apiCall) || apiCall.owns(session))
-                                .map(session -> mapper.fold(session, view, mapper.viewerOf(apiCall)))
+                                .filter(session -> maySeeOtherUsers(apiCall) || apiCall.owns(session))
+                                .map(session -> mapper.toInfo(session, view, mapper.viewerOf(apiCall)))
                                 .toList(),
-                        found.silent().stream().map(NodeName::value).toList()));
+                        found.unreachable().stream().map(NodeName::value).toList()));
     }
 
-    /// @return empty for everybody
+    /// Returns the owner to filter by, or empty to include all users.
     private Optional<Owner> owner(ApiCall apiCall) {
-        Owner asker = apiCall.asker().user();
-        Optional<Owner> wanted = apiCall.value("user", Owner::parse);
-        if (!seesOthers(apiCall)) {
-            if (wanted.filter(user -> !user.equals(asker)).isPresent())
+        Owner caller = apiCall.caller().user();
+        Optional<Owner> requested = apiCall.value("user", Owner::parse);
+        if (!maySeeOtherUsers(apiCall)) {
+            if (requested.filter(user -> !user.equals(caller)).isPresent())
                 throw apiCall.refuse(403, "user: only administrators can view the sessions of other users");
-            return Optional.of(asker);
+            return Optional.of(caller);
         }
-        return wanted.isPresent() || apiCall.flag("all") ? wanted : Optional.of(asker);
+        return requested.isPresent() || apiCall.flag("all") ? requested : Optional.of(caller);
     }
 
-    private boolean seesOthers(ApiCall apiCall) {
-        return apiCall.asker().isAdmin() || AppResources.isManaged(apiCall, apiCall.parameter("app"), catalogue);
+    private boolean maySeeOtherUsers(ApiCall apiCall) {
+        return apiCall.caller().isAdmin() || AppResources.isManagedByCaller(apiCall, apiCall.parameter("app"), catalog);
     }
 }

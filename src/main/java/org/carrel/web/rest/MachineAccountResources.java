@@ -10,34 +10,37 @@ import org.carrel.cluster.view.Views;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.users.UserResources;
-import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.MachineAccountInfo;
 import org.carrel.web.rest.Route.Shape;
 
-/// As which account somebody would work on each machine, also before their first sign-in. Machines have `PATIENCE`
-/// to tell.
+/// Provides the REST endpoint that shows which system account would run a user's sessions on each node, even before the
+/// user's first sign-in. Nodes must respond within `TIMEOUT`.
 public record MachineAccountResources(Views views, Nodes nodes) {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
-    private static final String ALL = ApiWords.USERS + "/{user}/accounts";
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final String ACCOUNTS_PATH = ApiProtocol.USERS + "/{user}/accounts";
 
     public List<Route> routes() {
         return List.of(Route.get(
-                        ALL, "listMachineAccounts", "Show which Linux account would run a user's sessions on each node")
-                .to(AccessRule.ADMIN)
+                        ACCOUNTS_PATH,
+                        "listMachineAccounts",
+                        "Show which Linux account would run a user's sessions on each node")
+                .requires(AccessRule.ADMIN)
                 .answers(
                         200,
                         new Shape.ListOf(MachineAccountInfo.class),
                         "the response lists the user's Linux account on each node")
                 .fails(400, "the user name is invalid")
-                .by(this::list));
+                .handledBy(this::list));
     }
 
     private Answer list(ApiCall apiCall) throws InterruptedException {
-        UserId user = UserResources.user(apiCall, apiCall.name("user"));
-        Nodes.Heard<String> heard = nodes.all(views.current(), PATIENCE, node -> node.account(user));
+        UserId user = UserResources.user(apiCall, apiCall.pathParameter("user"));
+        Nodes.Responses<String> responses = nodes.all(views.current(), TIMEOUT, node -> node.account(user));
         List<MachineAccountInfo> all = new ArrayList<>();
-        heard.answers().forEach((node, account) -> all.add(new MachineAccountInfo(node.value(), account)));
-        heard.silent()
+        responses.answers().forEach((node, account) -> all.add(new MachineAccountInfo(node.value(), account)));
+        responses
+                .unreachable()
                 .forEach(node -> all.add(new MachineAccountInfo(node.value(), "unknown (the node is not responding)")));
         return ApiCall.json(200, new Items<>(all));
     }

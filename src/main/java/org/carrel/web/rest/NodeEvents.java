@@ -3,40 +3,40 @@ package org.carrel.web.rest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.carrel.web.api.NodeInfo;
 import org.carrel.base.http.Answer.Event;
 import org.carrel.cluster.view.View;
+import org.carrel.web.api.NodeInfo;
 
-/// The `node` events of a view, which are the same for all readers: written once, and again only for a node that has
-/// changed. Any thread.
+/// Caches the `node` events of a view, which are the same for all readers. An event is serialized again only if its
+/// node has changed. This class is thread-safe.
 final class NodeEvents {
     private final NodeMapper nodes;
-    private volatile Written last = new Written(View.EMPTY, List.of());
+    private volatile Snapshot last = new Snapshot(View.EMPTY, List.of());
 
-    record Shown(NodeInfo node, Event event) {}
+    record Entry(NodeInfo node, Event event) {}
 
-    private record Written(View view, List<Shown> nodes) {}
+    private record Snapshot(View view, List<Entry> nodes) {}
 
     NodeEvents(NodeMapper nodes) {
         this.nodes = nodes;
     }
 
-    /// this node first
-    List<Shown> of(View view) {
-        Written known = last;
-        return known.view == view ? known.nodes : anew(view);
+    /// Returns the events of all nodes, starting with the local node.
+    List<Entry> of(View view) {
+        Snapshot known = last;
+        return known.view == view ? known.nodes : refresh(view);
     }
 
-    /// With what has changed beside the view, such as this node's apps.
-    List<Shown> anew(View view) {
-        Map<String, Shown> before = new HashMap<>();
-        for (Shown shown : last.nodes) before.put(shown.node.name(), shown);
-        List<Shown> now = nodes.all(view).stream()
-                .map(node -> before.get(node.name()) instanceof Shown same && same.node.equals(node)
+    /// Recomputes the events, to include changes that are not part of the view, such as this node's apps.
+    List<Entry> refresh(View view) {
+        Map<String, Entry> before = new HashMap<>();
+        for (Entry entry : last.nodes) before.put(entry.node.name(), entry);
+        List<Entry> now = nodes.all(view).stream()
+                .map(node -> before.get(node.name()) instanceof Entry same && same.node.equals(node)
                         ? same
-                        : new Shown(node, EventStreams.event("node", node)))
+                        : new Entry(node, EventStreams.event("node", node)))
                 .toList();
-        last = new Written(view, now);
+        last = new Snapshot(view, now);
         return now;
     }
 }

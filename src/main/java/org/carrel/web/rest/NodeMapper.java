@@ -9,78 +9,80 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import org.carrel.web.api.NodeInfo;
 import org.carrel.base.ProgramVersion;
+import org.carrel.cluster.view.NodeFacts;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.Metadata;
-import org.carrel.cluster.view.NodeFacts;
-import org.carrel.cluster.view.OtherNode;
-import org.carrel.cluster.view.View;
+import org.carrel.web.api.NodeInfo;
 import org.jspecify.annotations.Nullable;
 
-/// Folds what is known of nodes into what the REST interface shows.
+/// Converts the state of nodes into its REST representation.
 public final class NodeMapper {
-    private final Own own;
-    /// Views come many times a second, and most change no other node.
-    private volatile Map<NodeName, Folded> folded = Map.of();
+    private final LocalProperties local;
+    /// Caches the results for other nodes, because views arrive many times per second and rarely change those
+    /// nodes.
+    private volatile Map<NodeName, CachedInfo> cache = Map.of();
 
-    private record Folded(OtherNode node, WarmLoad warm, NodeInfo info) {}
+    private record CachedInfo(OtherNode node, WarmLoad warm, NodeInfo info) {}
 
-    /// What this node doesn't say through its agent.
-    /// @param roles of this node's certificate
-    /// @param apps  that can be started here now
-    public record Own(Supplier<Set<String>> roles, Map<String, String> labels, Supplier<Set<AppId>> apps) {}
+    /// The properties of this node that its agent does not report.
+    /// @param roles the roles in this node's certificate
+    /// @param apps the apps that can currently be started on this node
+    public record LocalProperties(Supplier<Set<String>> roles, Map<String, String> labels, Supplier<Set<AppId>> apps) {}
 
-    public NodeMapper(Own own) {
-        this.own = own;
+    public NodeMapper(LocalProperties local) {
+        this.local = local;
     }
 
-    /// this node first
+    /// Returns all nodes, starting with the local node.
     List<NodeInfo> all(View view) {
         Map<NodeName, WarmLoad> warm = WarmLoad.byNode(view);
         List<NodeInfo> all = new ArrayList<>();
-        for (NodeFacts it : view.nodes()) all.add(fold(it, it.draining(), warm.getOrDefault(it.name(), WarmLoad.NONE)));
-        Map<NodeName, Folded> next = new HashMap<>();
+        for (NodeFacts it : view.nodes())
+            all.add(toInfo(it, it.draining(), warm.getOrDefault(it.name(), WarmLoad.NONE)));
+        Map<NodeName, CachedInfo> next = new HashMap<>();
         for (OtherNode other : view.others().values()) {
-            WarmLoad its = warm.getOrDefault(other.name(), WarmLoad.NONE);
-            Folded known = folded.get(other.name());
-            if (known == null || known.node != other || !known.warm.equals(its))
-                known = new Folded(other, its, fold(other, its));
+            WarmLoad nodeWarmLoad = warm.getOrDefault(other.name(), WarmLoad.NONE);
+            CachedInfo known = cache.get(other.name());
+            if (known == null || known.node != other || !known.warm.equals(nodeWarmLoad))
+                known = new CachedInfo(other, nodeWarmLoad, toInfo(other, nodeWarmLoad));
             next.put(other.name(), known);
             all.add(known.info);
         }
-        folded = next;
+        cache = next;
         return all;
     }
 
-    /// @param draining as was just decided; the facts follow
-    NodeInfo fold(NodeFacts facts, boolean draining, View view) {
-        return fold(facts, draining, WarmLoad.of(facts.name(), view));
+    /// @param draining the drain state that was just set, which `facts` may not reflect yet
+    NodeInfo toInfo(NodeFacts facts, boolean draining, View view) {
+        return toInfo(facts, draining, WarmLoad.of(facts.name(), view));
     }
 
-    private NodeInfo fold(NodeFacts facts, boolean draining, WarmLoad warm) {
+    private NodeInfo toInfo(NodeFacts facts, boolean draining, WarmLoad warm) {
         return info(
                 facts,
                 warm,
                 draining ? "draining" : "up",
-                own.roles().get(),
-                own.labels(),
-                own.apps().get(),
+                local.roles().get(),
+                local.labels(),
+                local.apps().get(),
                 null);
     }
 
-    /// As it last said; with nothing but its name while it has said nothing yet.
-    NodeInfo fold(OtherNode node, View view) {
-        return fold(node, WarmLoad.of(node.name(), view));
+    /// Describes another node from its latest report. If the node has not reported yet, only its name is known.
+    NodeInfo toInfo(OtherNode node, View view) {
+        return toInfo(node, WarmLoad.of(node.name(), view));
     }
 
-    private static NodeInfo fold(OtherNode node, WarmLoad warm) {
+    private static NodeInfo toInfo(OtherNode node, WarmLoad warm) {
         Optional<OtherNode.Hint> hint = node.hint();
         return info(
-                hint.map(OtherNode.Hint::facts).orElseGet(() -> nothing(node.name())),
+                hint.map(OtherNode.Hint::facts).orElseGet(() -> emptyFacts(node.name())),
                 warm,
                 node.state().word(),
                 hint.map(OtherNode.Hint::roles).orElse(Set.of()),
@@ -89,9 +91,9 @@ public final class NodeMapper {
                 node);
     }
 
-    /// One that nothing is known of but its name.
+    /// Describes a node of which only the name is known.
     NodeInfo unknown(String name) {
-        return info(nothing(new NodeName(name)), WarmLoad.NONE, "unreachable", Set.of(), Map.of(), Set.of(), null);
+        return info(emptyFacts(new NodeName(name)), WarmLoad.NONE, "unreachable", Set.of(), Map.of(), Set.of(), null);
     }
 
     private static NodeInfo info(
@@ -127,12 +129,12 @@ public final class NodeMapper {
                 roles.stream().sorted().toList(),
                 labels,
                 apps.stream().map(AppId::value).sorted().toList(),
-                remembered(facts),
+                visibleMetadata(facts),
                 orNull(seen.map(OtherNode::address)),
                 orNull(phi.map(it -> Math.round(it.value() * 100) / 100.0)),
                 orNull(phi.map(OtherNode.Phi::threshold)),
                 orNull(phi.map(it -> it.silence().toMillis())),
-                orNull(seen.flatMap(OtherNode::hint).map(OtherNode.Hint::heard)),
+                orNull(seen.flatMap(OtherNode::hint).map(OtherNode.Hint::receivedAt)),
                 hasGpus ? (Integer) facts.committed().gpus() : null,
                 hasGpus ? (Integer) facts.capacity().total().gpus() : null,
                 warm.sessions(),
@@ -141,7 +143,7 @@ public final class NodeMapper {
                 version.commit());
     }
 
-    private static NodeFacts nothing(NodeName name) {
+    private static NodeFacts emptyFacts(NodeName name) {
         return new NodeFacts(
                 name,
                 "",
@@ -166,7 +168,7 @@ public final class NodeMapper {
     }
 
     /// Earlier versions keep quota increases in the metadata, and other users must not see them.
-    private static Map<String, String> remembered(NodeFacts facts) {
+    private static Map<String, String> visibleMetadata(NodeFacts facts) {
         Map<String, String> shown = new TreeMap<>(facts.metadata().entries());
         shown.keySet().removeIf(key -> key.startsWith("grant."));
         return shown;

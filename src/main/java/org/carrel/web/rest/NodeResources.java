@@ -5,62 +5,62 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.carrel.web.api.ApiWords;
+import org.carrel.base.AlertSource;
+import org.carrel.base.audit.Audit;
+import org.carrel.base.audit.Audit.Entry;
+import org.carrel.base.audit.Audit.EventType;
+import org.carrel.base.http.Answer;
+import org.carrel.base.json.Items;
+import org.carrel.cluster.Members;
+import org.carrel.cluster.Members.ForgetResult;
+import org.carrel.cluster.NodeRevocationService;
+import org.carrel.cluster.Nodes;
+import org.carrel.cluster.view.NodeFacts;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
+import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.ForgetRequest;
 import org.carrel.web.api.GuestInfo;
 import org.carrel.web.api.HappenedInfo;
-import org.carrel.base.json.Items;
 import org.carrel.web.api.NodeInfo;
 import org.carrel.web.api.NodeList;
 import org.carrel.web.api.TroubleInfo;
-import org.carrel.domain.access.AccessRule;
-import org.carrel.domain.machine.NodeName;
-import org.carrel.base.http.Answer;
-import org.carrel.base.audit.Audit;
-import org.carrel.base.audit.Audit.Entry;
-import org.carrel.base.audit.Audit.What;
-import org.carrel.cluster.Members;
-import org.carrel.cluster.Members.Forgot;
-import org.carrel.cluster.view.NodeFacts;
-import org.carrel.cluster.Nodes;
-import org.carrel.cluster.view.OtherNode;
-import org.carrel.cluster.ShutOuts;
-import org.carrel.base.Troubles;
-import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.Views;
 import org.carrel.web.rest.Route.Shape;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Nodes: what they have and hold, drain and undrain, and what an administrator should look at.
+/// Provides the REST endpoints that list, drain and remove nodes, and that list the alerts for administrators.
 public final class NodeResources {
     private static final Logger LOG = LoggerFactory.getLogger(NodeResources.class);
-    private static final String ONE = ApiWords.NODES + "/{name}";
+    private static final String NODE_PATH = ApiProtocol.NODES + "/{name}";
 
     private final Views views;
-    private final NodeMapper folding;
+    private final NodeMapper mapper;
     private final NodeTimeline nodeTimeline;
     private final Nodes nodes;
     private final Members members;
-    private final ShutOuts shutOuts;
+    private final NodeRevocationService revocations;
     private final Audit audit;
-    private final Troubles troubles;
+    private final AlertSource alerts;
 
     public NodeResources(
             Views views,
-            NodeMapper folding,
+            NodeMapper mapper,
             NodeTimeline nodeTimeline,
             Nodes nodes,
             Members members,
-            ShutOuts shutOuts,
+            NodeRevocationService revocations,
             Audit audit,
-            Troubles troubles) {
-        this.folding = folding;
+            AlertSource alerts) {
+        this.mapper = mapper;
         this.nodeTimeline = nodeTimeline;
         this.members = members;
-        this.shutOuts = shutOuts;
+        this.revocations = revocations;
         this.audit = audit;
-        this.troubles = troubles;
+        this.alerts = alerts;
         this.views = views;
         this.nodes = nodes;
     }
@@ -68,40 +68,40 @@ public final class NodeResources {
     public List<Route> routes() {
         Shape one = new Shape.Record(NodeInfo.class);
         return List.of(
-                Route.get(ApiWords.NODES, "listNodes", "List the nodes")
-                        .to(AccessRule.USE)
+                Route.get(ApiProtocol.NODES, "listNodes", "List the nodes")
+                        .requires(AccessRule.USE)
                         .answers(
                                 200,
                                 new Shape.Record(NodeList.class),
                                 "the response lists the nodes. The list is"
                                         + " complete only if the 'missing' field is empty")
-                        .by(this::list),
-                Route.get(ONE, "getNode", "Get a node")
-                        .to(AccessRule.USE)
+                        .handledBy(this::list),
+                Route.get(NODE_PATH, "getNode", "Get a node")
+                        .requires(AccessRule.USE)
                         .answers(200, one, "the node")
                         .fails(404, "the node does not exist")
-                        .by(this::one),
+                        .handledBy(this::get),
                 Route.post(
-                                ONE + "/drain",
+                                NODE_PATH + "/drain",
                                 "drainNode",
                                 "Drain a node: it accepts no new sessions, and existing sessions keep running")
-                        .to(AccessRule.ADMIN)
+                        .requires(AccessRule.ADMIN)
                         .answers(200, one, "the node")
                         .fails(404, "the node does not exist")
                         .fails(503, "the node is not responding")
-                        .by(apiCall -> drain(apiCall, true)),
-                Route.post(ONE + "/undrain", "undrainNode", "Let a drained node accept new sessions again")
-                        .to(AccessRule.ADMIN)
+                        .handledBy(apiCall -> drain(apiCall, true)),
+                Route.post(NODE_PATH + "/undrain", "undrainNode", "Let a drained node accept new sessions again")
+                        .requires(AccessRule.ADMIN)
                         .answers(200, one, "the node")
                         .fails(404, "the node does not exist")
                         .fails(503, "the node is not responding")
-                        .by(apiCall -> drain(apiCall, false)),
+                        .handledBy(apiCall -> drain(apiCall, false)),
                 Route.post(
-                                ONE + "/forget",
+                                NODE_PATH + "/forget",
                                 "forgetNode",
                                 "Remove a permanently offline node from the cluster's node list")
-                        .to(AccessRule.ADMIN)
-                        .takes(ForgetRequest.class)
+                        .requires(AccessRule.ADMIN)
+                        .requestBody(ForgetRequest.class)
                         .answers(
                                 202,
                                 one,
@@ -111,28 +111,28 @@ public final class NodeResources {
                                 409,
                                 "the node is still reachable, or you set 'revoke' but sent"
                                         + " the request to a node without the cluster's private key")
-                        .by(this::forget),
-                Route.get(ApiWords.TIMELINE, "timeline", "List recent node events, newest first")
-                        .to(AccessRule.USE)
+                        .handledBy(this::forget),
+                Route.get(ApiProtocol.TIMELINE, "timeline", "List recent node events, newest first")
+                        .requires(AccessRule.USE)
                         .answers(
                                 200,
                                 new Shape.ListOf(HappenedInfo.class),
-                                "the response lists at most " + NodeTimeline.MOST + " events")
-                        .by(_ -> ApiCall.json(200, new Items<>(nodeTimeline.happened()))),
+                                "the response lists at most " + NodeTimeline.MAX_EVENTS + " events")
+                        .handledBy(_ -> ApiCall.json(200, new Items<>(nodeTimeline.events()))),
                 Route.get(
-                                ApiWords.GUESTS,
+                                ApiProtocol.GUESTS,
                                 "listGuests",
                                 "List users who are working directly on the nodes, outside of Carrel sessions")
-                        .to(AccessRule.ADMIN)
+                        .requires(AccessRule.ADMIN)
                         .answers(
                                 200,
                                 new Shape.ListOf(GuestInfo.class),
                                 "the response lists the users who are signed in directly to RStudio Server")
-                        .by(_ -> ApiCall.json(200, new Items<>(guests(views.current())))),
-                Route.get(ApiWords.TROUBLES, "listTroubles", "List problems that need an administrator's attention")
-                        .to(AccessRule.ADMIN)
+                        .handledBy(_ -> ApiCall.json(200, new Items<>(guests(views.current())))),
+                Route.get(ApiProtocol.ALERTS, "listTroubles", "List problems that need an administrator's attention")
+                        .requires(AccessRule.ADMIN)
                         .answers(200, new Shape.ListOf(TroubleInfo.class), "the current problems")
-                        .by(this::troubles));
+                        .handledBy(this::listAlerts));
     }
 
     private static List<GuestInfo> guests(View view) {
@@ -152,112 +152,117 @@ public final class NodeResources {
                 .toList();
     }
 
-    private Answer troubles(ApiCall apiCall) {
+    private Answer listAlerts(ApiCall apiCall) {
         String node = views.current().nodes().getFirst().name().value();
         return ApiCall.json(
                 200,
-                new Items<>(troubles.present().stream()
+                new Items<>(alerts.activeAlerts().stream()
                         .map(one -> new TroubleInfo(node, one.about(), one.what(), one.next()))
                         .toList()));
     }
 
-    private Answer one(ApiCall apiCall) {
-        Optional<OtherNode> other = other(apiCall);
+    private Answer get(ApiCall apiCall) {
+        Optional<OtherNode> other = findRemoteNode(apiCall);
         if (other.isPresent()) return ApiCall.json(200, info(other.get()));
-        NodeFacts own = node(apiCall);
-        return ApiCall.json(200, folding.fold(own, own.draining(), views.current()));
+        NodeFacts own = requireLocalNode(apiCall);
+        return ApiCall.json(200, mapper.toInfo(own, own.draining(), views.current()));
     }
 
     private NodeInfo info(OtherNode other) {
-        return folding.fold(other, views.current());
+        return mapper.toInfo(other, views.current());
     }
 
     private Answer forget(ApiCall apiCall) throws IOException {
-        Optional<OtherNode> other = other(apiCall);
-        if (Boolean.TRUE.equals(apiCall.body(ForgetRequest.class).revoke())) return shutOut(apiCall, other);
-        if (other.isEmpty() && !views.current().absentNames().contains(apiCall.name("name"))) {
-            NodeFacts own = node(apiCall);
+        Optional<OtherNode> other = findRemoteNode(apiCall);
+        if (Boolean.TRUE.equals(apiCall.body(ForgetRequest.class).revoke())) return revoke(apiCall, other);
+        if (other.isEmpty() && !views.current().absentNames().contains(apiCall.pathParameter("name"))) {
+            NodeFacts own = requireLocalNode(apiCall);
             throw apiCall.refuse(
                     409, own.name() + " is the node that received this request; a node cannot remove itself");
         }
-        NodeName name = new NodeName(apiCall.name("name"));
-        NodeInfo node = other.map(this::info).orElseGet(() -> folding.unknown(name.value()));
+        NodeName name = new NodeName(apiCall.pathParameter("name"));
+        NodeInfo node = other.map(this::info).orElseGet(() -> mapper.unknown(name.value()));
         return switch (members.forget(name)) {
-            case Forgot.Done() -> {
-                audit.note(Entry.of(What.NODE_FORGET, apiCall.asker().user(), Entry.OK)
+            case ForgetResult.Done() -> {
+                audit.note(Entry.of(EventType.NODE_FORGET, apiCall.caller().user(), Entry.OK)
                         .with("node", name)
-                        .asked(apiCall.head()));
+                        .withRequest(apiCall.head()));
                 yield ApiCall.json(202, node);
             }
-            case Forgot.Reachable() ->
+            case ForgetResult.Reachable() ->
                 throw apiCall.refuse(
                         409,
                         name + " is still reachable (state: " + node.state() + "); stop Carrel on that node first");
-            case Forgot.Unknown() -> throw apiCall.refuse(404, UnknownNames.noNode(views.current()));
+            case ForgetResult.Unknown() -> throw apiCall.refuse(404, NotFoundErrors.nodeNotFound(views.current()));
         };
     }
 
-    /// Also one that is on the list no more, by its id.
-    private Answer shutOut(ApiCall apiCall, Optional<OtherNode> other) throws IOException {
-        String named = other.map(node -> node.id().value()).orElse(apiCall.name("name"));
+    /// Revokes a node. A node that is no longer listed can be specified by its ID.
+    private Answer revoke(ApiCall apiCall, Optional<OtherNode> other) throws IOException {
+        String named = other.map(node -> node.id().value()).orElse(apiCall.pathParameter("name"));
         if (views.current().nodes().stream().anyMatch(own -> own.name().value().equals(named)))
             throw apiCall.refuse(409, named + " is the node that received this request; a node cannot remove itself");
-        return switch (shutOuts.shutOut(named)) {
-            case ShutOuts.Answer.Done(var one) -> {
-                audit.note(Entry.of(What.NODE_SHUT_OUT, apiCall.asker().user(), Entry.OK)
+        return switch (revocations.revoke(named)) {
+            case NodeRevocationService.Answer.Done(var one) -> {
+                audit.note(Entry.of(EventType.NODE_SHUT_OUT, apiCall.caller().user(), Entry.OK)
                         .with("node", one.name())
                         .with("id", one.node())
-                        .asked(apiCall.head()));
-                yield ApiCall.json(202, other.isPresent() ? info(other.get()) : folding.unknown(one.name()));
+                        .withRequest(apiCall.head()));
+                yield ApiCall.json(202, other.isPresent() ? info(other.get()) : mapper.unknown(one.name()));
             }
-            case ShutOuts.Answer.Unknown() ->
+            case NodeRevocationService.Answer.Unknown() ->
                 throw apiCall.refuse(
                         404,
-                        UnknownNames.noNode(views.current()) + "; for a node that has left the cluster, specify the"
+                        NotFoundErrors.nodeNotFound(views.current())
+                                + "; for a node that has left the cluster, specify the"
                                 + " node ID from the log instead of the name");
-            case ShutOuts.Answer.Impossible(var why) -> throw apiCall.refuse(409, why);
+            case NodeRevocationService.Answer.Impossible(var reason) -> throw apiCall.refuse(409, reason);
         };
     }
 
-    private Optional<OtherNode> other(ApiCall apiCall) {
+    private Optional<OtherNode> findRemoteNode(ApiCall apiCall) {
         return views.current().others().values().stream()
-                .filter(node -> node.name().value().equals(apiCall.name("name")))
+                .filter(node -> node.name().value().equals(apiCall.pathParameter("name")))
                 .findFirst();
     }
 
     private Answer list(ApiCall apiCall) {
         View view = views.current();
-        List<NodeInfo> known = folding.all(view).stream()
+        List<NodeInfo> known = mapper.all(view).stream()
                 .sorted(Comparator.comparing(NodeInfo::name))
                 .toList();
         return ApiCall.json(200, new NodeList(known, view.absentNames()));
     }
 
     private Answer drain(ApiCall apiCall, boolean on) throws InterruptedException {
-        Optional<OtherNode> other = other(apiCall);
-        NodeName name = other.isPresent() ? other.get().name() : node(apiCall).name();
+        Optional<OtherNode> other = findRemoteNode(apiCall);
+        NodeName name = other.isPresent()
+                ? other.get().name()
+                : requireLocalNode(apiCall).name();
         try {
             nodes.at(name).drain(on);
-        } catch (IOException silent) {
+        } catch (IOException unreachable) {
             throw apiCall.refuse(
-                    503, name + " is not responding; try again when the node is back up (" + silent.getMessage() + ")");
+                    503,
+                    name + " is not responding; try again when the node is back up (" + unreachable.getMessage() + ")");
         }
         LOG.info(
                 "node drain state changed node={} draining={} by={}",
                 name,
                 on,
-                apiCall.asker().user());
-        audit.note(Entry.of(What.NODE_DRAIN, apiCall.asker().user(), on ? "on" : "off")
+                apiCall.caller().user());
+        audit.note(Entry.of(EventType.NODE_DRAIN, apiCall.caller().user(), on ? "on" : "off")
                 .with("node", name)
-                .asked(apiCall.head()));
+                .withRequest(apiCall.head()));
         return ApiCall.json(
-                200, other.isPresent() ? info(other.get()) : folding.fold(node(apiCall), on, views.current()));
+                200,
+                other.isPresent() ? info(other.get()) : mapper.toInfo(requireLocalNode(apiCall), on, views.current()));
     }
 
-    private NodeFacts node(ApiCall apiCall) {
+    private NodeFacts requireLocalNode(ApiCall apiCall) {
         return views.current().nodes().stream()
-                .filter(node -> node.name().value().equals(apiCall.name("name")))
+                .filter(node -> node.name().value().equals(apiCall.pathParameter("name")))
                 .findFirst()
-                .orElseThrow(() -> apiCall.refuse(404, UnknownNames.noNode(views.current())));
+                .orElseThrow(() -> apiCall.refuse(404, NotFoundErrors.nodeNotFound(views.current())));
     }
 }

@@ -11,23 +11,24 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import org.carrel.base.json.Json;
-import org.carrel.web.api.Problem;
-import org.carrel.domain.access.AccessRule;
 import org.carrel.base.http.Answer;
+import org.carrel.base.json.Json;
+import org.carrel.domain.access.AccessRule;
+import org.carrel.web.api.Problem;
 import org.carrel.web.rest.Route.Outcome;
 import org.carrel.web.rest.Route.Parameter;
 import org.carrel.web.rest.Route.Shape;
 import org.jspecify.annotations.Nullable;
 
-/// Describes the routes in OpenAPI 3.1. Made from the router's own table and the wire records, so it can't drift.
+/// Generates the OpenAPI 3.1 document from the route table and the JSON record types, so that the document always
+/// matches the implementation.
 final class OpenApi {
     private final String version;
     private final Map<String, Object> schemas = new TreeMap<>();
     private final Supplier<List<Route>> routes;
     private byte @Nullable [] document;
 
-    /// @param routes asked at the first question for the document: most programs never hear one
+    /// @param routes is called when the document is first requested, because most processes never need the document
     OpenApi(String version, Supplier<List<Route>> routes) {
         this.version = version;
         this.routes = routes;
@@ -43,13 +44,13 @@ final class OpenApi {
         for (Route route : routes)
             paths.computeIfAbsent(route.path().text(), _ -> new LinkedHashMap<>())
                     .put(route.method().toLowerCase(Locale.ROOT), operation(route));
-        Map<String, Object> whole = new LinkedHashMap<>();
-        whole.put("openapi", "3.1.0");
-        whole.put("info", Map.of("title", "Carrel", "version", version));
-        whole.put("servers", List.of(Map.of("url", "/")));
-        whole.put("paths", paths);
-        whole.put("components", Map.of("schemas", schemas, "securitySchemes", securitySchemes()));
-        return Json.bytes(whole);
+        Map<String, Object> root = new LinkedHashMap<>();
+        root.put("openapi", "3.1.0");
+        root.put("info", Map.of("title", "Carrel", "version", version));
+        root.put("servers", List.of(Map.of("url", "/")));
+        root.put("paths", paths);
+        root.put("components", Map.of("schemas", schemas, "securitySchemes", securitySchemes()));
+        return Json.bytes(root);
     }
 
     private Map<String, Object> operation(Route route) {
@@ -58,16 +59,16 @@ final class OpenApi {
         operation.put("summary", route.summary());
         operation.put("security", security(route.access()));
         List<Object> parameters = new ArrayList<>();
-        for (String name : route.path().names())
+        for (String name : route.path().parameterNames())
             parameters.add(parameter("path", name, Map.of("type", "string"), "", true));
         for (Parameter given : route.parameters())
-            parameters.add(parameter("query", given.name(), schema(given.type()), given.meaning(), false));
+            parameters.add(parameter("query", given.name(), schema(given.type()), given.description(), false));
         if (!parameters.isEmpty()) operation.put("parameters", parameters);
-        route.takes()
+        route.requestBody()
                 .ifPresent(type -> operation.put(
                         "requestBody",
                         Map.of("content", Map.of("application/json", Map.of("schema", reference(type, true))))));
-        route.file()
+        route.fileMediaType()
                 .ifPresent(type -> operation.put(
                         "requestBody", Map.of("content", Map.of(type, Map.of("schema", Map.of("type", "string"))))));
         operation.put("responses", responses(route));
@@ -83,7 +84,7 @@ final class OpenApi {
 
     private Map<String, Object> response(Outcome outcome) {
         Map<String, Object> response = new LinkedHashMap<>();
-        response.put("description", outcome.meaning());
+        response.put("description", outcome.description());
         String type = outcome.shape().mediaType();
         if (!type.isEmpty()) response.put("content", Map.of(type, Map.of("schema", schema(outcome.shape()))));
         return response;
@@ -94,10 +95,10 @@ final class OpenApi {
             case Shape.Record(var type) -> reference(type, false);
             case Shape.ListOf(var type) -> listOf(type);
             case Shape.Text() -> Map.of("type", "string");
-            case Shape.Picture(), Shape.Zip() -> Map.of();
+            case Shape.Image(), Shape.Zip() -> Map.of();
             case Shape.Stream() -> Map.of("type", "string");
             case Shape.AnyObject() -> Map.of("type", "object");
-            case Shape.Trouble() -> reference(Problem.class, false);
+            case Shape.ProblemDetails() -> reference(Problem.class, false);
             case Shape.Nothing() -> Map.of();
         };
     }
@@ -107,8 +108,8 @@ final class OpenApi {
                 "type",
                 switch (type) {
                     case TEXT -> "string";
-                    case WHOLE_NUMBER -> "integer";
-                    case YES_OR_NO -> "boolean";
+                    case INTEGER -> "integer";
+                    case BOOLEAN -> "boolean";
                 });
     }
 
@@ -122,7 +123,8 @@ final class OpenApi {
         return Map.of("$ref", "#/components/schemas/" + type.getSimpleName());
     }
 
-    /// @param closed requests are: an unknown field is refused. Answers may grow.
+    /// @param closed whether the schema forbids unknown fields. This is true for requests, but false for responses,
+    ///     which may gain new fields.
     private Map<String, Object> describe(Class<?> type, boolean closed) {
         Map<String, Object> properties = new LinkedHashMap<>();
         List<String> required = new ArrayList<>();
@@ -161,11 +163,11 @@ final class OpenApi {
     }
 
     private static Map<String, Object> parameter(
-            String in, String name, Map<String, Object> schema, String meaning, boolean required) {
+            String in, String name, Map<String, Object> schema, String description, boolean required) {
         Map<String, Object> parameter = new LinkedHashMap<>();
         parameter.put("name", name);
         parameter.put("in", in);
-        if (!meaning.isEmpty()) parameter.put("description", meaning);
+        if (!description.isEmpty()) parameter.put("description", description);
         parameter.put("required", required);
         parameter.put("schema", schema);
         return parameter;
@@ -191,23 +193,27 @@ final class OpenApi {
         return schemes;
     }
 
-    /// errors that any operation may answer
+    /// Returns the error responses that are common to all operations.
     private static List<Outcome> sharedErrors(Route route) {
         List<Outcome> shared = new ArrayList<>();
-        Route.Shape trouble = new Route.Shape.Trouble();
+        Route.Shape problemShape = new Route.Shape.ProblemDetails();
         shared.add(new Outcome(
-                400, "a parameter or the request body is invalid; the 'detail' field says what is wrong", trouble));
-        if (route.access() != AccessRule.ANYONE) shared.add(new Outcome(401, "authentication is required", trouble));
+                400,
+                "a parameter or the request body is invalid; the 'detail' field says what is wrong",
+                problemShape));
+        if (route.access() != AccessRule.ANYONE)
+            shared.add(new Outcome(401, "authentication is required", problemShape));
         if (route.access() != AccessRule.ANYONE)
             shared.add(new Outcome(
                     403,
                     "permission denied, or the request failed the cross-site request forgery (CSRF) check",
-                    trouble));
+                    problemShape));
         if (!route.produces().isEmpty())
-            shared.add(new Outcome(406, "the Accept header does not allow the media type of this resource", trouble));
-        if (route.takes().isPresent()) {
-            shared.add(new Outcome(413, "the request body is too large", trouble));
-            shared.add(new Outcome(415, "the request body is not JSON", trouble));
+            shared.add(
+                    new Outcome(406, "the Accept header does not allow the media type of this resource", problemShape));
+        if (route.requestBody().isPresent()) {
+            shared.add(new Outcome(413, "the request body is too large", problemShape));
+            shared.add(new Outcome(415, "the request body is not JSON", problemShape));
         }
         return shared;
     }

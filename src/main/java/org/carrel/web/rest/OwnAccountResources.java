@@ -4,32 +4,33 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.auth.file.PasswordHash;
-import org.carrel.auth.registry.UserDesk.Outcome;
+import org.carrel.auth.registry.UserService.Outcome;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
-import org.carrel.base.audit.Audit.What;
+import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
-import org.carrel.base.http.Request.Proof;
+import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.users.Users;
-import org.carrel.web.api.ApiWords;
+import org.carrel.feature.users.UserAdministration;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.ConfirmationAnswer;
 import org.carrel.web.api.ConfirmationRequest;
 import org.carrel.web.api.PasswordRequest;
 import org.carrel.web.rest.Route.Shape;
 
-/// One's own password, and proving on a page who one is.
+/// Provides the REST endpoints with which users change or confirm their own password and sign out of other browsers.
 public final class OwnAccountResources {
-    private final Users users;
-    private final FreshProof freshProof;
-    private final ConfirmationDesk confirmations;
+    private final UserAdministration users;
+    private final Reauthenticator reauthenticator;
+    private final ConfirmationService confirmations;
     private final Audit audit;
 
-    public OwnAccountResources(Users users, FreshProof freshProof, ConfirmationDesk confirmations, Audit audit) {
+    public OwnAccountResources(
+            UserAdministration users, Reauthenticator reauthenticator, ConfirmationService confirmations, Audit audit) {
         this.users = users;
-        this.freshProof = freshProof;
+        this.reauthenticator = reauthenticator;
         this.confirmations = confirmations;
         this.audit = audit;
     }
@@ -37,12 +38,12 @@ public final class OwnAccountResources {
     public List<Route> routes() {
         return List.of(
                 Route.post(
-                                ApiWords.CONFIRMATION,
+                                ApiProtocol.CONFIRMATION,
                                 "confirm",
                                 "Confirm your password. In a browser, this is required before"
                                         + " a sensitive change, such as editing a user")
-                        .to(AccessRule.USE)
-                        .takes(ConfirmationRequest.class)
+                        .requires(AccessRule.USE)
+                        .requestBody(ConfirmationRequest.class)
                         .answers(
                                 200,
                                 new Shape.Record(ConfirmationAnswer.class),
@@ -50,18 +51,18 @@ public final class OwnAccountResources {
                                         + " response with each request that makes a sensitive change")
                         .fails(409, "the request was not authenticated with a browser cookie")
                         .fails(429, "too many password attempts; the Retry-After header says when to try again")
-                        .by(this::confirm),
-                Route.post(ApiWords.OWN_SIGN_OUTS, "signOutElsewhere", "Sign out of all your other browsers")
-                        .to(AccessRule.USE)
+                        .handledBy(this::confirm),
+                Route.post(ApiProtocol.OWN_SIGN_OUTS, "signOutElsewhere", "Sign out of all your other browsers")
+                        .requires(AccessRule.USE)
                         .answers(
                                 204,
                                 new Shape.Nothing(),
                                 "you are signed out in your other browsers; your"
                                         + " tokens and running app sessions are not affected")
-                        .by(this::signOutElsewhere),
-                Route.post(ApiWords.OWN_PASSWORD, "changePassword", "Change your password")
-                        .to(AccessRule.PASSWORD)
-                        .takes(PasswordRequest.class)
+                        .handledBy(this::signOutElsewhere),
+                Route.post(ApiProtocol.OWN_PASSWORD, "changePassword", "Change your password")
+                        .requires(AccessRule.PASSWORD)
+                        .requestBody(PasswordRequest.class)
                         .answers(
                                 204,
                                 new Shape.Nothing(),
@@ -70,11 +71,11 @@ public final class OwnAccountResources {
                                 409,
                                 "your password is managed outside Carrel; the 'detail' field says where to change it")
                         .fails(429, "too many password attempts; the Retry-After header says when to try again")
-                        .by(this::changePassword));
+                        .handledBy(this::changePassword));
     }
 
     private Answer confirm(ApiCall apiCall) throws IOException, InterruptedException {
-        if (apiCall.request().proof() != Proof.COOKIE)
+        if (apiCall.request().authMethod() != AuthMethod.COOKIE)
             throw apiCall.refuse(
                     409,
                     "password confirmation is only for browsers. API clients must send the user"
@@ -82,67 +83,71 @@ public final class OwnAccountResources {
         ConfirmationRequest given = apiCall.body(ConfirmationRequest.class);
         String password =
                 Optional.ofNullable(given.password()).orElseThrow(() -> apiCall.refuse(400, "password: is required"));
-        UserId asker = apiCall.asker().person();
+        UserId caller = apiCall.caller().person();
         String typed =
-                Optional.ofNullable(given.user()).filter(it -> !it.isBlank()).orElse(asker.value());
-        // another status than 401, by which pages know that they are signed out
-        Principal proven;
+                Optional.ofNullable(given.user()).filter(it -> !it.isBlank()).orElse(caller.value());
+        // A wrong password returns 403, because pages interpret 401 as being signed out.
+        Principal authenticated;
         try {
-            proven = freshProof.check(apiCall, typed, password);
-        } catch (Refusal refusal) {
+            authenticated = reauthenticator.checkPassword(apiCall, typed, password);
+        } catch (ApiRefusal refusal) {
             throw refusal.answer().status() == 401
-                    ? new Refusal(Problems.named(apiCall.head(), 403, "wrong", "incorrect user name or password"))
+                    ? new ApiRefusal(
+                            ProblemResponses.withCode(apiCall.head(), 403, "wrong", "incorrect user name or password"))
                     : refusal;
         }
-        if (!proven.user().equals(asker))
-            throw new Refusal(Problems.named(apiCall.head(), 403, "wrong", "you are signed in as " + asker));
+        if (!authenticated.user().equals(caller))
+            throw new ApiRefusal(
+                    ProblemResponses.withCode(apiCall.head(), 403, "wrong", "you are signed in as " + caller));
         return ApiCall.json(
                 200,
                 confirmations
-                        .give(apiCall.request())
+                        .issue(apiCall.request())
                         .orElseThrow(() -> apiCall.refuse(409, "you are signed out in this browser; sign in again")));
     }
 
     private Answer signOutElsewhere(ApiCall apiCall) throws IOException {
-        UserId user = apiCall.asker().person();
-        users.signOuts().everywhere(user, apiCall.head());
-        audit.note(Entry.of(What.SIGN_OUT, user, Entry.OK).with("user", user).asked(apiCall.head()));
+        UserId user = apiCall.caller().person();
+        users.signOuts().signOutEverywhere(user, apiCall.head());
+        audit.note(
+                Entry.of(EventType.SIGN_OUT, user, Entry.OK).with("user", user).withRequest(apiCall.head()));
         return Answer.empty(204);
     }
 
     private Answer changePassword(ApiCall apiCall) throws IOException, InterruptedException {
-        UserId user = apiCall.asker().person();
+        UserId user = apiCall.caller().person();
         String password = apiCall.body(PasswordRequest.class).password();
-        PasswordHash.objection(password, user).ifPresent(why -> {
-            throw apiCall.refuse(400, why);
+        PasswordHash.checkStrength(password, user).ifPresent(reason -> {
+            throw apiCall.refuse(400, reason);
         });
-        if (users.file().find(user).isPresent()) throw inFile(apiCall);
-        if (users.desk().confirmsByRedirect(user))
+        if (users.file().find(user).isPresent()) throw definedInFileError(apiCall);
+        if (users.service().confirmsByRedirect(user))
             throw apiCall.refuse(409, "you sign in through an identity provider; change your password there");
-        return switch (users.desk().password(user, PasswordHash.of(password))) {
+        return switch (users.service().setPassword(user, PasswordHash.of(password))) {
             case Outcome.Done(var changed) -> {
-                audit.note(Entry.of(What.PASSWORD_CHANGED, user, Entry.OK)
+                audit.note(Entry.of(EventType.PASSWORD_CHANGED, user, Entry.OK)
                         .with("user", changed.user())
-                        .asked(apiCall.head()));
+                        .withRequest(apiCall.head()));
                 Answer.Whole done = Answer.empty(204);
-                // signed in by a proxy, whose word counts on whatever the password is
+                // A sign-in through a proxy stays valid after a password change, so sign out the other browsers
+                // explicitly.
                 if (changed.subject().isPresent()) {
-                    users.signOuts().everywhere(user, apiCall.head());
+                    users.signOuts().signOutEverywhere(user, apiCall.head());
                     yield done;
                 }
-                yield apiCall.request().proof() != Proof.COOKIE
+                yield apiCall.request().authMethod() != AuthMethod.COOKIE
                         ? done
                         : confirmations
-                                .signInAnew(apiCall.request(), user)
+                                .renewSignIn(apiCall.request(), user)
                                 .map(cookie -> done.with(cookie.name(), cookie.value()))
                                 .orElse(done);
             }
-            case Outcome.Unknown() -> throw inFile(apiCall);
-            case Outcome.Refused(var why) -> throw apiCall.refuse(409, why);
+            case Outcome.Unknown() -> throw definedInFileError(apiCall);
+            case Outcome.Refused(var reason) -> throw apiCall.refuse(409, reason);
         };
     }
 
-    private static Refusal inFile(ApiCall apiCall) {
+    private static ApiRefusal definedInFileError(ApiCall apiCall) {
         return apiCall.refuse(
                 409, "your password is set in the users file; ask an administrator to change it in that file");
     }

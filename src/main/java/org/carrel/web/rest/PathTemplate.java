@@ -5,31 +5,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// A path with names in braces, for example `/api/v1/sessions/{id}`. A name stands for exactly one segment, at least
-/// one character, without percent-escapes: nothing we name needs one, and what isn't decoded can't be read two ways.
+/// A path with parameters in braces, for example `/api/v1/sessions/{id}`. A parameter matches exactly one non-empty
+/// segment without percent-encoding. No identifier in Carrel needs encoding, and a path that is never decoded cannot be
+/// interpreted in two ways.
 public record PathTemplate(String text) {
     List<String> segments() {
         return List.of(text.substring(1).split("/", -1));
     }
 
-    List<String> names() {
+    List<String> parameterNames() {
         return segments().stream()
-                .filter(PathTemplate::isName)
-                .map(PathTemplate::nameIn)
+                .filter(PathTemplate::isParameter)
+                .map(PathTemplate::parameterName)
                 .toList();
     }
 
-    /// @return what stands for each name; empty when the path is another one
+    /// Returns the value of each parameter, or empty if the path does not match.
     Optional<Map<String, String>> match(String path) {
         String[] given = path.substring(1).split("/", -1);
-        List<String> wanted = segments();
-        if (given.length != wanted.size()) return Optional.empty();
+        List<String> expected = segments();
+        if (given.length != expected.size()) return Optional.empty();
         Map<String, String> found = new HashMap<>();
         for (int i = 0; i < given.length; i++) {
-            String segment = wanted.get(i);
-            if (isName(segment)) {
+            String segment = expected.get(i);
+            if (isParameter(segment)) {
                 if (given[i].isEmpty() || given[i].indexOf('%') >= 0) return Optional.empty();
-                found.put(nameIn(segment), given[i]);
+                found.put(parameterName(segment), given[i]);
             } else if (!segment.equals(given[i])) {
                 return Optional.empty();
             }
@@ -37,11 +38,11 @@ public record PathTemplate(String text) {
         return Optional.of(found);
     }
 
-    private static boolean isName(String segment) {
+    private static boolean isParameter(String segment) {
         return segment.startsWith("{");
     }
 
-    private static String nameIn(String segment) {
+    private static String parameterName(String segment) {
         return segment.substring(1, segment.length() - 1);
     }
 }

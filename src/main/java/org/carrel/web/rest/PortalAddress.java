@@ -1,5 +1,5 @@
 package org.carrel.web.rest;
 
-/// How the portal is reached.
-/// @param authority host and port
+/// The address at which clients reach the portal.
+/// @param authority the host and port
 public record PortalAddress(String scheme, String authority) {}

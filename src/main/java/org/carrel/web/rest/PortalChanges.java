@@ -19,85 +19,96 @@ import org.carrel.feature.notices.Notices;
 import org.carrel.web.api.SessionGone;
 import org.carrel.web.rest.SessionMapper.Viewer;
 
-/// What one open portal has not been told yet of a view: of nodes, of sessions, of notices, then which sessions are
-/// gone. Only those sessions are looked at that may show differently. One thread.
+/// Computes the events that one open portal page has not received yet. The order is nodes, sessions, notices, and
+/// finally removed sessions. Only sessions that may have changed are examined. This class is not thread-safe.
 final class PortalChanges {
-    private final SessionMapper folding;
+    private final SessionMapper mapper;
     private final NodeEvents nodes;
     private final Notices notices;
     private final Viewer viewer;
-    private final boolean everybodys;
+    private final boolean includesAllUsers;
     private final UserStatuses users;
-    private final Map<SessionId, Event> sessionsTold = new HashMap<>();
-    private List<NodeEvents.Shown> nodesTold = List.of();
-    private Event noticesTold = new Event("notices", "");
-    private View before = View.EMPTY;
+    private final Map<SessionId, Event> sentSessions = new HashMap<>();
+    private List<NodeEvents.Entry> sentNodes = List.of();
+    private Event sentNotices = new Event("notices", "");
+    private View previousView = View.EMPTY;
 
-    /// @param everybodys else the viewer's own sessions
+    /// @param includesAllUsers true to include the sessions of all users, false to include only the viewer's
+    ///     sessions
     PortalChanges(
-            SessionMapper folding,
+            SessionMapper mapper,
             NodeEvents nodes,
             Notices notices,
             Viewer viewer,
-            boolean everybodys,
+            boolean includesAllUsers,
             UserStatuses users) {
         this.users = users;
-        this.folding = folding;
+        this.mapper = mapper;
         this.nodes = nodes;
         this.notices = notices;
         this.viewer = viewer;
-        this.everybodys = everybodys;
+        this.includesAllUsers = includesAllUsers;
     }
 
-    List<Event> in(View view) {
-        List<Event> news = new ArrayList<>();
+    List<Event> newEvents(View view) {
+        List<Event> events = new ArrayList<>();
         List<Event> gone = new ArrayList<>();
-        tellNodes(view, news);
-        Map<SessionId, Session> shown = shownOf(view);
-        for (SessionId id : touched(view)) {
+        addNodeEvents(view, events);
+        Map<SessionId, Session> shown = visibleSessions(view);
+        for (SessionId id : affectedSessions(view)) {
             Session session = shown.get(id);
-            if (session != null && (everybodys || AccessPolicy.owns(viewer.who().user(), session, users))) {
-                Event event = EventStreams.event("session", folding.fold(session, view, viewer));
-                if (!event.equals(sessionsTold.put(id, event))) news.add(event);
-            } else if (sessionsTold.remove(id) != null)
+            if (session != null
+                    && (includesAllUsers || AccessPolicy.owns(viewer.principal().user(), session, users))) {
+                Event event = EventStreams.event("session", mapper.toInfo(session, view, viewer));
+                if (!event.equals(sentSessions.put(id, event))) events.add(event);
+            } else if (sentSessions.remove(id) != null)
                 gone.add(EventStreams.event("gone", new SessionGone(id.value())));
         }
-        Event told = EventStreams.event("notices", NoticeResources.infos(notices));
-        if (!told.equals(noticesTold)) news.add(told);
-        noticesTold = told;
-        before = view;
-        news.addAll(gone);
-        return news;
+        Event noticesEvent = EventStreams.event("notices", NoticeResources.infos(notices));
+        if (!noticesEvent.equals(sentNotices)) events.add(noticesEvent);
+        sentNotices = noticesEvent;
+        previousView = view;
+        events.addAll(gone);
+        return events;
     }
 
-    private void tellNodes(View view, List<Event> news) {
-        List<NodeEvents.Shown> now = before == View.EMPTY ? nodes.anew(view) : nodes.of(view);
-        Map<String, Event> told = new HashMap<>();
-        for (NodeEvents.Shown shown : nodesTold) told.put(shown.node().name(), shown.event());
-        for (NodeEvents.Shown shown : now)
-            if (!shown.event().equals(told.get(shown.node().name()))) news.add(shown.event());
-        nodesTold = now;
+    private void addNodeEvents(View view, List<Event> events) {
+        List<NodeEvents.Entry> now = previousView == View.EMPTY ? nodes.refresh(view) : nodes.of(view);
+        Map<String, Event> sent = new HashMap<>();
+        for (NodeEvents.Entry shown : sentNodes) sent.put(shown.node().name(), shown.event());
+        for (NodeEvents.Entry shown : now)
+            if (!shown.event().equals(sent.get(shown.node().name()))) events.add(shown.event());
+        sentNodes = now;
     }
 
-    private Map<SessionId, Session> shownOf(View view) {
-        return everybodys ? view.sessions() : view.table().ofOwner(viewer.who().user());
+    private Map<SessionId, Session> visibleSessions(View view) {
+        return includesAllUsers
+                ? view.sessions()
+                : view.table().ofOwner(viewer.principal().user());
     }
 
-    /// Those that have changed or were sampled, and the others of their keys, which may have a successor now.
-    private Set<SessionId> touched(View view) {
-        Map<SessionId, Session> shown = shownOf(view);
-        Set<SessionId> touched = new HashSet<>(everybodys ? view.changedSince(before) : ownChanged(view));
-        if (!view.hasMachinesAs(before)) touched.addAll(shown.keySet());
+    /// Returns the sessions that have changed or have a new sample. Other sessions with the same keys are included,
+    /// because they may now have a successor.
+    private Set<SessionId> affectedSessions(View view) {
+        Map<SessionId, Session> shown = visibleSessions(view);
+        Set<SessionId> touched =
+                new HashSet<>(includesAllUsers ? view.changedSince(previousView) : changedViewerSessions(view));
+        if (!view.hasSameNodeStates(previousView)) touched.addAll(shown.keySet());
         Set<SessionKey> keys = new HashSet<>();
         for (SessionId id : touched)
-            view.session(id).or(() -> before.session(id)).map(Session::key).ifPresent(keys::add);
+            view.session(id)
+                    .or(() -> previousView.session(id))
+                    .map(Session::key)
+                    .ifPresent(keys::add);
         for (SessionKey key : keys) view.table().ofKey(key).map(Session::id).forEach(touched::add);
         return touched;
     }
 
-    private Set<SessionId> ownChanged(View view) {
-        Set<SessionId> changed = new HashSet<>(HashTrie.differing(shownOf(before), shownOf(view)));
-        for (SessionId id : shownOf(view).keySet()) if (!view.sample(id).equals(before.sample(id))) changed.add(id);
+    private Set<SessionId> changedViewerSessions(View view) {
+        Set<SessionId> changed =
+                new HashSet<>(HashTrie.differingKeys(visibleSessions(previousView), visibleSessions(view)));
+        for (SessionId id : visibleSessions(view).keySet())
+            if (!view.sample(id).equals(previousView.sample(id))) changed.add(id);
         return changed;
     }
 }

@@ -5,82 +5,82 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.carrel.web.api.LineInfo;
 import org.carrel.base.http.Answer.Event;
 import org.carrel.base.http.Feed;
-import org.carrel.session.Begun;
 import org.carrel.session.SessionRequest;
+import org.carrel.session.StartResult;
 import org.carrel.session.Starts;
+import org.carrel.web.api.LineInfo;
 
-/// Keeps somebody's place in line for as long as it is read, and tells when something has changed: `waiting`, data
-/// `LineInfo`, and at last `over`, when there is no more to wait for. One reader.
+/// An event feed that keeps a user's queue position for as long as the feed is read. It emits a `waiting` event with a
+/// `LineInfo` for each change, and a final `over` event when the wait ends. The feed supports a single reader.
 public final class QueueFeed implements Feed<Event> {
-    /// How it stands with who waits.
-    /// @param again when to ask next
-    public record Standing(LineInfo line, Duration again) {}
+    /// The status of a queued request.
+    /// @param pollDelay the delay before the next poll
+    public record QueueStatus(LineInfo line, Duration pollDelay) {}
 
-    /// Asks for what is waited for, which keeps the place too.
+    /// Repeats the queued request, which also keeps its queue position.
     @FunctionalInterface
-    public interface Ask {
-        /// @return empty when there is no more to wait for
-        Optional<Standing> ask() throws InterruptedException;
+    public interface Poller {
+        /// Returns the current status, or empty if the wait has ended.
+        Optional<QueueStatus> poll() throws InterruptedException;
     }
 
-    private final Ask ask;
-    private final Runnable left;
+    private final Poller poller;
+    private final Runnable onDisconnect;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private Optional<LineInfo> told = Optional.empty();
-    private long askAt = System.nanoTime();
+    private Optional<LineInfo> lastSent = Optional.empty();
+    private long nextPollNanos = System.nanoTime();
     private volatile boolean over;
 
-    /// @param left run when the reader goes before there is no more to wait for
-    public QueueFeed(Ask ask, Runnable left) {
-        this.ask = ask;
-        this.left = left;
+    /// @param onDisconnect runs if the reader disconnects before the wait ends
+    public QueueFeed(Poller poller, Runnable onDisconnect) {
+        this.poller = poller;
+        this.onDisconnect = onDisconnect;
     }
 
-    /// For a session.
-    /// @param ended told what came of it
-    public QueueFeed(Starts starts, SessionRequest start, Consumer<Begun> ended, Runnable left) {
+    /// Creates a feed that waits for a session to start.
+    /// @param ended receives the result when the wait ends
+    public QueueFeed(Starts starts, SessionRequest start, Consumer<StartResult> ended, Runnable onDisconnect) {
         this(
                 () -> {
-                    Begun begun = starts.start(start);
-                    if (begun instanceof Begun.Waiting waiting)
-                        return Optional.of(new Standing(fold(waiting), waiting.again()));
-                    ended.accept(begun);
+                    StartResult result = starts.start(start);
+                    if (result instanceof StartResult.Waiting waiting)
+                        return Optional.of(new QueueStatus(toInfo(waiting), waiting.retryAfter()));
+                    ended.accept(result);
                     return Optional.empty();
                 },
-                left);
+                onDisconnect);
     }
 
     @Override
-    public Optional<Event> next(Duration patience) throws InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
+    public Optional<Event> next(Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (!ended()) {
-            long untilAsked = askAt - System.nanoTime();
+            long untilPoll = nextPollNanos - System.nanoTime();
             long untilDeadline = deadline - System.nanoTime();
-            if (closed.await(Math.max(0, Math.min(untilAsked, untilDeadline)), TimeUnit.NANOSECONDS)) break;
-            if (untilDeadline < untilAsked) break;
-            Optional<Standing> standing = ask.ask();
-            if (standing.isEmpty()) {
+            if (closed.await(Math.max(0, Math.min(untilPoll, untilDeadline)), TimeUnit.NANOSECONDS)) break;
+            if (untilDeadline < untilPoll) break;
+            Optional<QueueStatus> status = poller.poll();
+            if (status.isEmpty()) {
                 over = true;
                 return Optional.of(new Event("over", "{}"));
             }
-            askAt = System.nanoTime() + standing.get().again().toNanos();
-            LineInfo now = standing.get().line();
-            if (told.equals(Optional.of(now))) continue;
-            told = Optional.of(now);
+            nextPollNanos = System.nanoTime() + status.get().pollDelay().toNanos();
+            LineInfo now = status.get().line();
+            if (lastSent.equals(Optional.of(now))) continue;
+            lastSent = Optional.of(now);
             return Optional.of(EventStreams.event("waiting", now));
         }
         return Optional.empty();
     }
 
-    private static LineInfo fold(Begun.Waiting waiting) {
+    private static LineInfo toInfo(StartResult.Waiting waiting) {
         return new LineInfo(
-                waiting.why().word(),
-                waiting.why().sentence(),
-                waiting.why().place().orElse(null),
-                waiting.expected().map(Problems::fold).orElse(null));
+                waiting.reason().word(),
+                waiting.reason().sentence(),
+                waiting.reason().queuePosition().orElse(null),
+                waiting.expected().map(ProblemResponses::toInfo).orElse(null));
     }
 
     @Override
@@ -92,6 +92,6 @@ public final class QueueFeed implements Feed<Event> {
     public void close() {
         if (closed.getCount() == 0) return;
         closed.countDown();
-        if (!over) left.run();
+        if (!over) onDisconnect.run();
     }
 }

@@ -4,13 +4,13 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.carrel.base.http.RequestId;
 
-/// What somebody who waits in line shows to keep the place: the id of the first request, in letters that addresses
-/// bear.
+/// Creates and parses the tickets that clients present to keep their queue position. A ticket is the ID of the first
+/// request, restricted to URL-safe characters.
 public final class QueueTickets {
-    private static final Pattern SHAPE = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+    private static final Pattern TICKET_PATTERN = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
-    /// As a gateway makes the ids of requests. Source: `gateway/Loop`
-    private static final Pattern GIVEN = Pattern.compile("[0-9a-f]{10}[0-9a-z]{1,13}");
+    /// Matches the request IDs that a gateway generates. See `gateway/Loop`.
+    private static final Pattern REQUEST_ID_PATTERN = Pattern.compile("[0-9a-f]{10}[0-9a-z]{1,13}");
 
     private QueueTickets() {}
 
@@ -18,14 +18,15 @@ public final class QueueTickets {
         return new RequestId(first.value().replaceAll("[^A-Za-z0-9._-]", "-"));
     }
 
-    /// @return empty for what was never given out
-    public static Optional<RequestId> read(String text) {
-        return SHAPE.matcher(text).matches() ? Optional.of(new RequestId(text)) : Optional.empty();
+    /// Parses a ticket, or returns empty if the text cannot be a ticket.
+    public static Optional<RequestId> parse(String text) {
+        return TICKET_PATTERN.matcher(text).matches() ? Optional.of(new RequestId(text)) : Optional.empty();
     }
 
-    /// Where an app may have words of its own: what begins a session as a ticket begins it only once.
-    /// @return empty for what doesn't look like one
-    public static Optional<RequestId> recognize(String text) {
-        return GIVEN.matcher(text).matches() ? read(text) : Optional.empty();
+    /// Parses a ticket strictly, for places where the text could instead be an app's own parameter. Such a value
+    /// must not be mistaken for a ticket, because a ticket starts a session only once.
+    /// @return empty if the text does not look like a generated request ID
+    public static Optional<RequestId> parseStrictly(String text) {
+        return REQUEST_ID_PATTERN.matcher(text).matches() ? parse(text) : Optional.empty();
     }
 }

@@ -12,61 +12,61 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.carrel.web.api.QuotaInfo;
-import org.carrel.web.api.QuotaInfo.BudgetInfo;
-import org.carrel.web.api.QuotaInfo.GrantInfo;
-import org.carrel.web.api.QuotaInfo.LimitInfo;
+import org.carrel.cluster.view.View;
+import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.quota.Allowance;
 import org.carrel.domain.quota.Budget;
+import org.carrel.domain.quota.CalendarWeek;
 import org.carrel.domain.quota.Grant;
 import org.carrel.domain.quota.Limit;
 import org.carrel.domain.quota.LimitScope;
 import org.carrel.domain.session.Session;
-import org.carrel.domain.quota.CalendarWeek;
-import org.carrel.feature.usage.api.Tally;
-import org.carrel.feature.usage.api.UsageQuery;
-import org.carrel.feature.usage.api.UsageQuery.By;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
-import org.carrel.config.catalog.AppCatalog;
+import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageQuery;
+import org.carrel.feature.usage.api.UsageQuery.GroupBy;
 import org.carrel.feature.usage.api.UsageReports;
-import org.carrel.cluster.view.View;
+import org.carrel.web.api.QuotaInfo;
+import org.carrel.web.api.QuotaInfo.BudgetInfo;
+import org.carrel.web.api.QuotaInfo.GrantInfo;
+import org.carrel.web.api.QuotaInfo.LimitInfo;
 
-/// Folds rules, grants, sessions and the ledger into what users may have and have. For one answer: what the ledger says
-/// is asked once.
+/// Computes users' limits and current usage from the quota rules, grants, sessions and the ledger. An instance is used
+/// for a single response, because it caches ledger queries.
 final class QuotaMapper {
     private final AppCatalog appCatalog;
     private final View view;
     private final UsageReports usage;
-    private final Optional<Owner> only;
+    private final Optional<Owner> userFilter;
     private final Instant now;
     private final CalendarWeek week;
     private final List<Grant> grants;
-    /// by app; of all under empty
+    /// Caches the time that each user has used, by app. The empty key holds the totals across all apps.
     private final Map<Optional<AppId>, Map<String, Duration>> used = new HashMap<>();
-    private final Set<NodeName> silent = new HashSet<>();
+    private final Set<NodeName> unreachableNodes = new HashSet<>();
 
-    /// @param grants over or not
-    /// @param only   whom all questions will be about; empty: several users
+    /// @param grants all grants, including expired ones
+    /// @param userFilter the only user who will be queried, or empty if several users will be queried
     QuotaMapper(
             AppCatalog appCatalog,
             View view,
             UsageReports usage,
             List<Grant> grants,
-            Optional<Owner> only,
+            Optional<Owner> userFilter,
             Instant now) {
         this.appCatalog = appCatalog;
         this.view = view;
         this.usage = usage;
-        this.only = only;
+        this.userFilter = userFilter;
         this.now = now;
         this.week = CalendarWeek.of(now, ZoneId.systemDefault());
-        this.grants = grants.stream().filter(grant -> grant.holds(now)).toList();
+        this.grants = grants.stream().filter(grant -> grant.isValidAt(now)).toList();
     }
 
-    /// Who has something of what may be limited.
+    /// Returns the users who have a live session, a grant or recorded usage this week.
     Set<UserId> users() throws IOException, InterruptedException {
         Set<UserId> users = new HashSet<>();
         for (Session session : view.sessions().values())
@@ -86,7 +86,7 @@ final class QuotaMapper {
             for (Budget budget : allowance.budgets()) budgets.put(budget.app(), budget.weekly());
         }
         List<LimitInfo> sessions = new ArrayList<>();
-        limits.forEach((counted, most) -> sessions.add(fold(counted, most)));
+        limits.forEach((scope, max) -> sessions.add(toInfo(scope, max)));
         List<BudgetInfo> time = new ArrayList<>();
         for (var budget : budgets.entrySet())
             time.add(new BudgetInfo(
@@ -97,7 +97,7 @@ final class QuotaMapper {
                     budget.getValue().toSeconds(),
                     week.until()));
         boolean limited = limits.keySet().stream()
-                        .anyMatch(counted -> counted.isOneUsers() && taken(counted) >= limits.getOrDefault(counted, 0))
+                        .anyMatch(scope -> scope.isOneUsers() && countSessions(scope) >= limits.getOrDefault(scope, 0))
                 || time.stream().anyMatch(budget -> budget.usedSeconds() >= budget.mostSeconds());
         return new QuotaInfo(
                 user.value(),
@@ -106,29 +106,30 @@ final class QuotaMapper {
                 time,
                 grants.stream()
                         .filter(grant -> grant.user().equals(user))
-                        .map(QuotaMapper::fold)
+                        .map(QuotaMapper::toInfo)
                         .toList(),
-                silent.stream().map(NodeName::value).sorted().toList());
+                unreachableNodes.stream().map(NodeName::value).sorted().toList());
     }
 
-    private LimitInfo fold(LimitScope counted, int most) {
-        int taken = taken(counted);
-        return switch (counted) {
-            case LimitScope.OfUser(var user) -> new LimitInfo("user", null, taken, most);
-            case LimitScope.OfUserInApp(var user, var app) -> new LimitInfo("user-in-app", app.value(), taken, most);
-            case LimitScope.OfApp(var app) -> new LimitInfo("app", app.value(), taken, most);
-            case LimitScope.OfGroup(var group) -> new LimitInfo("group", group, taken, most);
+    private LimitInfo toInfo(LimitScope scope, int max) {
+        int sessionCount = countSessions(scope);
+        return switch (scope) {
+            case LimitScope.OfUser(var user) -> new LimitInfo("user", null, sessionCount, max);
+            case LimitScope.OfUserInApp(var user, var app) ->
+                new LimitInfo("user-in-app", app.value(), sessionCount, max);
+            case LimitScope.OfApp(var app) -> new LimitInfo("app", app.value(), sessionCount, max);
+            case LimitScope.OfGroup(var group) -> new LimitInfo("group", group, sessionCount, max);
         };
     }
 
-    private int taken(LimitScope counted) {
-        return (int) view.withinReach()
+    private int countSessions(LimitScope scope) {
+        return (int) view.reachableSessions()
                 .filter(session -> session.state().isLive())
-                .filter(session -> counted.includes(session.key(), appCatalog::countedWith))
+                .filter(session -> scope.includes(session.key(), appCatalog::quotaGroup))
                 .count();
     }
 
-    static GrantInfo fold(Grant grant) {
+    static GrantInfo toInfo(Grant grant) {
         return new GrantInfo(grant.id(), grant.time().toSeconds(), grant.sessions(), grant.until(), grant.by());
     }
 
@@ -136,11 +137,12 @@ final class QuotaMapper {
         Map<String, Duration> known = used.get(app);
         if (known != null) return known;
         if (!now.isAfter(week.from())) return Map.of();
-        UsageReports.Report report = usage.report(new UsageQuery(By.USER, List.of(week.from(), now), false, only, app));
-        silent.addAll(report.silent());
+        UsageReports.Report report =
+                usage.report(new UsageQuery(GroupBy.USER, List.of(week.from(), now), false, userFilter, app));
+        unreachableNodes.addAll(report.unreachable());
         Map<String, Duration> byUser = new HashMap<>();
-        for (Tally.Line line : report.lines())
-            byUser.merge(line.name(), line.sums().somebodys(), Duration::plus);
+        for (UsageAggregator.Line line : report.lines())
+            byUser.merge(line.name(), line.sums().assignedTime(), Duration::plus);
         used.put(app, byUser);
         return byUser;
     }

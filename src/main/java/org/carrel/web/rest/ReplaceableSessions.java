@@ -2,22 +2,22 @@ package org.carrel.web.rest;
 
 import java.util.Comparator;
 import java.util.List;
-import org.carrel.web.api.Problem.OwnSession;
+import org.carrel.cluster.view.View;
 import org.carrel.domain.quota.QuotaExceeded;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
-import org.carrel.cluster.view.View;
+import org.carrel.web.api.Problem.OwnSession;
 
-/// Which sessions a user may end who has as many as allowed.
+/// Finds the sessions that a user who has reached a session limit could stop in order to start another session.
 public final class ReplaceableSessions {
     private ReplaceableSessions() {}
 
-    /// @param wanted what can't begin
-    /// @return the one that began first at the beginning; none where ending one doesn't help
-    public static List<OwnSession> of(QuotaExceeded quotaExceeded, SessionKey wanted, View view) {
+    /// @param requested the key of the session that cannot start
+    /// @return the sessions, oldest first, or an empty list if stopping a session would not help
+    public static List<OwnSession> of(QuotaExceeded quotaExceeded, SessionKey requested, View view) {
         if (quotaExceeded instanceof QuotaExceeded.Time) return List.of();
-        return view.withinReach()
-                .filter(session -> session.owner().equals(wanted.owner())
+        return view.reachableSessions()
+                .filter(session -> session.owner().equals(requested.owner())
                         && session.state().isLive())
                 .filter(session -> quotaExceeded.app().isEmpty()
                         || quotaExceeded.app().get().equals(session.app()))

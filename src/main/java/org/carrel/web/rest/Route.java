@@ -4,15 +4,15 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.domain.access.AccessRule;
 import org.carrel.base.http.Answer;
+import org.carrel.domain.access.AccessRule;
 
-/// One operation of the REST interface: what the router needs to call it, and what the OpenAPI document says of it.
-/// There is one table of these, so that neither can drift from the other.
-/// @param id      names the operation for generated clients
-/// @param takes   the record its body is read into
-/// @param file    type of its body, where that is a file
-/// @param answers what it may answer beyond the errors that every operation shares
+/// One operation of the REST API. The router and the OpenAPI document use the same table of routes, so they always
+/// agree.
+/// @param id the operation name for generated clients
+/// @param requestBody the record type of the JSON request body
+/// @param fileMediaType the media type of the request body, if the body is a file
+/// @param answers the possible responses, other than the errors that are common to all operations
 public record Route(
         String method,
         PathTemplate path,
@@ -20,8 +20,8 @@ public record Route(
         String summary,
         AccessRule access,
         List<Parameter> parameters,
-        Optional<Class<?>> takes,
-        Optional<String> file,
+        Optional<Class<?>> requestBody,
+        Optional<String> fileMediaType,
         List<Outcome> answers,
         Resource resource) {
 
@@ -35,50 +35,51 @@ public record Route(
         Answer answer(ApiCall apiCall) throws IOException, InterruptedException;
     }
 
-    /// A parameter behind `?`.
-    public record Parameter(String name, Type type, String meaning) {
+    /// A query parameter.
+    public record Parameter(String name, Type type, String description) {
         public enum Type {
             TEXT,
-            WHOLE_NUMBER,
-            YES_OR_NO
+            INTEGER,
+            BOOLEAN
         }
     }
 
-    /// @param status  2xx, or an error that is this operation's own
-    record Outcome(int status, String meaning, Shape shape) {}
+    /// A possible response of an operation.
+    /// @param status a 2xx status, or an error status that is specific to the operation
+    record Outcome(int status, String description, Shape shape) {}
 
-    /// What a body looks like.
+    /// The format of a response body.
     public sealed interface Shape {
         record Record(Class<?> type) implements Shape {}
 
-        /// `{items: [...]}`
+        /// A JSON object of the form `{items: [...]}`.
         record ListOf(Class<?> type) implements Shape {}
 
         record Text() implements Shape {}
 
-        record Picture() implements Shape {}
+        record Image() implements Shape {}
 
         record Zip() implements Shape {}
 
-        /// server-sent events
+        /// A stream of server-sent events.
         record Stream() implements Shape {}
 
-        /// any JSON object
+        /// An arbitrary JSON object.
         record AnyObject() implements Shape {}
 
         record Nothing() implements Shape {}
 
-        record Trouble() implements Shape {}
+        record ProblemDetails() implements Shape {}
 
-        /// @return media type; empty when there is no body
+        /// Returns the media type, or an empty string if there is no body.
         default String mediaType() {
             return switch (this) {
                 case Record _, ListOf _, AnyObject _ -> "application/json";
                 case Text _ -> "text/plain";
-                case Picture _ -> "image/*";
+                case Image _ -> "image/*";
                 case Zip _ -> "application/zip";
                 case Stream _ -> "text/event-stream";
-                case Trouble _ -> "application/problem+json";
+                case ProblemDetails _ -> "application/problem+json";
                 case Nothing _ -> "";
             };
         }
@@ -96,7 +97,7 @@ public record Route(
         return new Builder("DELETE", path, id, summary);
     }
 
-    /// the media type of its good answer; empty when it has no body
+    /// Returns the media type of a successful response, or an empty string if that response has no body.
     String produces() {
         return answers.stream()
                 .filter(outcome -> outcome.status() < 300)
@@ -111,8 +112,8 @@ public record Route(
         private final String id;
         private final String summary;
         private Optional<AccessRule> access = Optional.empty();
-        private Optional<Class<?>> takes = Optional.empty();
-        private Optional<String> file = Optional.empty();
+        private Optional<Class<?>> requestBody = Optional.empty();
+        private Optional<String> fileMediaType = Optional.empty();
         private final List<Parameter> parameters = new ArrayList<>();
         private final List<Outcome> answers = new ArrayList<>();
 
@@ -123,42 +124,51 @@ public record Route(
             this.summary = summary;
         }
 
-        /// Required: a route without a rule cannot be built.
-        public Builder to(AccessRule rule) {
+        /// Sets the access rule, which every route must have.
+        public Builder requires(AccessRule rule) {
             access = Optional.of(rule);
             return this;
         }
 
-        public Builder takes(Class<?> type) {
-            takes = Optional.of(type);
+        public Builder requestBody(Class<?> type) {
+            requestBody = Optional.of(type);
             return this;
         }
 
-        /// a file of this type, instead of JSON
-        public Builder takesFile(String type) {
-            file = Optional.of(type);
+        /// Declares that the request body is a file of the given media type instead of JSON.
+        public Builder fileBody(String type) {
+            fileMediaType = Optional.of(type);
             return this;
         }
 
-        public Builder parameter(String name, Parameter.Type type, String meaning) {
-            parameters.add(new Parameter(name, type, meaning));
+        public Builder parameter(String name, Parameter.Type type, String description) {
+            parameters.add(new Parameter(name, type, description));
             return this;
         }
 
-        public Builder answers(int status, Shape shape, String meaning) {
-            answers.add(new Outcome(status, meaning, shape));
+        public Builder answers(int status, Shape shape, String description) {
+            answers.add(new Outcome(status, description, shape));
             return this;
         }
 
-        public Builder fails(int status, String meaning) {
-            return answers(status, new Shape.Trouble(), meaning);
+        public Builder fails(int status, String description) {
+            return answers(status, new Shape.ProblemDetails(), description);
         }
 
-        public Route by(Resource resource) {
+        public Route handledBy(Resource resource) {
             AccessRule rule =
                     access.orElseThrow(() -> new IllegalStateException("the route " + id + " declares no access rule"));
             return new Route(
-                    method, new PathTemplate(path), id, summary, rule, parameters, takes, file, answers, resource);
+                    method,
+                    new PathTemplate(path),
+                    id,
+                    summary,
+                    rule,
+                    parameters,
+                    requestBody,
+                    fileMediaType,
+                    answers,
+                    resource);
         }
     }
 }

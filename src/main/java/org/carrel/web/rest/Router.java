@@ -6,31 +6,35 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// Finds the route for a method and a path. HEAD is answered like GET; OPTIONS by whoever asks here.
+/// Finds the route for an HTTP method and a path. HEAD requests match GET routes. The caller must handle OPTIONS
+/// requests.
 record Router(List<Route> routes) {
     Router {
         routes = List.copyOf(routes);
     }
 
     Found find(String method, String path) {
-        List<Route> here = new ArrayList<>();
+        List<Route> pathMatches = new ArrayList<>();
         for (Route route : routes) {
-            Optional<Map<String, String>> names = route.path().match(path);
-            if (names.isEmpty()) continue;
-            if (serves(route, method)) return new Found.Match(route, names.get());
-            here.add(route);
+            Optional<Map<String, String>> pathParameters = route.path().match(path);
+            if (pathParameters.isEmpty()) continue;
+            if (serves(route, method)) return new Found.Match(route, pathParameters.get());
+            pathMatches.add(route);
         }
-        return here.isEmpty() ? new Found.NoPath() : new Found.OtherMethods(allowed(here));
+        return pathMatches.isEmpty()
+                ? new Found.PathNotFound()
+                : new Found.MethodNotAllowed(allowedMethods(pathMatches));
     }
 
-    /// What a router finds.
+    /// The result of a route lookup.
     sealed interface Found {
-        record Match(Route route, Map<String, String> names) implements Found {}
+        record Match(Route route, Map<String, String> pathParameters) implements Found {}
 
-        /// @param allow as in the header `Allow`
-        record OtherMethods(String allow) implements Found {}
+        /// The path exists, but does not support the request method.
+        /// @param allow the value of the `Allow` header
+        record MethodNotAllowed(String allow) implements Found {}
 
-        record NoPath() implements Found {}
+        record PathNotFound() implements Found {}
     }
 
     private static boolean serves(Route route, String method) {
@@ -38,9 +42,9 @@ record Router(List<Route> routes) {
                 || method.equals("HEAD") && route.method().equals("GET");
     }
 
-    private static String allowed(List<Route> here) {
+    private static String allowedMethods(List<Route> pathMatches) {
         TreeSet<String> methods = new TreeSet<>(List.of("OPTIONS"));
-        for (Route route : here) {
+        for (Route route : pathMatches) {
             methods.add(route.method());
             if (route.method().equals("GET")) methods.add("HEAD");
         }

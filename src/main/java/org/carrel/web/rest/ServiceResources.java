@@ -5,12 +5,15 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.web.api.ApiWords;
-import org.carrel.web.api.CopyInfo;
+import org.carrel.base.audit.Audit;
+import org.carrel.base.audit.Audit.Entry;
+import org.carrel.base.audit.Audit.EventType;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Answer.Event;
+import org.carrel.base.http.Feed;
 import org.carrel.base.json.Items;
-import org.carrel.web.api.LaunchRequest;
-import org.carrel.web.api.LaunchStep;
-import org.carrel.web.api.ServiceInfo;
+import org.carrel.cluster.view.Views;
+import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
@@ -20,24 +23,21 @@ import org.carrel.domain.placement.ServiceScaling;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.user.Owner.Role;
-import org.carrel.base.http.Answer;
-import org.carrel.base.http.Answer.Event;
-import org.carrel.base.http.Feed;
-import org.carrel.config.catalog.AppCatalog;
-import org.carrel.base.audit.Audit;
-import org.carrel.base.audit.Audit.Entry;
-import org.carrel.base.audit.Audit.What;
 import org.carrel.session.ServiceLauncher;
 import org.carrel.session.ServiceLauncher.Step;
-import org.carrel.cluster.view.Views;
+import org.carrel.web.api.ApiProtocol;
+import org.carrel.web.api.CopyInfo;
+import org.carrel.web.api.LaunchRequest;
+import org.carrel.web.api.LaunchStep;
+import org.carrel.web.api.ServiceInfo;
 import org.carrel.web.rest.Route.Shape;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Services: where their copies run, and how many there are to be.
+/// Provides the REST endpoints that list the replicas of services and set the number of replicas.
 public final class ServiceResources {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceResources.class);
-    private static final String ONE = ApiWords.SERVICES + "/{app}";
+    private static final String SERVICE_PATH = ApiProtocol.SERVICES + "/{app}";
 
     private final ServiceLauncher serviceLauncher;
     private final Views views;
@@ -60,21 +60,21 @@ public final class ServiceResources {
 
     public List<Route> routes() {
         return List.of(
-                Route.get(ApiWords.SERVICES, "listServices", "List the services and their replicas")
-                        .to(AccessRule.ADMIN)
+                Route.get(ApiProtocol.SERVICES, "listServices", "List the services and their replicas")
+                        .requires(AccessRule.ADMIN)
                         .answers(
                                 200,
                                 new Shape.ListOf(ServiceInfo.class),
                                 "the response lists the services, in the same order as in the app catalog")
-                        .by(this::list),
-                Route.get(ONE, "getService", "Get a service and its replicas")
-                        .to(AccessRule.ADMIN)
+                        .handledBy(this::list),
+                Route.get(SERVICE_PATH, "getService", "Get a service and its replicas")
+                        .requires(AccessRule.ADMIN)
                         .answers(200, new Shape.Record(ServiceInfo.class), "the service")
                         .fails(404, "the service does not exist")
-                        .by(apiCall -> ApiCall.json(200, info(service(apiCall)))),
-                Route.post(ONE, "launchService", "Set the number of replicas of a service")
-                        .to(AccessRule.ADMIN)
-                        .takes(LaunchRequest.class)
+                        .handledBy(apiCall -> ApiCall.json(200, info(service(apiCall)))),
+                Route.post(SERVICE_PATH, "launchService", "Set the number of replicas of a service")
+                        .requires(AccessRule.ADMIN)
+                        .requestBody(LaunchRequest.class)
                         .answers(
                                 200,
                                 new Shape.Stream(),
@@ -86,7 +86,7 @@ public final class ServiceResources {
                                 "this node is already scaling the service, or the number"
                                         + " of replicas is fixed by the setting `per-node`")
                         .fails(429, "too many event streams are open")
-                        .by(this::launch));
+                        .handledBy(this::launch));
     }
 
     private Answer list(ApiCall apiCall) {
@@ -101,9 +101,9 @@ public final class ServiceResources {
 
     private Answer launch(ApiCall apiCall) throws IOException {
         App app = service(apiCall);
-        Integer copies = apiCall.body(LaunchRequest.class).copies();
-        if (copies == null || copies < 0 || copies > ServiceScaling.MOST)
-            throw apiCall.refuse(400, "copies: must be a whole number from 0 to " + ServiceScaling.MOST);
+        Integer replicas = apiCall.body(LaunchRequest.class).copies();
+        if (replicas == null || replicas < 0 || replicas > ServiceScaling.MAX_REPLICAS)
+            throw apiCall.refuse(400, "copies: must be a whole number from 0 to " + ServiceScaling.MAX_REPLICAS);
         int perNode = app.service().map(Service::perNode).orElse(0);
         if (perNode > 0)
             throw apiCall.refuse(
@@ -111,31 +111,31 @@ public final class ServiceResources {
                     "the setting `per-node` requires " + perNode + " replica(s) of " + app.id()
                             + " on every node. To change the number, edit per-node in the"
                             + " settings file. To exclude a node, run: carrel meta NODE service." + app.id() + "=off");
-        return eventStreams.open(apiCall, asker -> {
+        return eventStreams.open(apiCall, caller -> {
             Feed<Step> steps = serviceLauncher
-                    .launch(app.id(), copies)
+                    .launch(app.id(), replicas)
                     .orElseThrow(() -> apiCall.refuse(
                             409,
                             "another launch of the service " + app.id()
                                     + " is in progress on this node; wait for that launch to finish"));
-            LOG.info("service launch requested app={} copies={} by={}", app.id(), copies, asker.user());
-            audit.note(Entry.of(What.SERVICE_LAUNCH, asker.user(), Entry.OK)
+            LOG.info("service launch requested app={} copies={} by={}", app.id(), replicas, caller.user());
+            audit.note(Entry.of(EventType.SERVICE_LAUNCH, caller.user(), Entry.OK)
                     .with("app", app.id())
-                    .with("copies", copies)
-                    .asked(apiCall.head()));
-            return new Events(steps);
+                    .with("copies", replicas)
+                    .withRequest(apiCall.head()));
+            return new StepEvents(steps);
         });
     }
 
     private App service(ApiCall apiCall) {
-        String id = apiCall.name("app");
+        String id = apiCall.pathParameter("app");
         return appCatalog.entries().stream()
                 .map(AppCatalog.Entry::app)
                 .filter(app -> app.id().value().equals(id) && app.service().isPresent())
                 .findFirst()
                 .orElseThrow(() -> apiCall.refuse(
                         404,
-                        "service not found in this node's catalog; see " + ApiWords.SERVICES
+                        "service not found in this node's catalog; see " + ApiProtocol.SERVICES
                                 + " for the available services"));
     }
 
@@ -144,7 +144,7 @@ public final class ServiceResources {
         return new ServiceInfo(
                 id.value(),
                 app.title(),
-                Addresses.SERVICES + id + "/",
+                Addresses.SERVICE_PREFIX + id + "/",
                 app.service().map(Service::hosts).orElse(List.of()),
                 app.service().filter(Service::anonymous).isPresent(),
                 views.current().sessions().values().stream()
@@ -162,11 +162,11 @@ public final class ServiceResources {
                         .toList());
     }
 
-    /// Steps as events.
-    private record Events(Feed<Step> steps) implements Feed<Event> {
+    /// Converts the steps of a scaling operation into server-sent events.
+    private record StepEvents(Feed<Step> steps) implements Feed<Event> {
         @Override
-        public Optional<Event> next(Duration patience) throws InterruptedException {
-            return steps.next(patience)
+        public Optional<Event> next(Duration timeout) throws InterruptedException {
+            return steps.next(timeout)
                     .map(step -> EventStreams.event(
                             "step",
                             new LaunchStep(

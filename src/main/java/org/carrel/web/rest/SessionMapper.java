@@ -7,13 +7,17 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.carrel.web.api.ProgressInfo;
-import org.carrel.web.api.SessionInfo;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.base.http.Request;
+import org.carrel.base.http.Request.AuthMethod;
+import org.carrel.cluster.view.Sample;
+import org.carrel.cluster.view.View;
+import org.carrel.config.catalog.AppCatalog;
+import org.carrel.domain.app.LogReaders;
+import org.carrel.domain.app.SessionVersion;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.ProxyRules;
-import org.carrel.domain.app.LogReaders;
-import org.carrel.domain.app.SessionVersion;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
@@ -21,60 +25,57 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.session.Workload;
 import org.carrel.domain.user.Principal;
-import org.carrel.base.http.Request;
-import org.carrel.base.http.Request.Proof;
-import org.carrel.auth.identity.Accounts;
-import org.carrel.config.catalog.AppCatalog;
 import org.carrel.session.PageErrors;
 import org.carrel.session.Progress;
-import org.carrel.cluster.view.Sample;
-import org.carrel.cluster.view.View;
+import org.carrel.web.api.ProgressInfo;
+import org.carrel.web.api.SessionInfo;
 import org.jspecify.annotations.Nullable;
 
-/// Folds what a node knows into what the REST interface shows.
+/// Converts sessions into their REST representation.
 public final class SessionMapper {
     private final Supplier<Addresses> addresses;
     private final Function<KindId, ProxyRules> rules;
-    private final PortalAddress local;
-    private final AppCatalog catalogue;
+    private final PortalAddress defaultPortalAddress;
+    private final AppCatalog catalog;
     private final Accounts accounts;
     private final PageErrors pageErrors;
 
-    /// To whom sessions are shown.
-    /// @param portal how they reach it
-    record Viewer(Principal who, PortalAddress portal) {}
+    /// The user to whom sessions are shown.
+    /// @param portal the address at which this user reaches the portal
+    record Viewer(Principal principal, PortalAddress portal) {}
 
-    /// @param local how the portal is reached, for those who ask through the node's own socket
+    /// @param defaultPortalAddress the portal address to use for requests that arrive on the node's local socket
     public SessionMapper(
             Supplier<Addresses> addresses,
             Function<KindId, ProxyRules> rules,
-            PortalAddress local,
-            AppCatalog catalogue,
+            PortalAddress defaultPortalAddress,
+            AppCatalog catalog,
             Accounts accounts,
             PageErrors pageErrors) {
         this.accounts = accounts;
         this.pageErrors = pageErrors;
-        this.catalogue = catalogue;
+        this.catalog = catalog;
         this.addresses = addresses;
         this.rules = rules;
-        this.local = local;
+        this.defaultPortalAddress = defaultPortalAddress;
     }
 
-    /// how this asker reaches the portal
+    /// Returns the address at which the caller reaches the portal.
     public PortalAddress portalOf(Request request) {
-        if (request.proof() == Proof.LOCAL) return local;
+        if (request.authMethod() == AuthMethod.LOCAL) return defaultPortalAddress;
         return new PortalAddress(request.head().scheme(), request.head().authority());
     }
 
     public Viewer viewerOf(ApiCall call) {
-        return new Viewer(call.asker(), portalOf(call.request()));
+        return new Viewer(call.caller(), portalOf(call.request()));
     }
 
-    public SessionInfo fold(Session session, View view, Viewer viewer) {
+    public SessionInfo toInfo(Session session, View view, Viewer viewer) {
         PortalAddress portal = viewer.portal();
-        Optional<Instant> silentSince = session.state().isLive() ? view.silentSince(session) : Optional.empty();
+        Optional<Instant> unreachableSince =
+                session.state().isLive() ? view.unreachableSince(session) : Optional.empty();
         Optional<Sample> sample =
-                session.state().isLive() && silentSince.isEmpty() ? view.sample(session.id()) : Optional.empty();
+                session.state().isLive() && unreachableSince.isEmpty() ? view.sample(session.id()) : Optional.empty();
         Optional<IdleVerdict> verdict = isRunning(session) ? sample.map(Sample::verdict) : Optional.empty();
         return new SessionInfo(
                 session.id().value(),
@@ -96,20 +97,20 @@ public final class SessionMapper {
                 orNull(sample.map(Sample::connections)),
                 orNull(sample.map(Sample::lastInput)),
                 orNull(sample.flatMap(Sample::project)),
-                orNull(verdict.map(SessionMapper::word)),
+                orNull(verdict.map(SessionMapper::verdictName)),
                 orNull(reason(session, verdict)),
                 orNull(verdict.flatMap(SessionMapper::stopsAt)),
                 orNull(verdict.filter(IdleVerdict::stopsAnyway).map(_ -> true)),
                 session.state() instanceof SessionState.Reserved reserved ? (Integer) reserved.ahead() : null,
                 orNull(endOf(session).flatMap(end -> lastLines(end, session, viewer))),
-                orNull(silentSince),
+                orNull(unreachableSince),
                 orNull(successor(session, view).map(SessionId::value)),
                 session.chosen().isEmpty() ? null : session.chosen().options(),
                 session.gpus().isEmpty() ? null : session.gpus(),
                 session.state() instanceof SessionState.Ended ended ? ended.at() : null,
-                orNull(catalogue.logReaders(session).map(LogReaders::names)),
+                orNull(catalog.logReaders(session).map(LogReaders::names)),
                 orNull(session.account().flatMap(accounts::realNameOf)),
-                orNull(catalogue.versionOf(session).flatMap(SessionVersion::number)),
+                orNull(catalog.versionOf(session).flatMap(SessionVersion::number)),
                 hasFailed(session) ? Boolean.TRUE : null,
                 orNull(pageErrors
                         .of(session.id())
@@ -121,13 +122,13 @@ public final class SessionMapper {
         return pageErrors;
     }
 
-    /// Whether the session ended with an error, or one of its pages did.
+    /// Returns whether the session or one of its pages ended with an error.
     boolean hasFailed(Session session) {
         return endOf(session).filter(End::isFault).isPresent()
                 || pageErrors.of(session.id()).isPresent();
     }
 
-    ProgressInfo fold(Progress progress, Session session, Viewer viewer) {
+    ProgressInfo toInfo(Progress progress, Session session, Viewer viewer) {
         Optional<End> end = progress.end();
         return new ProgressInfo(
                 progress.stage().name().toLowerCase(Locale.ROOT),
@@ -137,7 +138,8 @@ public final class SessionMapper {
                 orNull(end.flatMap(it -> lastLines(it, session, viewer))));
     }
 
-    /// The one that its user has now: its machine fell silent, and they began anew elsewhere.
+    /// Returns the session that replaced the given session. This happens when a node becomes unreachable and the
+    /// user starts the app again on another node.
     private static Optional<SessionId> successor(Session session, View view) {
         if (!session.state().isLive()
                 || view.session(session.id()).filter(it -> it.state().isLive()).isEmpty()) return Optional.empty();
@@ -170,7 +172,7 @@ public final class SessionMapper {
         return endOf(session).map(End::sentence).or(() -> verdict.map(IdleVerdict::reason));
     }
 
-    private static String word(IdleVerdict verdict) {
+    private static String verdictName(IdleVerdict verdict) {
         return switch (verdict) {
             case IdleVerdict.Keep _ -> "keep";
             case IdleVerdict.Warn _ -> "warn";
@@ -191,7 +193,9 @@ public final class SessionMapper {
     }
 
     private boolean mayReadLog(Session session, Viewer viewer) {
-        return catalogue.logReaders(session).map(it -> it.include(viewer.who())).orElse(true);
+        return catalog.logReaders(session)
+                .map(it -> it.include(viewer.principal()))
+                .orElse(true);
     }
 
     private static List<String> lastLines(End end) {

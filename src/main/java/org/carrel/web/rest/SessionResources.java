@@ -7,46 +7,46 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.carrel.web.api.ApiWords;
+import org.carrel.base.audit.Audit;
+import org.carrel.base.audit.Audit.Entry;
+import org.carrel.base.audit.Audit.EventType;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Request.AuthMethod;
+import org.carrel.base.http.RequestId;
 import org.carrel.base.json.Items;
-import org.carrel.web.api.SessionInfo;
-import org.carrel.web.api.StartRequest;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
+import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.app.LogReaders;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.domain.app.LogReaders;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
-import org.carrel.base.http.Answer;
-import org.carrel.base.http.Request.Proof;
-import org.carrel.base.http.RequestId;
-import org.carrel.config.catalog.AppCatalog;
-import org.carrel.base.audit.Audit;
-import org.carrel.base.audit.Audit.Entry;
-import org.carrel.base.audit.Audit.What;
-import org.carrel.session.Begun;
 import org.carrel.session.SessionRequest;
 import org.carrel.session.Sessions;
+import org.carrel.session.StartResult;
 import org.carrel.session.Starts;
-import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.Views;
+import org.carrel.web.api.ApiProtocol;
+import org.carrel.web.api.SessionInfo;
+import org.carrel.web.api.StartRequest;
 import org.carrel.web.rest.Route.Parameter.Type;
 import org.carrel.web.rest.Route.Shape;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sessions: start, look, keep running, stop, read the log. Owners and administrators only; for everybody else a
-/// session doesn't exist. The log of a published app's session is for its `LogReaders` instead.
+/// Provides the REST endpoints that start, list, extend and stop sessions, and that return their logs. A session is
+/// visible only to its owner and to administrators. For published apps, `LogReaders` determines who may read the log.
 public final class SessionResources {
-    static final String ONE = ApiWords.SESSIONS + "/{id}";
+    static final String SESSION_PATH = ApiProtocol.SESSIONS + "/{id}";
     private static final Logger LOG = LoggerFactory.getLogger(SessionResources.class);
-    private static final int USUAL_LINES = 200;
-    private static final int MOST_LINES = 10_000;
-    private static final int MOST_REASON = 200;
+    private static final int DEFAULT_LOG_LINES = 200;
+    private static final int MAX_LOG_LINES = 10_000;
+    private static final int MAX_REASON_LENGTH = 200;
     private static final Duration DRAINING_RETRY = Duration.ofSeconds(60);
     private static final Set<String> STATES = Set.of("reserved", "starting", "ready", "draining", "ended");
     private static final Comparator<Session> NEWEST_FIRST =
@@ -54,19 +54,19 @@ public final class SessionResources {
 
     private final Starts starts;
     private final Sessions sessions;
-    private final PastLogs pastLogs;
+    private final EndedSessionLogs pastLogs;
     private final Views views;
     private final AppCatalog appCatalog;
-    private final SessionMapper folding;
+    private final SessionMapper mapper;
     private final Audit audit;
 
     public SessionResources(
             Starts starts,
             Sessions sessions,
-            PastLogs pastLogs,
+            EndedSessionLogs pastLogs,
             Views views,
             AppCatalog appCatalog,
-            SessionMapper folding,
+            SessionMapper mapper,
             Audit audit) {
         this.starts = starts;
         this.audit = audit;
@@ -74,17 +74,17 @@ public final class SessionResources {
         this.pastLogs = pastLogs;
         this.views = views;
         this.appCatalog = appCatalog;
-        this.folding = folding;
+        this.mapper = mapper;
     }
 
     public List<Route> routes() {
         Shape one = new Shape.Record(SessionInfo.class);
         return List.of(
                 Route.get(
-                                ApiWords.SESSIONS,
+                                ApiProtocol.SESSIONS,
                                 "listSessions",
                                 "List your sessions, newest first, including recently ended sessions")
-                        .to(AccessRule.USE)
+                        .requires(AccessRule.USE)
                         .parameter(
                                 "owner",
                                 Type.TEXT,
@@ -96,17 +96,17 @@ public final class SessionResources {
                                 "return only sessions in this state: `reserved`, `starting`, `ready`, `draining` or `ended`")
                         .parameter(
                                 "all",
-                                Type.YES_OR_NO,
+                                Type.BOOLEAN,
                                 "include the sessions of all users. Administrators can always use this option. App"
                                         + " managers can use it if the `app` parameter names an app that they manage")
                         .answers(200, new Shape.ListOf(SessionInfo.class), "the sessions")
-                        .by(this::list),
+                        .handledBy(this::list),
                 Route.post(
-                                ApiWords.SESSIONS,
+                                ApiProtocol.SESSIONS,
                                 "startSession",
                                 "Start a session of an app, or return your existing session")
-                        .to(AccessRule.USE)
-                        .takes(StartRequest.class)
+                        .requires(AccessRule.USE)
+                        .requestBody(StartRequest.class)
                         .answers(201, one, "the session is starting; follow its event stream until it is ready")
                         .answers(200, one, "the session already exists")
                         .fails(
@@ -121,60 +121,60 @@ public final class SessionResources {
                                 503,
                                 "the session cannot start yet, because no node has free capacity, the nodes are"
                                         + " draining, or you are waiting in line. The Retry-After header says when to try again")
-                        .by(this::start),
-                Route.get(ONE, "getSession", "Get a session")
-                        .to(AccessRule.USE)
+                        .handledBy(this::start),
+                Route.get(SESSION_PATH, "getSession", "Get a session")
+                        .requires(AccessRule.USE)
                         .answers(200, one, "the session")
                         .fails(404, "the session does not exist or belongs to another user")
-                        .by(apiCall -> ApiCall.json(200, info(session(apiCall), apiCall))),
+                        .handledBy(apiCall -> ApiCall.json(200, info(session(apiCall), apiCall))),
                 Route.delete(
-                                ONE,
+                                SESSION_PATH,
                                 "stopSession",
                                 "Stop a session gracefully; repeating the request has no further effect")
-                        .to(AccessRule.USE)
+                        .requires(AccessRule.USE)
                         .parameter(
                                 "reason",
                                 Type.TEXT,
-                                "show this message to the session's owner. The message can have at most " + MOST_REASON
-                                        + " characters")
+                                "show this message to the session's owner. The message can have at most "
+                                        + MAX_REASON_LENGTH + " characters")
                         .answers(200, one, "the session is stopping or has stopped; its state is 'draining' or 'ended'")
                         .fails(404, "the session does not exist or belongs to another user")
                         .fails(503, "the node that runs the session is not responding")
-                        .by(this::stop),
-                Route.post(ONE + "/extend", "extendSession", "Extend a session by resetting its idle timeout")
-                        .to(AccessRule.USE)
+                        .handledBy(this::stop),
+                Route.post(SESSION_PATH + "/extend", "extendSession", "Extend a session by resetting its idle timeout")
+                        .requires(AccessRule.USE)
                         .answers(200, one, "the session")
                         .fails(404, "the session does not exist or belongs to another user")
                         .fails(503, "the node that runs the session is not responding")
-                        .by(this::extend),
-                Route.get(ONE + "/logs", "getSessionLog", "Get the last lines of a session's log")
-                        .to(AccessRule.USE)
+                        .handledBy(this::extend),
+                Route.get(SESSION_PATH + "/logs", "getSessionLog", "Get the last lines of a session's log")
+                        .requires(AccessRule.USE)
                         .parameter(
                                 "lines",
-                                Type.WHOLE_NUMBER,
-                                "set the number of log lines to return, from 1 to " + MOST_LINES + "; default: "
-                                        + USUAL_LINES)
+                                Type.INTEGER,
+                                "set the number of log lines to return, from 1 to " + MAX_LOG_LINES + "; default: "
+                                        + DEFAULT_LOG_LINES)
                         .answers(200, new Shape.Text(), "the log lines, oldest first")
                         .fails(
                                 403,
                                 "only the owners of a published app can read its"
                                         + " log; the 'detail' field says whom to contact")
                         .fails(404, "the session does not exist or belongs to another user")
-                        .by(this::log));
+                        .handledBy(this::log));
     }
 
-    /// @throws Refusal with 404, the same for "absent" and "not yours"
+    /// @throws ApiRefusal with status 404, both if the session does not exist and if it belongs to another user
     static Session sessionFor(ApiCall apiCall, Views views) {
-        String id = apiCall.name("id");
+        String id = apiCall.pathParameter("id");
         return Optional.of(id)
                 .filter(SessionId::isWellFormed)
                 .flatMap(text -> views.current().session(new SessionId(text)))
                 .filter(apiCall::mayManage)
-                .orElseThrow(() -> absent(apiCall));
+                .orElseThrow(() -> notFound(apiCall));
     }
 
-    private static Refusal absent(ApiCall apiCall) {
-        return apiCall.refuse(404, "session not found; see " + ApiWords.SESSIONS + " for your sessions");
+    private static ApiRefusal notFound(ApiCall apiCall) {
+        return apiCall.refuse(404, "session not found; see " + ApiProtocol.SESSIONS + " for your sessions");
     }
 
     private Answer list(ApiCall apiCall) {
@@ -183,56 +183,60 @@ public final class SessionResources {
         Optional<String> state = apiCall.parameter("state");
         if (state.isPresent() && !STATES.contains(state.get()))
             throw apiCall.refuse(400, "state: must be one of reserved, starting, ready, draining, ended");
-        boolean isTheirs = apiCall.asker().isAdmin() || AppResources.isManaged(apiCall, app, appCatalog);
-        boolean everybodys = isTheirs && (apiCall.flag("all") || owner.isPresent());
+        boolean maySeeOtherUsers =
+                apiCall.caller().isAdmin() || AppResources.isManagedByCaller(apiCall, app, appCatalog);
+        boolean includesAllUsers = maySeeOtherUsers && (apiCall.flag("all") || owner.isPresent());
         View view = views.current();
         List<SessionInfo> found = view.sessions().values().stream()
-                .filter(session -> everybodys || apiCall.owns(session))
+                .filter(session -> includesAllUsers || apiCall.owns(session))
                 .filter(session -> owner.isEmpty() || session.owner().value().equals(owner.get()))
                 .filter(session -> app.isEmpty() || session.app().value().equals(app.get()))
                 .filter(session -> state.isEmpty() || session.state().word().equals(state.get()))
                 .sorted(NEWEST_FIRST)
-                .map(session -> folding.fold(session, view, folding.viewerOf(apiCall)))
+                .map(session -> mapper.toInfo(session, view, mapper.viewerOf(apiCall)))
                 .toList();
         return ApiCall.json(200, new Items<>(found));
     }
 
     private Answer start(ApiCall apiCall) throws IOException, InterruptedException {
-        if (apiCall.request().proof() == Proof.LOCAL)
+        if (apiCall.request().authMethod() == AuthMethod.LOCAL)
             throw apiCall.refuse(
                     403,
                     "the node's local socket does not tell Carrel which"
                             + " user you are; send a token with this request");
-        StartRequest wanted = apiCall.body(StartRequest.class);
-        SessionKey key = key(wanted.app(), wanted.name(), apiCall, appCatalog);
-        SessionRequest request = wanted(key, wanted, apiCall);
+        StartRequest body = apiCall.body(StartRequest.class);
+        SessionKey key = key(body.app(), body.name(), apiCall, appCatalog);
+        SessionRequest request = toSessionRequest(key, body, apiCall);
         View view = views.current();
-        Optional<Session> silent = view.live(key)
-                .filter(it -> apiCall.owns(it) && view.silentSince(it).isPresent());
-        if (silent.isPresent() && !request.elsewhere() && !request.waits())
-            return UnreachableSessions.toReturn(apiCall.head(), silent.get(), view);
-        Begun begun = starts.start(request);
-        audit.note(SessionAsked.entry(key, begun).asked(apiCall.head()));
-        Answer.Whole answer = switch (begun) {
-            case Begun.Granted(var session) ->
-                ApiCall.json(201, info(session, apiCall)).with("Location", ApiWords.SESSIONS + "/" + session.id());
-            case Begun.Existing(var session) -> ApiCall.json(200, info(session, apiCall));
-            case Begun.Full(var shortage, var wait) -> Problems.retry(apiCall.head(), 503, "full", shortage, wait);
-            case Begun.Waiting waiting ->
-                Problems.waiting(
-                        apiCall.head(), waiting, ticket(wanted, apiCall).value());
-            case Begun.Limited(var excess) -> Problems.limited(apiCall.head(), excess, key, views.current());
-            case Begun.Draining() ->
-                Problems.retry(
+        Optional<Session> unreachable = view.live(key)
+                .filter(it -> apiCall.owns(it) && view.unreachableSince(it).isPresent());
+        if (unreachable.isPresent() && !request.elsewhere() && !request.waits())
+            return UnreachableSessionErrors.cannotReopen(apiCall.head(), unreachable.get(), view);
+        StartResult result = starts.start(request);
+        audit.note(SessionRequestAudit.entry(key, result).withRequest(apiCall.head()));
+        Answer.Whole answer = switch (result) {
+            case StartResult.Granted(var session) ->
+                ApiCall.json(201, info(session, apiCall)).with("Location", ApiProtocol.SESSIONS + "/" + session.id());
+            case StartResult.Existing(var session) -> ApiCall.json(200, info(session, apiCall));
+            case StartResult.Full(var shortage, var wait) ->
+                ProblemResponses.retry(apiCall.head(), 503, "full", shortage, wait);
+            case StartResult.Waiting waiting ->
+                ProblemResponses.waiting(
+                        apiCall.head(), waiting, ticket(body, apiCall).value());
+            case StartResult.Limited(var excess) ->
+                ProblemResponses.limited(apiCall.head(), excess, key, views.current());
+            case StartResult.Draining() ->
+                ProblemResponses.retry(
                         apiCall.head(),
                         503,
                         "draining",
                         "this server is not accepting new sessions right now",
                         DRAINING_RETRY);
-            case Begun.Impossible(var why) ->
-                isUnknown(wanted.node())
-                        ? Problems.named(apiCall.head(), 404, "no-such-node", UnknownNames.noNode(views.current()))
-                        : Problems.named(apiCall.head(), 409, "impossible", why);
+            case StartResult.Impossible(var reason) ->
+                isUnknown(body.node())
+                        ? ProblemResponses.withCode(
+                                apiCall.head(), 404, "no-such-node", NotFoundErrors.nodeNotFound(views.current()))
+                        : ProblemResponses.withCode(apiCall.head(), 409, "impossible", reason);
         };
         LOG.info(
                 "session requested user={} app={} name={} status={} request={}",
@@ -244,59 +248,60 @@ public final class SessionResources {
         return answer;
     }
 
-    /// Asked only where it came to nothing: a node that has just begun doesn't know all others yet.
+    /// Returns whether the requested node is unknown. This is checked only after a start has failed, because a node
+    /// that has just started does not know all other nodes yet.
     private boolean isUnknown(@Nullable String node) {
-        return node != null && UnknownNames.node(views.current(), node).isEmpty();
+        return node != null && NotFoundErrors.findNode(views.current(), node).isEmpty();
     }
 
-    private SessionRequest wanted(SessionKey key, StartRequest asked, ApiCall apiCall) {
+    private SessionRequest toSessionRequest(SessionKey key, StartRequest body, ApiCall apiCall) {
         Selection selection = appCatalog
                 .find(key.app())
-                .map(entry -> Chosen.by(apiCall, entry.app(), asked.choices()))
+                .map(entry -> SelectionParser.parse(apiCall, entry.app(), body.choices()))
                 .orElse(Selection.NONE);
         try {
             return new SessionRequest(
                     key,
-                    ticket(asked, apiCall),
-                    Optional.ofNullable(asked.node()).map(NodeName::new),
+                    ticket(body, apiCall),
+                    Optional.ofNullable(body.node()).map(NodeName::new),
                     selection,
-                    Boolean.TRUE.equals(asked.elsewhere()),
-                    Boolean.TRUE.equals(asked.queue()) || asked.ticket() != null);
+                    Boolean.TRUE.equals(body.elsewhere()),
+                    Boolean.TRUE.equals(body.queue()) || body.ticket() != null);
         } catch (IllegalArgumentException wrong) {
             throw apiCall.refuse(400, "node: " + wrong.getMessage());
         }
     }
 
-    private static RequestId ticket(StartRequest asked, ApiCall apiCall) {
-        String ticket = asked.ticket();
+    private static RequestId ticket(StartRequest body, ApiCall apiCall) {
+        String ticket = body.ticket();
         if (ticket == null) return QueueTickets.of(apiCall.head().id());
-        return QueueTickets.read(ticket)
+        return QueueTickets.parse(ticket)
                 .orElseThrow(() -> apiCall.refuse(400, "ticket: must be a queue ticket from an earlier response"));
     }
 
-    /// @throws Refusal with 404 for an app that isn't there, or not for the asker
+    /// @throws ApiRefusal with status 404 if the app does not exist or the caller has no access to it
     static SessionKey key(
             @Nullable String wantedApp, @Nullable String wantedName, ApiCall apiCall, AppCatalog appCatalog) {
         String app = Optional.ofNullable(wantedApp)
                 .orElseThrow(
                         () -> apiCall.refuse(400, "app: an app ID is required, for example {\"app\":\"faithful\"}"));
         String name = Optional.ofNullable(wantedName).orElse(SessionKey.DEFAULT_NAME);
-        if (appCatalog.machine(app, apiCall.asker()).isPresent())
-            throw new Refusal(Problems.named(
+        if (appCatalog.machine(app, apiCall.caller()).isPresent())
+            throw new ApiRefusal(ProblemResponses.withCode(
                     apiCall.head(),
                     409,
                     MachineApp.KIND,
                     "this app gives each user a cloud machine instead of a session; open "
                             + apiCall.head().scheme() + "://" + apiCall.head().authority() + "/app/" + app
                             + " in a browser"));
-        AppCatalog.Entry entry = AppResources.entryFor(apiCall.asker(), app, appCatalog)
-                .orElseThrow(() -> new Refusal(Problems.named(
+        AppCatalog.Entry entry = AppResources.entryFor(apiCall.caller(), app, appCatalog)
+                .orElseThrow(() -> new ApiRefusal(ProblemResponses.withCode(
                         apiCall.head(),
                         404,
                         "no-such-app",
-                        "app not found; see " + ApiWords.APPS + " for the apps that you can start")));
+                        "app not found; see " + ApiProtocol.APPS + " for the apps that you can start")));
         try {
-            return new SessionKey(apiCall.asker().user(), entry.app().id(), name);
+            return new SessionKey(apiCall.caller().user(), entry.app().id(), name);
         } catch (IllegalArgumentException wrong) {
             throw apiCall.refuse(400, "name: " + wrong.getMessage());
         }
@@ -304,61 +309,62 @@ public final class SessionResources {
 
     private Answer stop(ApiCall apiCall) throws InterruptedException {
         Session session = session(apiCall);
-        String by = apiCall.asker().user().value();
-        End end = reason(apiCall).map(it -> End.Stopped.saying(by, it)).orElseGet(() -> new End.Stopped(by));
-        Session now = sessions.stop(session.id(), end).orElseThrow(() -> unheard(session, "stopped", apiCall));
+        String by = apiCall.caller().user().value();
+        End end = reason(apiCall).map(it -> End.Stopped.withReason(by, it)).orElseGet(() -> new End.Stopped(by));
+        Session updated = sessions.stop(session.id(), end).orElseThrow(() -> unavailable(session, "stopped", apiCall));
         LOG.info(
                 "session stop requested session={} by={} request={}",
                 session.id(),
                 by,
                 apiCall.head().id());
-        audit.note(entry(What.SESSION_STOP, session, apiCall));
-        return ApiCall.json(200, info(now, apiCall));
+        audit.note(auditEntry(EventType.SESSION_STOP, session, apiCall));
+        return ApiCall.json(200, info(updated, apiCall));
     }
 
     private static Optional<String> reason(ApiCall apiCall) {
         String reason = apiCall.parameter("reason").orElse("").strip();
-        if (reason.length() > MOST_REASON || reason.chars().anyMatch(Character::isISOControl))
-            throw apiCall.refuse(400, "reason: must be one line of at most " + MOST_REASON + " characters");
+        if (reason.length() > MAX_REASON_LENGTH || reason.chars().anyMatch(Character::isISOControl))
+            throw apiCall.refuse(400, "reason: must be one line of at most " + MAX_REASON_LENGTH + " characters");
         return Optional.of(reason).filter(it -> !it.isEmpty());
     }
 
-    private static Entry entry(What what, Session session, ApiCall apiCall) {
-        return Entry.of(what, apiCall.asker().user(), Entry.OK)
+    private static Entry auditEntry(EventType what, Session session, ApiCall apiCall) {
+        return Entry.of(what, apiCall.caller().user(), Entry.OK)
                 .with("session", session.id())
                 .with("app", session.app())
                 .with("owner", session.owner())
-                .asked(apiCall.head());
+                .withRequest(apiCall.head());
     }
 
     private Answer extend(ApiCall apiCall) throws InterruptedException {
         Session session = session(apiCall);
-        Session now = sessions.extend(session.id(), apiCall.asker().user())
-                .orElseThrow(() -> unheard(session, "extended", apiCall));
-        return ApiCall.json(200, info(now, apiCall));
+        Session updated = sessions.extend(session.id(), apiCall.caller().user())
+                .orElseThrow(() -> unavailable(session, "extended", apiCall));
+        return ApiCall.json(200, info(updated, apiCall));
     }
 
     private Answer log(ApiCall apiCall) throws InterruptedException {
-        int lines = apiCall.number("lines", USUAL_LINES, 1, MOST_LINES);
+        int lines = apiCall.number("lines", DEFAULT_LOG_LINES, 1, MAX_LOG_LINES);
         StringBuilder text = new StringBuilder();
-        Optional<Session> present = Optional.of(apiCall.name("id"))
+        Optional<Session> present = Optional.of(apiCall.pathParameter("id"))
                 .filter(SessionId::isWellFormed)
                 .flatMap(id -> views.current().session(new SessionId(id)));
-        Optional<Session> past = present.isPresent() ? Optional.empty() : pastLogs.find(apiCall.name("id"));
-        Session session = readable(present.or(() -> past).orElseThrow(() -> absent(apiCall)), apiCall);
-        if (!apiCall.owns(session)) audit.note(entry(What.LOG_READ, session, apiCall));
-        List<String> printed = past.isPresent() ? pastLogs.last(session, lines) : sessions.log(session.id(), lines);
+        Optional<Session> past = present.isPresent() ? Optional.empty() : pastLogs.find(apiCall.pathParameter("id"));
+        Session session = requireLogAccess(present.or(() -> past).orElseThrow(() -> notFound(apiCall)), apiCall);
+        if (!apiCall.owns(session)) audit.note(auditEntry(EventType.LOG_READ, session, apiCall));
+        List<String> printed =
+                past.isPresent() ? pastLogs.lastLines(session, lines) : sessions.log(session.id(), lines);
         for (String line : printed) text.append(line).append('\n');
-        // what a program printed is never HTML, whatever it looks like
+        // Browsers must never interpret a program's output as HTML.
         return Answer.of(200, "text/plain; charset=utf-8", text.toString().getBytes(StandardCharsets.UTF_8))
                 .with("Cache-Control", "no-store")
                 .with("X-Content-Type-Options", "nosniff");
     }
 
-    private Session readable(Session session, ApiCall apiCall) {
+    private Session requireLogAccess(Session session, ApiCall apiCall) {
         Optional<LogReaders> readers = appCatalog.logReaders(session);
-        if (readers.filter(it -> it.include(apiCall.asker())).isPresent()) return session;
-        if (!apiCall.mayManage(session)) throw absent(apiCall);
+        if (readers.filter(it -> it.include(apiCall.caller())).isPresent()) return session;
+        if (!apiCall.mayManage(session)) throw notFound(apiCall);
         if (readers.isEmpty()) return session;
         List<String> owners = readers.get().names();
         throw apiCall.refuse(
@@ -372,14 +378,14 @@ public final class SessionResources {
     }
 
     private SessionInfo info(Session session, ApiCall apiCall) {
-        return folding.fold(session, views.current(), folding.viewerOf(apiCall));
+        return mapper.toInfo(session, views.current(), mapper.viewerOf(apiCall));
     }
 
-    /// Its machine knows it no more, or didn't answer.
-    private Refusal unheard(Session session, String what, ApiCall apiCall) {
+    /// Returns the error for a session whose node did not respond or no longer knows the session.
+    private ApiRefusal unavailable(Session session, String action, ApiCall apiCall) {
         View view = views.current();
         if (view.session(session.id()).filter(it -> it.state().isLive()).isPresent())
-            return new Refusal(UnreachableSessions.toChange(apiCall.head(), session, view, what));
-        return apiCall.refuse(404, "the session no longer exists; see " + ApiWords.SESSIONS + " for your sessions");
+            return new ApiRefusal(UnreachableSessionErrors.cannotChange(apiCall.head(), session, view, action));
+        return apiCall.refuse(404, "the session no longer exists; see " + ApiProtocol.SESSIONS + " for your sessions");
     }
 }

@@ -2,140 +2,142 @@ package org.carrel.web.rest;
 
 import java.io.IOException;
 import java.util.List;
-import org.carrel.web.api.JoinAnswer;
-import org.carrel.web.api.JoinRequestInfo;
-import org.carrel.web.api.ShareLinkInfo;
-import org.carrel.web.api.ShareRequest;
-import org.carrel.web.api.SharingInfo;
+import org.carrel.base.http.Answer;
+import org.carrel.cluster.view.Views;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.sharing.ShareRole;
 import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.http.Answer;
 import org.carrel.session.sharing.SharingAnswer;
-import org.carrel.cluster.view.Views;
+import org.carrel.web.api.JoinAnswer;
+import org.carrel.web.api.JoinRequestInfo;
+import org.carrel.web.api.ShareLinkInfo;
+import org.carrel.web.api.ShareRequest;
+import org.carrel.web.api.SharingInfo;
 import org.carrel.web.rest.Route.Shape;
-import org.carrel.web.rest.SharingDesk.Offered;
+import org.carrel.web.rest.SharingService.OfferResult;
 
-/// Who may use a session beside its user. People come in by a link, on a page; administrators ask here.
+/// Provides the REST endpoints for sharing sessions. Administrators request access through these endpoints, whereas
+/// other users join by opening a share link in a browser.
 public final class SharingResources {
-    private static final String SHARING = SessionResources.ONE + "/sharing";
+    private static final String SHARING = SessionResources.SESSION_PATH + "/sharing";
     private static final String LINKS = SHARING + "/links";
     private static final String PARTICIPANT = SHARING + "/participants/{user}";
     private static final String REQUESTS = SHARING + "/requests";
-    private static final String ABSENT = "the session does not exist or belongs to another user";
+    private static final String NOT_FOUND = "the session does not exist or belongs to another user";
     private static final String REFUSED = "the request was refused; the 'detail' field says why";
 
-    private final SharingDesk desk;
+    private final SharingService sharingService;
     private final Views views;
-    private final SessionMapper folding;
+    private final SessionMapper mapper;
 
-    public SharingResources(SharingDesk desk, Views views, SessionMapper folding) {
-        this.desk = desk;
+    public SharingResources(SharingService sharingService, Views views, SessionMapper mapper) {
+        this.sharingService = sharingService;
         this.views = views;
-        this.folding = folding;
+        this.mapper = mapper;
     }
 
     public List<Route> routes() {
         Shape sharing = new Shape.Record(SharingInfo.class);
         return List.of(
                 Route.get(SHARING, "getSharing", "List the users that a session is shared with")
-                        .to(AccessRule.USE)
+                        .requires(AccessRule.USE)
                         .answers(
                                 200,
                                 sharing,
                                 "the response lists the session's participants, its share"
                                         + " links, and pending join requests from administrators")
-                        .fails(404, ABSENT)
-                        .by(apiCall -> ApiCall.json(
+                        .fails(404, NOT_FOUND)
+                        .handledBy(apiCall -> ApiCall.json(
                                 200, SharingInfo.of(session(apiCall).sharing()))),
                 Route.delete(
                                 SHARING,
                                 "endSharing",
                                 "Stop sharing your session: revoke all share links and remove all participants")
-                        .to(AccessRule.USE)
+                        .requires(AccessRule.USE)
                         .answers(
                                 200,
                                 sharing,
                                 "the session is no longer shared; all participants and share links were removed")
-                        .fails(404, ABSENT)
+                        .fails(404, NOT_FOUND)
                         .fails(409, REFUSED)
-                        .by(apiCall -> change(apiCall, new SharingChange.EndAll())),
+                        .handledBy(apiCall -> change(apiCall, new SharingChange.EndAll())),
                 Route.post(
                                 LINKS,
                                 "makeShareLink",
                                 "Create a link that invites other users into your session; the link is shown only once")
-                        .to(AccessRule.USE)
-                        .takes(ShareRequest.class)
+                        .requires(AccessRule.USE)
+                        .requestBody(ShareRequest.class)
                         .answers(201, new Shape.Record(ShareLinkInfo.class), "the share link")
-                        .fails(404, ABSENT)
+                        .fails(404, NOT_FOUND)
                         .fails(409, REFUSED)
-                        .by(this::offer),
+                        .handledBy(this::createLink),
                 Route.delete(
                                 LINKS + "/{link}",
                                 "endShareLink",
                                 "Revoke a share link; participants who already joined keep their access")
-                        .to(AccessRule.USE)
+                        .requires(AccessRule.USE)
                         .answers(200, sharing, "the response contains the updated sharing state of the session")
-                        .fails(404, ABSENT)
+                        .fails(404, NOT_FOUND)
                         .fails(409, REFUSED)
-                        .by(apiCall -> change(apiCall, new SharingChange.Withdraw(apiCall.name("link")))),
+                        .handledBy(
+                                apiCall -> change(apiCall, new SharingChange.Withdraw(apiCall.pathParameter("link")))),
                 Route.delete(
                                 PARTICIPANT,
                                 "endStay",
                                 "Remove a participant from a session; the participant cannot rejoin with the same link")
-                        .to(AccessRule.USE)
+                        .requires(AccessRule.USE)
                         .answers(200, sharing, "the response contains the updated sharing state of the session")
-                        .fails(404, ABSENT)
+                        .fails(404, NOT_FOUND)
                         .fails(409, REFUSED)
-                        .by(apiCall -> change(apiCall, new SharingChange.Dismiss(user(apiCall)))),
+                        .handledBy(apiCall -> change(apiCall, new SharingChange.Dismiss(user(apiCall)))),
                 Route.post(REQUESTS, "askToJoin", "Ask a session's owner for permission to join the session")
-                        .to(AccessRule.ADMIN)
-                        .takes(JoinRequestInfo.class)
+                        .requires(AccessRule.ADMIN)
+                        .requestBody(JoinRequestInfo.class)
                         .answers(
                                 200,
                                 sharing,
                                 "your request was sent to the session's owner, or you joined"
                                         + " immediately because the app does not require approval")
-                        .fails(404, ABSENT)
+                        .fails(404, NOT_FOUND)
                         .fails(409, REFUSED)
-                        .by(this::ask),
+                        .handledBy(this::requestToJoin),
                 Route.post(
                                 REQUESTS + "/{user}",
                                 "answerJoinRequest",
                                 "Accept or decline an administrator's request to join your session")
-                        .to(AccessRule.USE)
-                        .takes(JoinAnswer.class)
+                        .requires(AccessRule.USE)
+                        .requestBody(JoinAnswer.class)
                         .answers(200, sharing, "the response contains the updated sharing state of the session")
-                        .fails(404, ABSENT)
+                        .fails(404, NOT_FOUND)
                         .fails(409, REFUSED)
-                        .by(apiCall -> change(
+                        .handledBy(apiCall -> change(
                                 apiCall,
                                 new SharingChange.Answer(
                                         user(apiCall),
                                         apiCall.body(JoinAnswer.class).yes()))));
     }
 
-    private Answer offer(ApiCall apiCall) throws IOException, InterruptedException {
+    private Answer createLink(ApiCall apiCall) throws IOException, InterruptedException {
         Session session = session(apiCall);
-        PortalAddress portal = folding.portalOf(apiCall.request());
-        ShareRequest wanted = apiCall.body(ShareRequest.class);
+        PortalAddress portal = mapper.portalOf(apiCall.request());
+        ShareRequest request = apiCall.body(ShareRequest.class);
         try {
             String address = portal.scheme() + "://" + portal.authority();
-            return switch (desk.offer(session, asker(apiCall), wanted, address, apiCall.head())) {
-                case Offered.Link(var info) -> ApiCall.json(201, info);
-                case Offered.Refused(var why) -> throw refused(apiCall, why);
+            return switch (sharingService.offer(session, caller(apiCall), request, address, apiCall.head())) {
+                case OfferResult.Link(var info) -> ApiCall.json(201, info);
+                case OfferResult.Refused(var reason) -> throw refused(apiCall, reason);
             };
         } catch (IllegalArgumentException wrong) {
             throw apiCall.refuse(400, String.valueOf(wrong.getMessage()));
         }
     }
 
-    private Answer ask(ApiCall apiCall) throws IOException, InterruptedException {
+    private Answer requestToJoin(ApiCall apiCall) throws IOException, InterruptedException {
         try {
             ShareRole role =
-                    SharingDesk.role(apiCall.body(JoinRequestInfo.class).role(), ShareRole.VIEW);
+                    SharingService.parseRole(apiCall.body(JoinRequestInfo.class).role(), ShareRole.VIEW);
             return change(apiCall, new SharingChange.Ask(role, false));
         } catch (IllegalArgumentException wrong) {
             throw apiCall.refuse(400, String.valueOf(wrong.getMessage()));
@@ -143,29 +145,29 @@ public final class SharingResources {
     }
 
     private Answer change(ApiCall apiCall, SharingChange change) throws InterruptedException {
-        return switch (desk.change(session(apiCall), asker(apiCall), change, apiCall.head())) {
+        return switch (sharingService.change(session(apiCall), caller(apiCall), change, apiCall.head())) {
             case SharingAnswer.Done(var session) -> ApiCall.json(200, SharingInfo.of(session.sharing()));
-            case SharingAnswer.Refused(var why) -> throw refused(apiCall, why);
+            case SharingAnswer.Refused(var reason) -> throw refused(apiCall, reason);
         };
     }
 
-    private static Refusal refused(ApiCall apiCall, String why) {
-        return new Refusal(Problems.named(apiCall.head(), 409, "not-shared", why));
+    private static ApiRefusal refused(ApiCall apiCall, String reason) {
+        return new ApiRefusal(ProblemResponses.withCode(apiCall.head(), 409, "not-shared", reason));
     }
 
     private Session session(ApiCall apiCall) {
         return SessionResources.sessionFor(apiCall, views);
     }
 
-    private static UserId asker(ApiCall apiCall) {
-        if (apiCall.asker().user() instanceof UserId user) return user;
+    private static UserId caller(ApiCall apiCall) {
+        if (apiCall.caller().user() instanceof UserId user) return user;
         throw apiCall.refuse(
                 403,
                 "the node's local socket does not tell Carrel which" + " user you are; send a token with this request");
     }
 
     private static UserId user(ApiCall apiCall) {
-        String name = apiCall.name("user");
+        String name = apiCall.pathParameter("user");
         return UserId.ofTyped(name).orElseThrow(() -> apiCall.refuse(404, "invalid user name"));
     }
 }

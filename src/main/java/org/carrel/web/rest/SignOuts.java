@@ -1,13 +1,13 @@
 package org.carrel.web.rest;
 
 import java.io.IOException;
-import org.carrel.domain.user.UserId;
 import org.carrel.base.http.RequestHead;
+import org.carrel.domain.user.UserId;
 
-/// Ends what browsers may do as a user. Tokens and sessions stay.
+/// Signs a user out of all browsers. Tokens and app sessions are not affected.
 @FunctionalInterface
 public interface SignOuts {
-    /// @param asked by a browser that stays signed in, where it is this user's
-    /// @throws IOException when it can't be written down
-    void everywhere(UserId user, RequestHead asked) throws IOException;
+    /// @param request the current request; if it comes from this user's browser, that browser stays signed in
+    /// @throws IOException if the sign-out cannot be stored
+    void signOutEverywhere(UserId user, RequestHead request) throws IOException;
 }

@@ -2,18 +2,20 @@ package org.carrel.web.rest;
 
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.carrel.cluster.view.View;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionState.Draining;
-import org.carrel.cluster.view.View;
 
-/// What the warm sessions of one machine hold. It leaves them out of what it says of its load, since they give way to
-/// users; so they are counted from its sessions, which machines of every version tell.
+/// The resources that the warm sessions of one node hold. A node excludes warm sessions from its reported load, because
+/// they are stopped when users need the capacity. The values are therefore computed from the session list, which nodes
+/// of every version report.
 record WarmLoad(int sessions, Resources held) {
     static final WarmLoad NONE = new WarmLoad(0, Resources.NONE);
 
-    /// Without those on their way out, whose room is a user's already.
+    /// Returns the warm load of each node. Sessions that are stopping are excluded, because their capacity is
+    /// already assigned to a user.
     static Map<NodeName, WarmLoad> byNode(View view) {
         return view.table()
                 .warm()

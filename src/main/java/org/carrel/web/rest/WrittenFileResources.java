@@ -7,28 +7,28 @@ import java.time.format.DateTimeParseException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.web.api.ApiWords;
-import org.carrel.web.api.WrittenFilesInfo;
-import org.carrel.web.api.WrittenFilesInfo.Report;
+import org.carrel.base.audit.Audit;
+import org.carrel.base.http.Answer;
+import org.carrel.cluster.Nodes;
+import org.carrel.cluster.view.Views;
+import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Published;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.feature.publishing.model.AppRecord;
 import org.carrel.domain.session.SessionId;
-import org.carrel.base.http.Answer;
-import org.carrel.config.catalog.AppCatalog;
-import org.carrel.base.audit.Audit;
-import org.carrel.cluster.Nodes;
-import org.carrel.cluster.view.Views;
+import org.carrel.feature.publishing.model.AppRecord;
 import org.carrel.session.WrittenFiles;
+import org.carrel.web.api.ApiProtocol;
+import org.carrel.web.api.WrittenFilesInfo;
+import org.carrel.web.api.WrittenFilesInfo.Report;
 import org.carrel.web.rest.Route.Parameter.Type;
 import org.carrel.web.rest.Route.Shape;
 
 /// Lets an app's managers list and download the files that its sessions wrote to their working copies.
 public record WrittenFileResources(AppCatalog catalog, Views views, Nodes nodes, Audit audit) {
-    private static final String PATH = ApiWords.APPS + "/{id}/written-files";
+    private static final String PATH = ApiProtocol.APPS + "/{id}/written-files";
     private static final int MAX_PIECES = 100;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Instant END_OF_TIME = Instant.parse("9999-01-01T00:00:00Z");
@@ -36,33 +36,33 @@ public record WrittenFileResources(AppCatalog catalog, Views views, Nodes nodes,
     public List<Route> routes() {
         return List.of(
                 Route.get(PATH, "listWrittenFiles", "List the files that ended sessions wrote to their working copies")
-                        .to(AccessRule.USE)
+                        .requires(AccessRule.USE)
                         .parameter("before", Type.TEXT, "return only sessions that ended before this time")
                         .answers(
                                 200,
                                 new Shape.Record(WrittenFilesInfo.class),
                                 "the sessions, most recent first; empty unless you manage the app")
-                        .by(this::list),
+                        .handledBy(this::list),
                 Route.get(PATH + "/{node}/{session}", "getWrittenFiles", "Download the files that a session wrote")
-                        .to(AccessRule.USE)
+                        .requires(AccessRule.USE)
                         .parameter(
                                 "piece",
-                                Type.WHOLE_NUMBER,
+                                Type.INTEGER,
                                 "return this piece of the archive, counted from 0; every piece but the last has 2 MiB")
                         .answers(200, new Shape.Zip(), "a ZIP archive, or one piece of it")
                         .fails(409, "the archive must be downloaded in pieces")
                         .fails(404, "the files do not exist, or you do not manage the app")
                         .fails(503, "the node that stores the files is not responding")
-                        .by(this::download));
+                        .handledBy(this::download));
     }
 
     private Answer list(ApiCall call) throws InterruptedException {
         Instant before = call.value("before", WrittenFileResources::time).orElse(END_OF_TIME);
         Optional<String> app = managedApp(call);
         if (app.isEmpty()) return ApiCall.json(200, new WrittenFilesInfo(List.of(), List.of(), null));
-        Nodes.Heard<List<Report>> responses =
+        Nodes.Responses<List<Report>> responses =
                 nodes.all(views.current(), TIMEOUT, node -> node.writtenFiles().reports(app.get(), before));
-        String path = PATH.replace("{id}", call.name("id"));
+        String path = PATH.replace("{id}", call.pathParameter("id"));
         List<Report> reports = responses.answers().entrySet().stream()
                 .flatMap(node -> node.getValue().stream()
                         .filter(report -> SessionId.isWellFormed(report.session()))
@@ -74,7 +74,7 @@ public record WrittenFileResources(AppCatalog catalog, Views views, Nodes nodes,
                 200,
                 new WrittenFilesInfo(
                         reports,
-                        responses.silent().stream().map(NodeName::value).toList(),
+                        responses.unreachable().stream().map(NodeName::value).toList(),
                         reports.size() == WrittenFiles.MAX_REPORTS
                                 ? reports.getLast().endedAt()
                                 : null));
@@ -93,9 +93,9 @@ public record WrittenFileResources(AppCatalog catalog, Views views, Nodes nodes,
         int piece = call.number("piece", 0, 0, MAX_PIECES);
         byte[] archive;
         try {
-            archive = nodes.at(new NodeName(call.name("node")))
+            archive = nodes.at(new NodeName(call.pathParameter("node")))
                     .writtenFiles()
-                    .piece(app, new SessionId(call.name("session")), (long) piece * WrittenFiles.PIECE_BYTES);
+                    .piece(app, new SessionId(call.pathParameter("session")), (long) piece * WrittenFiles.PIECE_BYTES);
         } catch (IllegalArgumentException malformed) {
             throw notFound(call);
         } catch (IOException unreachable) {
@@ -108,34 +108,35 @@ public record WrittenFileResources(AppCatalog catalog, Views views, Nodes nodes,
                     409,
                     "the archive is too large for one response; request `piece=0`, `piece=1` and so on,"
                             + " until a piece is smaller than 2 MiB");
-        audit.note(Audit.Entry.of(Audit.What.LOG_READ, call.asker().user(), Audit.Entry.OK)
-                .with("session", call.name("session"))
-                .with("app", call.name("id"))
+        audit.note(Audit.Entry.of(Audit.EventType.LOG_READ, call.caller().user(), Audit.Entry.OK)
+                .with("session", call.pathParameter("session"))
+                .with("app", call.pathParameter("id"))
                 .with("part", "written-files")
-                .asked(call.head()));
+                .withRequest(call.head()));
         return Answer.of(200, "application/zip", archive)
                 .with(
                         "Content-Disposition",
-                        "attachment; filename=" + call.name("id") + "-" + call.name("session") + ".zip")
+                        "attachment; filename=" + call.pathParameter("id") + "-" + call.pathParameter("session")
+                                + ".zip")
                 .with("Cache-Control", "no-store")
                 .with("X-Content-Type-Options", "nosniff");
     }
 
     private Optional<String> managedApp(ApiCall call) {
-        if (!AppId.isWellFormed(call.name("id"))) return Optional.empty();
-        AppId id = new AppId(call.name("id"));
+        if (!AppId.isWellFormed(call.pathParameter("id"))) return Optional.empty();
+        AppId id = new AppId(call.pathParameter("id"));
         Optional<App> definition = catalog.definition(id);
         // Administrators can name a removed app, or the GUID of a removed published app.
-        if (definition.isEmpty() && call.asker().isAdmin())
+        if (definition.isEmpty() && call.caller().isAdmin())
             return Optional.of(
                     WrittenFiles.keyOf(id, Optional.of(id.value()).filter(AppRecord.GUID.asMatchPredicate())));
         return definition
-                .filter(app -> app.audience().isManagedBy(call.asker()))
+                .filter(app -> app.audience().isManagedBy(call.caller()))
                 .map(app ->
                         WrittenFiles.keyOf(app.id(), app.launching().published().map(Published::guid)));
     }
 
-    private static Refusal notFound(ApiCall call) {
+    private static ApiRefusal notFound(ApiCall call) {
         return call.refuse(404, "the files do not exist, or you do not manage the app");
     }
 }

@@ -29,7 +29,7 @@ class FileAuthenticatorTest extends AuthenticatorContract {
     @BeforeEach
     void open() throws IOException {
         Path file = directory.resolve("users");
-        Files.writeString(file, UserLines.line(ADA, HASH, Set.of("stats")) + "\n");
+        Files.writeString(file, UsersFileContent.line(ADA, HASH, Set.of("stats")) + "\n");
         usersFile = UsersFile.open(file);
     }
 
@@ -44,7 +44,7 @@ class FileAuthenticatorTest extends AuthenticatorContract {
     }
 
     @Test
-    void the_time_of_the_answer_does_not_tell_who_exists() throws Exception {
+    void the_response_time_does_not_reveal_whether_a_user_exists() throws Exception {
         Authenticator authenticator = authenticator();
         List<Long> known = new ArrayList<>();
         List<Long> unknown = new ArrayList<>();
@@ -52,8 +52,8 @@ class FileAuthenticatorTest extends AuthenticatorContract {
             known.add(nanos(authenticator, "ada"));
             unknown.add(nanos(authenticator, "nobody" + i));
         }
-        // The quickest of each; without the decoy the ratio would be a thousandth. A closer bound would measure the
-        // other tenants of this machine.
+        // Compare the fastest attempts. Without the decoy hash, the ratio would be about 0.001. Tighter bounds would
+        // make the test depend on the machine's load.
         double ratio = (double) Collections.min(unknown) / Collections.min(known);
         assertThat(ratio).isBetween(0.4, 2.5);
     }

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Set;
-import org.carrel.auth.file.UserLines.Fault;
+import org.carrel.auth.file.UsersFileContent.Fault;
 import org.carrel.domain.user.UserId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,11 +22,13 @@ class UsersFileTest {
     Path directory;
 
     @Test
-    void a_changed_file_counts_without_restart() throws IOException {
-        Path file = file(UserLines.line(ADA, HASH, Set.of()));
+    void a_changed_file_is_reloaded_without_a_restart() throws IOException {
+        Path file = file(UsersFileContent.line(ADA, HASH, Set.of()));
         try (UsersFile usersFile = UsersFile.open(file)) {
             Files.writeString(
-                    file, UserLines.line(ADA, HASH, Set.of("admin")) + "\n" + UserLines.line(BEN, HASH, Set.of()));
+                    file,
+                    UsersFileContent.line(ADA, HASH, Set.of("admin")) + "\n"
+                            + UsersFileContent.line(BEN, HASH, Set.of()));
             usersFile.refresh();
             assertThat(usersFile.find(ADA).orElseThrow().groups()).containsExactly("admin");
             assertThat(usersFile.find(BEN)).isPresent();
@@ -39,11 +41,11 @@ class UsersFileTest {
     }
 
     @Test
-    void a_file_that_was_put_in_place_of_the_old_one_counts_too() throws IOException {
-        Path file = file(UserLines.line(ADA, HASH, Set.of()));
+    void a_replaced_file_is_reloaded() throws IOException {
+        Path file = file(UsersFileContent.line(ADA, HASH, Set.of()));
         try (UsersFile usersFile = UsersFile.open(file)) {
             Path next = directory.resolve("next");
-            Files.writeString(next, UserLines.line(BEN, HASH, Set.of()));
+            Files.writeString(next, UsersFileContent.line(BEN, HASH, Set.of()));
             Files.setLastModifiedTime(next, Files.getLastModifiedTime(file));
             Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
             usersFile.refresh();
@@ -52,8 +54,8 @@ class UsersFileTest {
     }
 
     @Test
-    void a_file_that_vanished_leaves_the_users_of_before() throws IOException {
-        Path file = file(UserLines.line(ADA, HASH, Set.of()));
+    void keeps_the_previous_users_if_the_file_disappears() throws IOException {
+        Path file = file(UsersFileContent.line(ADA, HASH, Set.of()));
         try (UsersFile usersFile = UsersFile.open(file)) {
             Path away = Files.move(file, directory.resolve("away"));
             usersFile.refresh();
@@ -70,8 +72,8 @@ class UsersFileTest {
     }
 
     @Test
-    void bad_lines_are_faults_until_they_are_mended() throws IOException {
-        Path file = file("ada:secret\n" + UserLines.line(BEN, HASH, Set.of()));
+    void invalid_lines_are_reported_until_they_are_fixed() throws IOException {
+        Path file = file("ada:secret\n" + UsersFileContent.line(BEN, HASH, Set.of()));
         try (UsersFile usersFile = UsersFile.open(file)) {
             assertThat(usersFile.find(BEN)).isPresent();
             assertThat(usersFile.faults()).isEqualTo(UsersFile.faultsOf(file)).hasSize(1);
@@ -84,7 +86,7 @@ class UsersFileTest {
             assertThat(UsersFile.faultsOf(file))
                     .containsExactly(new Fault(
                             0, "could not read the users file: line 1 is not valid UTF-8; save the file as UTF-8"));
-            Files.writeString(file, UserLines.line(ADA, HASH, Set.of()));
+            Files.writeString(file, UsersFileContent.line(ADA, HASH, Set.of()));
             usersFile.refresh();
             assertThat(usersFile.faults()).isEmpty();
             assertThat(usersFile.find(ADA)).isPresent();
@@ -93,20 +95,20 @@ class UsersFileTest {
 
     @Test
     void the_first_user_of_a_file_saved_by_windows_can_sign_in() throws IOException {
-        Path file = file("\uFEFF" + UserLines.line(ADA, HASH, Set.of()) + "\r\n");
+        Path file = file("\uFEFF" + UsersFileContent.line(ADA, HASH, Set.of()) + "\r\n");
         try (UsersFile usersFile = UsersFile.open(file)) {
             assertThat(usersFile.find(ADA)).isPresent();
         }
     }
 
-    /// What stays needn't be collected: a large list that comes from elsewhere every hour hardly changes.
+    /// Reusing entries reduces garbage collection when a large file is regenerated every hour with few changes.
     @Test
-    void who_stands_there_as_before_is_not_made_anew() throws IOException {
-        String ada = UserLines.line(ADA, HASH, Set.of("stats", "admin"));
+    void a_reload_reuses_unchanged_entries() throws IOException {
+        String ada = UsersFileContent.line(ADA, HASH, Set.of("stats", "admin"));
         Path file = file(ada);
         try (UsersFile usersFile = UsersFile.open(file)) {
             var before = usersFile.entry(ADA).orElseThrow();
-            Files.writeString(file, ada + "\n" + UserLines.line(BEN, HASH, Set.of()));
+            Files.writeString(file, ada + "\n" + UsersFileContent.line(BEN, HASH, Set.of()));
             usersFile.refresh();
             assertThat(usersFile.find(BEN)).isPresent();
             assertThat(usersFile.entry(ADA).orElseThrow()).isSameAs(before);
@@ -114,7 +116,7 @@ class UsersFileTest {
     }
 
     @Test
-    void without_a_users_file_nothing_starts() {
+    void opening_a_missing_file_fails() {
         assertThatThrownBy(() -> UsersFile.open(directory.resolve("none"))).isInstanceOf(IOException.class);
     }
 

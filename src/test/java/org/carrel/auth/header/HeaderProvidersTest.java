@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.carrel.auth.ProxyClaims.Named;
+import org.carrel.auth.ProxyClaims.AssertedIdentity;
 import org.carrel.config.HeaderSettings;
 import org.carrel.config.ProviderSettings;
 import org.carrel.domain.machine.AddressRange;
@@ -36,11 +36,11 @@ class HeaderProvidersTest {
     }
 
     private Optional<Claims> claims(TestRequest request) {
-        return providers.of(request).map(Named::claims);
+        return providers.of(request).map(AssertedIdentity::claims);
     }
 
     @Test
-    void a_proxy_says_who_it_is_and_which_groups_count() {
+    void reads_the_user_and_mapped_groups_from_a_trusted_proxy() {
         TestRequest request = from("10.0.0.7").with("x-user", "Ada").with("X-Groups", "staff, others;more");
         assertThat(claims(request))
                 .contains(new Claims(new Subject(PROXY, "Ada"), "Ada", Optional.of(Set.of("staff"))));
@@ -49,19 +49,19 @@ class HeaderProvidersTest {
     }
 
     @Test
-    void the_same_from_a_strangers_address_says_nothing() {
+    void ignores_headers_from_an_untrusted_address() {
         assertThat(claims(from("10.0.0.8").with("X-User", "ada").with("X-Forwarded-For", "10.0.0.7")))
                 .isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", " ", "(null)"})
-    void a_proxy_at_which_nobody_signed_in_names_nobody(String said) {
-        assertThat(claims(from("10.0.0.7").with("X-User", said))).isEmpty();
+    void a_blank_or_null_user_header_identifies_no_user(String headerValue) {
+        assertThat(claims(from("10.0.0.7").with("X-User", headerValue))).isEmpty();
     }
 
     @Test
-    void of_two_names_one_may_be_the_browsers_own() {
+    void ignores_duplicate_headers_because_one_may_come_from_the_browser() {
         assertThat(claims(from("10.0.0.7").with("X-User", "ada").with("x-user", "ben")))
                 .isEmpty();
         assertThat(claims(from("10.0.0.7")

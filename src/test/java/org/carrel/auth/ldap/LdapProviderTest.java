@@ -18,11 +18,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.auth.Authenticator;
-import org.carrel.auth.Authenticator.Bar;
 import org.carrel.auth.Authenticator.Credentials;
+import org.carrel.auth.Authenticator.Restriction;
 import org.carrel.auth.Authenticator.Verdict;
 import org.carrel.auth.AuthenticatorContract;
-import org.carrel.auth.ProviderCheck.Told;
+import org.carrel.auth.ProviderCheck.UserLookup;
 import org.carrel.auth.SubjectLookup.Status;
 import org.carrel.config.LdapSettings;
 import org.carrel.domain.user.Claims;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// At a real OpenLDAP.
+/// Tests the LDAP provider against a real OpenLDAP server.
 @Needs(SLAPD)
 class LdapProviderTest extends AuthenticatorContract {
     private static final String BASE = Slapd.BASE;
@@ -124,14 +124,14 @@ class LdapProviderTest extends AuthenticatorContract {
 
     @Override
     protected Authenticator authenticator() {
-        return at(slapd.encrypted());
+        return providerAt(slapd.encrypted());
     }
 
-    private static LdapProvider at(String... servers) {
-        return with(settings("ou=groups," + BASE, Optional.of(slapd.authority()), servers));
+    private static LdapProvider providerAt(String... servers) {
+        return providerWith(settings("ou=groups," + BASE, Optional.of(slapd.authority()), servers));
     }
 
-    private static LdapProvider with(LdapSettings settings) {
+    private static LdapProvider providerWith(LdapSettings settings) {
         return new LdapProvider(new ProviderId("lab"), settings, InstantSource.system());
     }
 
@@ -154,21 +154,21 @@ class LdapProviderTest extends AuthenticatorContract {
     }
 
     private static Claims claims(Verdict verdict) {
-        assertThat(verdict).isInstanceOf(Verdict.Vouched.class);
-        return ((Verdict.Vouched) verdict).claims();
+        assertThat(verdict).isInstanceOf(Verdict.ExternallyAuthenticated.class);
+        return ((Verdict.ExternallyAuthenticated) verdict).claims();
     }
 
     @Test
-    void name_and_address_are_one_person_in_any_case() {
-        Claims ada = claims(signIn(at(slapd.plain()), "ada"));
+    void user_name_and_email_address_identify_the_same_user_ignoring_case() {
+        Claims ada = claims(signIn(providerAt(slapd.plain()), "ada"));
         assertThat(List.of("ADA", "ada@lab.example", "Ada@LAB.example"))
-                .allSatisfy(name ->
-                        assertThat(claims(signIn(at(slapd.plain()), name))).isEqualTo(ada));
+                .allSatisfy(name -> assertThat(claims(signIn(providerAt(slapd.plain()), name)))
+                        .isEqualTo(ada));
     }
 
     @Test
-    void groups_count_by_all_ways_and_in_circles_but_only_where_groups_are() {
-        assertThat(claims(signIn(at(slapd.encrypted()), "ada")).groups())
+    void resolves_all_group_types_and_cycles_but_only_under_the_group_base() {
+        assertThat(claims(signIn(providerAt(slapd.encrypted()), "ada")).groups())
                 .contains(Set.of(
                         "stats",
                         "staff",
@@ -183,39 +183,41 @@ class LdapProviderTest extends AuthenticatorContract {
     }
 
     @Test
-    void groups_that_cannot_be_read_let_nobody_in() {
-        LdapProvider provider = with(settings("ou=gone," + BASE, Optional.of(slapd.authority()), slapd.encrypted()));
+    void sign_in_fails_if_the_groups_cannot_be_read() {
+        LdapProvider provider =
+                providerWith(settings("ou=gone," + BASE, Optional.of(slapd.authority()), slapd.encrypted()));
         assertThat(signIn(provider, "ada"))
                 .isInstanceOfSatisfying(
                         Verdict.Unreachable.class,
-                        said -> assertThat(said.why()).contains("`groups-from`"));
+                        result -> assertThat(result.reason()).contains("`groups-from`"));
     }
 
     @Test
-    void a_name_may_hold_commas_brackets_and_stars() {
-        assertThat(claims(signIn(at(slapd.encrypted()), "löve,lace(1)*")).username())
+    void a_name_may_contain_commas_parentheses_and_asterisks() {
+        assertThat(claims(signIn(providerAt(slapd.encrypted()), "löve,lace(1)*"))
+                        .username())
                 .isEqualTo("Löve,lace(1)*");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"*", "a*", "ada)(uid=*", "uid=ada", "LAB\\ada", "uid=ada,ou=people,dc=lab,dc=example"})
-    void what_is_typed_is_never_a_pattern(String name) {
-        assertThat(signIn(at(slapd.encrypted()), name)).isInstanceOf(Verdict.NotMine.class);
+    void the_entered_name_is_never_interpreted_as_a_filter(String name) {
+        assertThat(signIn(providerAt(slapd.encrypted()), name)).isInstanceOf(Verdict.UnknownUser.class);
     }
 
     @Test
-    void an_address_that_two_have_lets_neither_in() {
-        assertThat(signIn(at(slapd.encrypted()), "shared@lab.example"))
+    void rejects_an_email_address_that_two_users_share() {
+        assertThat(signIn(providerAt(slapd.encrypted()), "shared@lab.example"))
                 .isInstanceOfSatisfying(
-                        Verdict.Challenge.class,
-                        said -> assertThat(said.why())
+                        Verdict.Rejected.class,
+                        result -> assertThat(result.reason())
                                 .contains("several LDAP entries")
                                 .contains("uid=ben"));
     }
 
-    /// Active Directory has one for each other domain.
+    /// Active Directory returns a referral for every other domain.
     @Test
-    void references_to_other_servers_are_passed_over() throws Exception {
+    void ignores_referrals_to_other_servers() throws Exception {
         try (ServerSocket other = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
             slapd.add("""
                     dn: ou=elsewhere,%1$s
@@ -224,7 +226,7 @@ class LdapProviderTest extends AuthenticatorContract {
                     ou: elsewhere
                     ref: ldap://127.0.0.1:%2$d/ou=elsewhere,%1$s
                     """.formatted(BASE, other.getLocalPort()));
-            claims(signIn(with(settings(BASE, Optional.of(slapd.authority()), slapd.encrypted())), "ada"));
+            claims(signIn(providerWith(settings(BASE, Optional.of(slapd.authority()), slapd.encrypted())), "ada"));
             other.setSoTimeout(1);
             assertThatThrownBy(other::accept)
                     .as("it would be given passwords")
@@ -233,16 +235,17 @@ class LdapProviderTest extends AuthenticatorContract {
     }
 
     @Test
-    void an_account_that_has_expired_is_told_so_only_with_the_right_password() {
-        assertThat(signIn(at(slapd.encrypted()), "ben"))
+    void account_expiry_is_reported_only_with_the_correct_password() {
+        assertThat(signIn(providerAt(slapd.encrypted()), "ben"))
                 .isInstanceOfSatisfying(
-                        Verdict.Barred.class, said -> assertThat(said.bar()).isEqualTo(Bar.ACCOUNT));
-        assertThat(at(slapd.encrypted()).authenticate(new Credentials("ben", "wrong")))
-                .isInstanceOf(Verdict.Challenge.class);
+                        Verdict.Blocked.class,
+                        result -> assertThat(result.restriction()).isEqualTo(Restriction.ACCOUNT));
+        assertThat(providerAt(slapd.encrypted()).authenticate(new Credentials("ben", "wrong")))
+                .isInstanceOf(Verdict.Rejected.class);
     }
 
     @Test
-    void somebody_is_found_again_by_their_id_under_another_name_until_the_entry_is_gone() throws Exception {
+    void finds_a_renamed_user_by_id_until_the_entry_is_deleted() throws Exception {
         slapd.add("""
                 dn: uid=dora,ou=people,%1$s
                 objectClass: inetOrgPerson
@@ -250,7 +253,7 @@ class LdapProviderTest extends AuthenticatorContract {
                 sn: D
                 userPassword: %2$s
                 """.formatted(BASE, PASSWORD));
-        LdapProvider provider = at(slapd.encrypted());
+        LdapProvider provider = providerAt(slapd.encrypted());
         Claims before = claims(signIn(provider, "dora"));
         slapd.rename("uid=dora,ou=people," + BASE, "uid=dorothea");
         assertThat(provider.find(before.subject(), Optional.empty()))
@@ -279,31 +282,32 @@ class LdapProviderTest extends AuthenticatorContract {
                 pwdPolicySubentry: cn=policy,%1$s
                 """.formatted(BASE, PASSWORD));
         slapd.change("uid=cleo,ou=people," + BASE, "add: pwdReset", "pwdReset: TRUE");
-        assertThat(signIn(at(slapd.encrypted()), "cleo"))
+        assertThat(signIn(providerAt(slapd.encrypted()), "cleo"))
                 .isInstanceOfSatisfying(
-                        Verdict.Barred.class, said -> assertThat(said.bar()).isEqualTo(Bar.PASSWORD));
+                        Verdict.Blocked.class,
+                        result -> assertThat(result.restriction()).isEqualTo(Restriction.PASSWORD));
     }
 
     @Test
-    void a_server_whose_certificate_names_another_is_given_no_password() {
+    void sends_no_password_if_the_certificate_does_not_match_the_host() {
         for (String server : List.of(slapd.encrypted(), slapd.plain()))
-            assertThat(signIn(at(server.replace("127.0.0.1", "127.0.0.2")), "ada"))
+            assertThat(signIn(providerAt(server.replace("127.0.0.1", "127.0.0.2")), "ada"))
                     .isInstanceOfSatisfying(
                             Verdict.Unreachable.class,
-                            said -> assertThat(said.why()).contains("does not match its host name"));
+                            result -> assertThat(result.reason()).contains("does not match its host name"));
     }
 
     @Test
-    void a_server_whose_certificate_nobody_known_has_signed_is_given_no_password() {
+    void sends_no_password_if_the_certificate_is_untrusted() {
         for (String server : List.of(slapd.encrypted(), slapd.plain()))
-            assertThat(signIn(with(settings(BASE, Optional.empty(), server)), "ada"))
+            assertThat(signIn(providerWith(settings(BASE, Optional.empty(), server)), "ada"))
                     .isInstanceOfSatisfying(
                             Verdict.Unreachable.class,
-                            said -> assertThat(said.why()).contains("`ca-file`"));
+                            result -> assertThat(result.reason()).contains("`ca-file`"));
     }
 
     @Test
-    void a_server_that_hangs_is_asked_once_and_the_next_one_answers() throws Exception {
+    void tries_a_hanging_server_once_and_then_uses_the_next_server() throws Exception {
         AtomicInteger asked = new AtomicInteger();
         try (ServerSocket hung = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
             Thread.ofVirtual().start(() -> {
@@ -317,17 +321,17 @@ class LdapProviderTest extends AuthenticatorContract {
                     assertThat(held).isNotEmpty();
                 }
             });
-            LdapProvider provider = at("ldaps://127.0.0.1:" + hung.getLocalPort(), slapd.encrypted());
+            LdapProvider provider = providerAt("ldaps://127.0.0.1:" + hung.getLocalPort(), slapd.encrypted());
             for (int i = 0; i < 3; i++) claims(signIn(provider, "ada"));
         }
         assertThat(asked).hasValue(1);
     }
 
     @Test
-    void whoever_sets_it_up_reads_of_each_server_what_is_wrong() {
-        assertThat(at(slapd.encrypted()).faults()).isEmpty();
+    void the_configuration_check_reports_problems_per_server() {
+        assertThat(providerAt(slapd.encrypted()).findProblems()).isEmpty();
         String gone = "ldaps://127.0.0.1:1";
-        assertThat(at(gone, slapd.plain()).faults())
+        assertThat(providerAt(gone, slapd.plain()).findProblems())
                 .singleElement()
                 .asString()
                 .startsWith(gone + ": ")
@@ -335,11 +339,12 @@ class LdapProviderTest extends AuthenticatorContract {
     }
 
     @Test
-    void whoever_sets_it_up_sees_what_a_user_would_have() {
-        assertThat(at(slapd.encrypted()).tell("ben")).isInstanceOfSatisfying(Told.Somebody.class, ben -> {
-            assertThat(ben.claims().groups().orElseThrow()).contains("others");
-            assertThat(ben.closed()).isPresent();
-        });
-        assertThat(at(slapd.encrypted()).tell("nobody-here")).isInstanceOf(Told.Nobody.class);
+    void a_diagnostic_lookup_shows_a_users_groups_and_status() {
+        assertThat(providerAt(slapd.encrypted()).lookUpUser("ben"))
+                .isInstanceOfSatisfying(UserLookup.Found.class, ben -> {
+                    assertThat(ben.claims().groups().orElseThrow()).contains("others");
+                    assertThat(ben.blockedReason()).isPresent();
+                });
+        assertThat(providerAt(slapd.encrypted()).lookUpUser("nobody-here")).isInstanceOf(UserLookup.NotFound.class);
     }
 }

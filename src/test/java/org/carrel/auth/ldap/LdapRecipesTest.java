@@ -27,7 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The guide's recipes, against in-memory directories that are laid out like FreeIPA and Active Directory.
+/// Tests the guide's example configurations against in-memory directories that are structured like FreeIPA and Active
+/// Directory.
 class LdapRecipesTest {
     private static final String BASE = "dc=lab,dc=example";
 
@@ -67,14 +68,14 @@ class LdapRecipesTest {
                         .replaceFirst("servers: .*", "servers: ldap://127.0.0.1:" + server.getListenPort())
                         .replaceFirst("ca-file: .*", "insecure: true")
                         .replaceFirst("bind: .*", "bind: cn=carrel"));
-        return new LdapProvider(settings.id(), (LdapSettings) settings.way(), InstantSource.system());
+        return new LdapProvider(settings.id(), (LdapSettings) settings.mechanism(), InstantSource.system());
     }
 
     private static Claims signIn(LdapProvider provider) {
-        assertThat(provider.faults()).isEmpty();
+        assertThat(provider.findProblems()).isEmpty();
         Verdict verdict = provider.authenticate(new Credentials("ada", "right"));
-        assertThat(verdict).isInstanceOf(Verdict.Vouched.class);
-        return ((Verdict.Vouched) verdict).claims();
+        assertThat(verdict).isInstanceOf(Verdict.ExternallyAuthenticated.class);
+        return ((Verdict.ExternallyAuthenticated) verdict).claims();
     }
 
     @Test
@@ -93,7 +94,7 @@ class LdapRecipesTest {
         assertThat(signIn(defaults)).isEqualTo(ada);
         assertThat(defaults.find(ada.subject(), Optional.empty())).isInstanceOf(Status.Active.class);
         add("uid=ada", "objectClass: person", "uid: ada");
-        assertThat(defaults.faults()).singleElement().asString().contains("several LDAP entries", "`base`");
+        assertThat(defaults.findProblems()).singleElement().asString().contains("several LDAP entries", "`base`");
     }
 
     @Test

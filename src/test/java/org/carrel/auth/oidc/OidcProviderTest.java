@@ -52,25 +52,25 @@ class OidcProviderTest {
     @TempDir
     Path directory;
 
-    private ProviderDouble there;
+    private FakeOidcServer server;
     private OidcProvider provider;
 
     @BeforeEach
     void open() throws IOException {
-        there = new ProviderDouble();
+        server = new FakeOidcServer();
         provider = provider("groups");
     }
 
     @AfterEach
     void close() {
-        there.close();
+        server.close();
     }
 
     private OidcProvider provider(String groups) throws IOException {
         Path secret = Files.writeString(directory.resolve("secret"), SECRET + "\n");
         OidcSettings oidc = new OidcSettings(
-                there.issuer(),
-                ProviderDouble.CLIENT,
+                server.issuer(),
+                FakeOidcServer.CLIENT,
                 Optional.of(secret),
                 List.of("openid", "profile"),
                 "preferred_username",
@@ -85,19 +85,20 @@ class OidcProviderTest {
                 new ProviderSettings(UNI, "University", GroupMapping.NONE, oidc), oidc, PORTAL, InstantSource.system());
     }
 
-    private static SignInAttempt attempt(String nonce, boolean anew) {
-        return new SignInAttempt(UNI, "s".repeat(43), nonce, "v".repeat(43), Instant.now(), anew, CALLBACK, "/");
+    private static SignInAttempt attempt(String nonce, boolean reauthenticate) {
+        return new SignInAttempt(
+                UNI, "s".repeat(43), nonce, "v".repeat(43), Instant.now(), reauthenticate, CALLBACK, "/");
     }
 
     private Verdict signIn() throws IOException {
         SignInAttempt attempt = attempt("n1", false);
-        return provider.finish(attempt, there.signIn(provider.begin(attempt)));
+        return provider.finish(attempt, server.signIn(provider.start(attempt)));
     }
 
     @Test
-    void the_browser_is_led_there_with_a_challenge_and_our_own_address() throws IOException {
+    void the_authorization_request_has_a_pkce_challenge_and_the_redirect_uri() throws IOException {
         Map<String, String> asked =
-                ProviderDouble.parameters(provider.begin(attempt("n1", false)).getRawQuery());
+                FakeOidcServer.parameters(provider.start(attempt("n1", false)).getRawQuery());
         assertThat(asked)
                 .containsEntry("response_type", "code")
                 .containsEntry("code_challenge_method", "S256")
@@ -108,8 +109,8 @@ class OidcProviderTest {
     }
 
     @Test
-    void who_signed_in_there_is_known_by_the_providers_own_id() throws IOException {
-        assertThat(signIn()).isInstanceOfSatisfying(Verdict.Vouched.class, vouched -> {
+    void identifies_the_user_by_the_providers_subject_id() throws IOException {
+        assertThat(signIn()).isInstanceOfSatisfying(Verdict.Authenticated.class, vouched -> {
             assertThat(vouched.claims().subject().id()).isEqualTo("4711");
             assertThat(vouched.claims().username()).isEqualTo("Ada");
             assertThat(vouched.session()).contains("there-1");
@@ -117,118 +118,119 @@ class OidcProviderTest {
     }
 
     @Test
-    void a_code_counts_once() throws IOException {
+    void an_authorization_code_can_be_used_only_once() throws IOException {
         SignInAttempt attempt = attempt("n1", false);
-        Map<String, String> back = there.signIn(provider.begin(attempt));
-        assertThat(provider.finish(attempt, back)).isInstanceOf(Verdict.Vouched.class);
+        Map<String, String> back = server.signIn(provider.start(attempt));
+        assertThat(provider.finish(attempt, back)).isInstanceOf(Verdict.Authenticated.class);
         assertThat(provider.finish(attempt, back)).isInstanceOf(Verdict.Refused.class);
     }
 
-    /// Of each of them something else would have to be believed.
+    /// Returns ID tokens that are each invalid in a different way.
     static Stream<Arguments> lies() {
         return Stream.of(
-                lie(
+                invalidToken(
                         "another issuer",
-                        (there, claims) -> there.signed(
+                        (server, claims) -> server.signed(
                                 claims.issuer("https://other.example").build())),
-                lie(
+                invalidToken(
                         "for another client",
-                        (there, claims) -> there.signed(claims.audience("other").build())),
-                lie(
+                        (server, claims) ->
+                                server.signed(claims.audience("other").build())),
+                invalidToken(
                         "also for another client, and asked for by that one",
-                        (there, claims) -> there.signed(claims.audience(List.of(ProviderDouble.CLIENT, "other"))
+                        (server, claims) -> server.signed(claims.audience(List.of(FakeOidcServer.CLIENT, "other"))
                                 .claim("azp", "other")
                                 .build())),
-                lie(
+                invalidToken(
                         "of another attempt",
-                        (there, claims) ->
-                                there.signed(claims.claim("nonce", "n2").build())),
-                lie(
+                        (server, claims) ->
+                                server.signed(claims.claim("nonce", "n2").build())),
+                invalidToken(
                         "without the attempt",
-                        (there, claims) ->
-                                there.signed(claims.claim("nonce", null).build())),
-                lie(
+                        (server, claims) ->
+                                server.signed(claims.claim("nonce", null).build())),
+                invalidToken(
                         "without a user",
-                        (there, claims) -> there.signed(claims.subject(null).build())),
-                lie(
+                        (server, claims) -> server.signed(claims.subject(null).build())),
+                invalidToken(
                         "long over",
-                        (there, claims) -> there.signed(
+                        (server, claims) -> server.signed(
                                 claims.expirationTime(Date.from(Instant.now().minusSeconds(90)))
                                         .build())),
-                lie("unsigned", (there, claims) -> new PlainJWT(claims.build())),
-                lie(
+                invalidToken("unsigned", (server, claims) -> new PlainJWT(claims.build())),
+                invalidToken(
                         "signed with another key",
-                        (there, claims) -> ProviderDouble.signed(claims.build(), ProviderDouble.newKey())),
-                lie(
+                        (server, claims) -> FakeOidcServer.signed(claims.build(), FakeOidcServer.newKey())),
+                invalidToken(
                         "signed with another key of the same name",
-                        (there, claims) -> ProviderDouble.signed(
+                        (server, claims) -> FakeOidcServer.signed(
                                 claims.build(),
-                                new com.nimbusds.jose.jwk.ECKey.Builder(ProviderDouble.newKey())
-                                        .keyID(there.key.getKeyID())
+                                new com.nimbusds.jose.jwk.ECKey.Builder(FakeOidcServer.newKey())
+                                        .keyID(server.key.getKeyID())
                                         .build())),
-                lie("signed with the client's secret", (there, claims) -> {
+                invalidToken("signed with the client's secret", (server, claims) -> {
                     SignedJWT token = new SignedJWT(new JWSHeader(JWSAlgorithm.HS256), claims.build());
                     token.sign(new MACSigner(SECRET));
                     return token;
                 }));
     }
 
-    private interface Lie {
-        com.nimbusds.jwt.JWT token(ProviderDouble there, JWTClaimsSet.Builder claims)
+    private interface TokenForger {
+        com.nimbusds.jwt.JWT token(FakeOidcServer server, JWTClaimsSet.Builder claims)
                 throws com.nimbusds.jose.JOSEException;
     }
 
-    private static Arguments lie(String name, Lie lie) {
-        return Arguments.of(name, lie);
+    private static Arguments invalidToken(String name, TokenForger forger) {
+        return Arguments.of(name, forger);
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("lies")
-    void nobody_is_let_in_by_a_token(String name, Lie lie) throws IOException {
-        there.maker = claims -> lie.token(there, claims);
+    void rejects_an_invalid_id_token(String name, TokenForger forger) throws IOException {
+        server.tokenFactory = claims -> forger.token(server, claims);
         assertThat(signIn()).isInstanceOf(Verdict.Refused.class);
     }
 
     @Test
     void another_providers_answer_is_refused() throws IOException {
         SignInAttempt attempt = attempt("n1", false);
-        Map<String, String> back = new HashMap<>(there.signIn(provider.begin(attempt)));
+        Map<String, String> back = new HashMap<>(server.signIn(provider.start(attempt)));
         back.put("iss", "https://other.example");
         assertThat(provider.finish(attempt, back)).isInstanceOf(Verdict.Refused.class);
     }
 
     @Test
-    void an_answer_that_should_name_its_provider_and_does_not_is_refused() throws IOException {
-        there.metadata.put("authorization_response_iss_parameter_supported", true);
+    void rejects_a_response_without_the_required_iss_parameter() throws IOException {
+        server.metadata.put("authorization_response_iss_parameter_supported", true);
         assertThat(signIn()).isInstanceOf(Verdict.Refused.class);
     }
 
     @Test
-    void a_provider_with_another_name_than_in_the_settings_is_not_asked() {
-        there.metadata.put("issuer", "https://other.example");
-        assertThatThrownBy(() -> provider.begin(attempt("n1", false)))
+    void rejects_a_provider_whose_issuer_differs_from_the_settings() {
+        server.metadata.put("issuer", "https://other.example");
+        assertThatThrownBy(() -> provider.start(attempt("n1", false)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("https://other.example");
     }
 
     @Test
-    void renewed_keys_are_found() throws IOException {
-        assertThat(signIn()).isInstanceOf(Verdict.Vouched.class);
-        there.key = ProviderDouble.newKey();
-        assertThat(signIn()).isInstanceOf(Verdict.Vouched.class);
+    void fetches_rotated_signing_keys() throws IOException {
+        assertThat(signIn()).isInstanceOf(Verdict.Authenticated.class);
+        server.key = FakeOidcServer.newKey();
+        assertThat(signIn()).isInstanceOf(Verdict.Authenticated.class);
     }
 
     @Test
-    void a_clock_that_is_a_little_off_lets_people_in() throws IOException {
-        there.maker = claims -> there.signed(issued(claims, Duration.ofSeconds(11)));
-        assertThat(signIn()).isInstanceOf(Verdict.Vouched.class);
-        there.maker = claims -> there.signed(issued(claims, Duration.ofSeconds(-11)));
-        assertThat(signIn()).isInstanceOf(Verdict.Vouched.class);
+    void tolerates_a_small_clock_skew() throws IOException {
+        server.tokenFactory = claims -> server.signed(issued(claims, Duration.ofSeconds(11)));
+        assertThat(signIn()).isInstanceOf(Verdict.Authenticated.class);
+        server.tokenFactory = claims -> server.signed(issued(claims, Duration.ofSeconds(-11)));
+        assertThat(signIn()).isInstanceOf(Verdict.Authenticated.class);
     }
 
     @Test
-    void a_clock_that_is_far_off_is_named() throws IOException {
-        there.maker = claims -> there.signed(issued(claims, Duration.ofMinutes(5)));
+    void reports_a_large_clock_skew() throws IOException {
+        server.tokenFactory = claims -> server.signed(issued(claims, Duration.ofMinutes(5)));
         assertThat(signIn())
                 .isInstanceOfSatisfying(
                         Verdict.ClocksDiffer.class,
@@ -245,128 +247,129 @@ class OidcProviderTest {
 
     private Optional<Set<String>> groups() throws IOException {
         Verdict verdict = signIn();
-        assertThat(verdict).isInstanceOf(Verdict.Vouched.class);
-        return ((Verdict.Vouched) verdict).claims().groups();
+        assertThat(verdict).isInstanceOf(Verdict.Authenticated.class);
+        return ((Verdict.Authenticated) verdict).claims().groups();
     }
 
     @Test
     void groups_come_from_the_id_token() throws IOException {
-        there.maker = claims -> there.signed(
+        server.tokenFactory = claims -> server.signed(
                 claims.claim("groups", List.of("/staff/stats", "b")).build());
         assertThat(groups()).contains(Set.of("/staff", "/staff/stats", "b"));
     }
 
     @Test
     void groups_come_from_the_userinfo_where_the_id_token_has_none() throws IOException {
-        there.userInfo = Map.of("sub", "4711", "groups", List.of("stats"));
+        server.userInfo = Map.of("sub", "4711", "groups", List.of("stats"));
         assertThat(groups()).contains(Set.of("stats"));
     }
 
     @Test
-    void userinfo_of_somebody_else_lets_nobody_in() throws IOException {
-        there.userInfo = Map.of("sub", "4712", "groups", List.of("admin"));
-        assertThat(signIn()).isNotInstanceOf(Verdict.Vouched.class);
+    void rejects_userinfo_for_a_different_subject() throws IOException {
+        server.userInfo = Map.of("sub", "4712", "groups", List.of("admin"));
+        assertThat(signIn()).isNotInstanceOf(Verdict.Authenticated.class);
     }
 
     @Test
-    void groups_may_lie_deeper() throws IOException {
+    void reads_groups_from_a_nested_claim() throws IOException {
         provider = provider("resource_access.carrel.roles");
-        there.maker = claims ->
-                there.signed(claims.claim("resource_access", Map.of("carrel", Map.of("roles", List.of("stats"))))
+        server.tokenFactory = claims ->
+                server.signed(claims.claim("resource_access", Map.of("carrel", Map.of("roles", List.of("stats"))))
                         .build());
         assertThat(groups()).contains(Set.of("stats"));
     }
 
     @Test
-    void who_is_in_no_group_is_in_none() throws IOException {
+    void a_missing_groups_claim_means_no_groups() throws IOException {
         assertThat(groups()).contains(Set.of());
     }
 
     @Test
-    void groups_that_are_kept_back_are_not_none() throws IOException {
-        there.maker = claims -> there.signed(
+    void groups_in_a_distributed_claim_are_unknown_rather_than_empty() throws IOException {
+        server.tokenFactory = claims -> server.signed(
                 claims.claim("_claim_names", Map.of("groups", "src1")).build());
         assertThat(groups()).isEmpty();
     }
 
     @Test
-    void who_is_asked_again_must_have_given_the_password_again() throws IOException {
+    void reauthentication_requires_a_recent_auth_time() throws IOException {
         SignInAttempt attempt = attempt("n1", true);
-        URI page = provider.begin(attempt);
+        URI page = provider.start(attempt);
         assertThat(page.getRawQuery()).contains("prompt=login");
         Instant yesterday = Instant.now().minus(Duration.ofDays(1));
-        assertThat(provider.finish(attempt, there.signIn(page))).isEqualTo(new Verdict.Unconfirmed(Optional.empty()));
-        there.maker = claims -> there.signed(
+        assertThat(provider.finish(attempt, server.signIn(page))).isEqualTo(new Verdict.Unconfirmed(Optional.empty()));
+        server.tokenFactory = claims -> server.signed(
                 claims.claim("auth_time", yesterday.getEpochSecond()).build());
-        assertThat(provider.finish(attempt, there.signIn(page))).isInstanceOf(Verdict.Refused.class);
-        there.maker = claims -> there.signed(
+        assertThat(provider.finish(attempt, server.signIn(page))).isInstanceOf(Verdict.Refused.class);
+        server.tokenFactory = claims -> server.signed(
                 claims.claim("auth_time", Instant.now().getEpochSecond()).build());
-        assertThat(provider.finish(attempt, there.signIn(page))).isInstanceOf(Verdict.Vouched.class);
+        assertThat(provider.finish(attempt, server.signIn(page))).isInstanceOf(Verdict.Authenticated.class);
     }
 
     @Test
-    void what_keeps_everybody_out_is_told_before_anybody_comes() throws IOException {
-        assertThat(provider.faults()).isEmpty();
-        there.knowsClient = false;
-        assertThat(provider.faults())
+    void reports_configuration_problems_before_any_sign_in() throws IOException {
+        assertThat(provider.findProblems()).isEmpty();
+        server.knowsClient = false;
+        assertThat(provider.findProblems())
                 .singleElement()
                 .asString()
                 .contains("Bad secret")
                 .contains("client-secret-file");
         Files.delete(directory.resolve("secret"));
-        assertThat(provider.faults()).singleElement().asString().contains("could not read the client secret");
+        assertThat(provider.findProblems()).singleElement().asString().contains("could not read the client secret");
         OidcProvider notYetAsked = provider("groups");
-        there.close();
-        assertThat(notYetAsked.faults()).singleElement().asString().contains("is not responding");
+        server.close();
+        assertThat(notYetAsked.findProblems()).singleElement().asString().contains("is not responding");
     }
 
     @Test
-    void who_turned_back_there_is_told_so() {
+    void reports_a_sign_in_that_the_user_declined() {
         assertThat(provider.finish(attempt("n1", false), Map.of("error", "access_denied")))
                 .isInstanceOf(Verdict.Declined.class);
     }
 
     @Test
-    void a_provider_that_is_down_is_told_from_one_that_refuses() throws IOException {
+    void distinguishes_an_unreachable_provider_from_a_rejection() throws IOException {
         SignInAttempt attempt = attempt("n1", false);
-        Map<String, String> back = there.signIn(provider.begin(attempt));
-        there.close();
+        Map<String, String> back = server.signIn(provider.start(attempt));
+        server.close();
         assertThat(provider.finish(attempt, back)).isInstanceOf(Verdict.Unreachable.class);
     }
 
     @Test
-    void the_provider_is_told_at_the_sign_out_who_it_is_also_with_300_groups() throws Exception {
+    void sign_out_sends_the_id_token_hint_even_with_300_groups() throws Exception {
         List<String> groups =
                 IntStream.range(0, 300).mapToObj(n -> "/institute/group-" + n).toList();
-        there.maker = claims -> there.signed(claims.claim("groups", groups).build());
-        Verdict.Vouched vouched = (Verdict.Vouched) signIn();
+        server.tokenFactory =
+                claims -> server.signed(claims.claim("groups", groups).build());
+        Verdict.Authenticated vouched = (Verdict.Authenticated) signIn();
         Map<String, String> asked =
-                ProviderDouble.parameters(provider.signOut(vouched.hint(), PORTAL.resolve("/sign-out"))
+                FakeOidcServer.parameters(provider.signOut(vouched.hint(), PORTAL.resolve("/sign-out"))
                         .orElseThrow()
                         .getRawQuery());
         assertThat(asked).containsEntry("post_logout_redirect_uri", PORTAL + "/sign-out");
         SignedJWT hint = SignedJWT.parse(asked.get("id_token_hint"));
         assertThat(hint.getJWTClaimsSet().getStringListClaim("groups")).hasSize(300);
-        assertThat(hint.verify(new com.nimbusds.jose.crypto.ECDSAVerifier(there.key.toPublicJWK())))
+        assertThat(hint.verify(new com.nimbusds.jose.crypto.ECDSAVerifier(server.key.toPublicJWK())))
                 .isTrue();
     }
 
     @Test
-    void a_hint_that_is_longer_than_ours_is_not_inflated() throws Exception {
-        String hint = ((Verdict.Vouched) signIn()).hint();
-        String longer = hint + "A".repeat(RedirectProvider.HINT_MOST);
+    void an_oversized_hint_is_not_decompressed() throws Exception {
+        String hint = ((Verdict.Authenticated) signIn()).hint();
+        String longer = hint + "A".repeat(RedirectProvider.MAX_HINT_LENGTH);
         assertThat(provider.signOut(hint, PORTAL).orElseThrow().getRawQuery()).contains("id_token_hint");
         assertThat(provider.signOut(longer, PORTAL).orElseThrow().getRawQuery()).doesNotContain("id_token_hint");
     }
 
-    private Status ask() {
+    private Status refresh() {
         return provider.find(new Subject(UNI, "4711"), Optional.of("r1"));
     }
 
     @Test
-    void a_later_look_brings_the_groups_of_today() {
-        there.userInfo = Map.of("sub", "4711", "preferred_username", "ada", "groups", List.of("new"));
-        assertThat(ask()).isInstanceOfSatisfying(Status.Active.class, active -> {
+    void a_refresh_returns_the_current_groups() {
+        server.userInfo = Map.of("sub", "4711", "preferred_username", "ada", "groups", List.of("new"));
+        assertThat(refresh()).isInstanceOfSatisfying(Status.Active.class, active -> {
             assertThat(active.claims().groups()).contains(Set.of("new"));
             assertThat(active.refreshToken()).contains("r2");
             assertThat(active.accessToken()).map(AccessToken::text).contains("next");
@@ -374,48 +377,48 @@ class OidcProviderTest {
     }
 
     @Test
-    void a_later_look_that_tells_of_somebody_else_counts_for_nobody() {
-        there.refreshedFor = "4711";
-        assertThat(ask()).isInstanceOf(Status.Active.class);
-        there.refreshedFor = "4712";
-        assertThat(ask()).isInstanceOf(Status.Unreachable.class);
+    void ignores_a_refresh_response_for_a_different_subject() {
+        server.refreshSubject = "4711";
+        assertThat(refresh()).isInstanceOf(Status.Active.class);
+        server.refreshSubject = "4712";
+        assertThat(refresh()).isInstanceOf(Status.Unreachable.class);
     }
 
-    /// Some bring no ID token then, and userinfo needn't tell more than whose it is.
+    /// Some providers return no ID token on a refresh, and the userinfo response may contain only the subject.
     @Test
-    void a_later_look_that_tells_no_groups_takes_none_away() {
-        assertThat(ask())
+    void a_refresh_without_groups_removes_no_groups() {
+        assertThat(refresh())
                 .isInstanceOfSatisfying(
                         Status.Active.class,
                         active -> assertThat(active.claims().groups()).isEmpty());
     }
 
-    /// As Keycloak says it.
+    /// The error descriptions are those that Keycloak sends.
     @Test
-    void who_is_disabled_there_is_told_from_whose_session_there_has_ended() {
-        there.refusal = "User disabled";
-        assertThat(ask()).isInstanceOf(Status.Disabled.class);
-        there.refusal = "Session not active";
-        assertThat(ask()).isInstanceOf(Status.Unknown.class);
-        there.close();
-        assertThat(ask()).isInstanceOf(Status.Unreachable.class);
+    void distinguishes_a_disabled_user_from_an_ended_provider_session() {
+        server.refusal = "User disabled";
+        assertThat(refresh()).isInstanceOf(Status.Disabled.class);
+        server.refusal = "Session not active";
+        assertThat(refresh()).isInstanceOf(Status.Unknown.class);
+        server.close();
+        assertThat(refresh()).isInstanceOf(Status.Unreachable.class);
     }
 
     @Test
-    void a_sign_out_by_the_provider_names_the_session_there() throws Exception {
-        assertThat(provider.endedSession(
-                        there.signed(logout().claim("sid", "there-1").build()).serialize()))
+    void a_logout_token_identifies_the_provider_session() throws Exception {
+        assertThat(provider.verifyLogoutToken(
+                        server.signed(logout().claim("sid", "there-1").build()).serialize()))
                 .isEqualTo("there-1");
-        String stranger = ProviderDouble.signed(logout().claim("sid", "there-1").build(), ProviderDouble.newKey())
+        String stranger = FakeOidcServer.signed(logout().claim("sid", "there-1").build(), FakeOidcServer.newKey())
                 .serialize();
-        assertThatThrownBy(() -> provider.endedSession(stranger)).isInstanceOf(IOException.class);
-        assertThatThrownBy(() -> provider.endedSession("nonsense")).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> provider.verifyLogoutToken(stranger)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> provider.verifyLogoutToken("nonsense")).isInstanceOf(IOException.class);
     }
 
     private JWTClaimsSet.Builder logout() {
         return new JWTClaimsSet.Builder()
-                .issuer(there.issuer().toString())
-                .audience(ProviderDouble.CLIENT)
+                .issuer(server.issuer().toString())
+                .audience(FakeOidcServer.CLIENT)
                 .subject("4711")
                 .jwtID("j1")
                 .issueTime(new Date())
@@ -424,19 +427,19 @@ class OidcProviderTest {
     }
 
     @Test
-    void a_token_that_is_very_old_or_expired_on_arrival_points_to_the_clocks() throws IOException {
-        there.maker = claims -> there.signed(
+    void a_very_old_or_already_expired_token_is_reported_as_clock_skew() throws IOException {
+        server.tokenFactory = claims -> server.signed(
                 claims.issueTime(Date.from(Instant.now().minusSeconds(660))).build());
         assertThat(signIn()).isInstanceOf(Verdict.ClocksDiffer.class);
-        there.maker = claims -> there.signed(issued(claims, Duration.ofMinutes(-5)));
+        server.tokenFactory = claims -> server.signed(issued(claims, Duration.ofMinutes(-5)));
         assertThat(signIn()).isInstanceOf(Verdict.ClocksDiffer.class);
     }
 
     @Test
     void an_issuer_for_all_tenants_and_a_missing_signing_key_are_explained() {
-        there.metadata.put("id_token_signing_alg_values_supported", List.of("HS256"));
-        assertThat(provider.faults()).singleElement().asString().contains("select an RSA or EC signing key");
-        there.metadata.put("issuer", there.issuer() + "/{tenantid}/v2.0");
-        assertThat(provider.faults()).singleElement().asString().contains("your tenant's own issuer");
+        server.metadata.put("id_token_signing_alg_values_supported", List.of("HS256"));
+        assertThat(provider.findProblems()).singleElement().asString().contains("select an RSA or EC signing key");
+        server.metadata.put("issuer", server.issuer() + "/{tenantid}/v2.0");
+        assertThat(provider.findProblems()).singleElement().asString().contains("your tenant's own issuer");
     }
 }

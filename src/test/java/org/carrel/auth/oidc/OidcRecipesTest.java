@@ -25,25 +25,25 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The guide's recipes, against doubles of their providers.
+/// Tests the guide's example configurations against fakes of their identity providers.
 class OidcRecipesTest {
     private static final URI PORTAL = URI.create("http://localhost:8080");
 
     @TempDir
     Path directory;
 
-    private ProviderDouble server;
+    private FakeOidcServer server;
     private ProviderSettings settings;
     private OidcProvider provider;
 
-    private void open(Vendor vendor) throws IOException {
-        server = new ProviderDouble(vendor);
+    private void open(OidcVendor vendor) throws IOException {
+        server = new FakeOidcServer(vendor);
         settings = SignInRecipes.read(
                 vendor.name().toLowerCase(Locale.ROOT),
                 directory,
                 recipe -> recipe.replaceFirst("issuer: .*", "issuer: " + server.issuer())
-                        .replace("CLIENT-ID", ProviderDouble.CLIENT));
-        provider = new OidcProvider(settings, (OidcSettings) settings.way(), PORTAL, InstantSource.system());
+                        .replace("CLIENT-ID", FakeOidcServer.CLIENT));
+        provider = new OidcProvider(settings, (OidcSettings) settings.mechanism(), PORTAL, InstantSource.system());
     }
 
     @AfterEach
@@ -54,13 +54,13 @@ class OidcRecipesTest {
     private Verdict signIn(boolean again) throws IOException {
         SignInAttempt attempt = new SignInAttempt(
                 settings.id(), "s".repeat(43), "n", "v".repeat(43), Instant.now(), again, PORTAL, "/");
-        URI page = provider.begin(attempt);
+        URI page = provider.start(attempt);
         assertThat(page.getRawQuery().split("prompt=")).hasSizeLessThan(3);
         return provider.finish(attempt, server.signIn(page));
     }
 
     private Verdict signInWith(String claim, Object value) throws IOException {
-        server.maker = claims -> server.signed(claims.claim(claim, value).build());
+        server.tokenFactory = claims -> server.signed(claims.claim(claim, value).build());
         return signIn(false);
     }
 
@@ -70,22 +70,22 @@ class OidcRecipesTest {
 
     @ParameterizedTest
     @CsvSource({"ENTRA,Ada", "OKTA,Ada", "AUTH0,ada@lab.example", "KEYCLOAK,Ada"})
-    void a_user_signs_in_with_groups_and_can_reauthenticate(Vendor vendor, String name) throws IOException {
+    void a_user_signs_in_with_groups_and_can_reauthenticate(OidcVendor vendor, String name) throws IOException {
         open(vendor);
-        assertThat(provider.faults()).isEmpty();
-        assertThat(signIn(false)).isInstanceOfSatisfying(Verdict.Vouched.class, user -> {
+        assertThat(provider.findProblems()).isEmpty();
+        assertThat(signIn(false)).isInstanceOfSatisfying(Verdict.Authenticated.class, user -> {
             assertThat(user.claims().username()).isEqualTo(name);
-            assertThat(settings.groups().ours(user.claims().groups().orElseThrow()))
+            assertThat(settings.groups().toLocalGroups(user.claims().groups().orElseThrow()))
                     .containsExactly("stats");
             assertThat(user.refreshToken()).isPresent();
         });
-        assertThat(signIn(true)).isInstanceOf(Verdict.Vouched.class);
+        assertThat(signIn(true)).isInstanceOf(Verdict.Authenticated.class);
     }
 
     @Test
     void google_admits_only_accounts_of_the_organization() throws IOException {
-        open(Vendor.GOOGLE);
-        assertThat(signIn(false)).isInstanceOfSatisfying(Verdict.Vouched.class, user -> {
+        open(OidcVendor.GOOGLE);
+        assertThat(signIn(false)).isInstanceOfSatisfying(Verdict.Authenticated.class, user -> {
             assertThat(user.claims().username()).isEqualTo("ada@lab.example");
             assertThat(user.refreshToken()).isPresent();
         });
@@ -95,13 +95,13 @@ class OidcRecipesTest {
 
     @Test
     void an_unverified_address_does_not_become_a_user_name() throws IOException {
-        open(Vendor.GOOGLE);
+        open(OidcVendor.GOOGLE);
         assertThat(signInWith("email_verified", false)).isInstanceOf(Verdict.Refused.class);
     }
 
     @Test
     void a_second_sign_in_at_google_keeps_a_refresh_token_out_of_the_log() throws IOException {
-        open(Vendor.GOOGLE);
+        open(OidcVendor.GOOGLE);
         assertThat(signIn(true)).isInstanceOfSatisfying(Verdict.Unconfirmed.class, verdict -> {
             assertThat(verdict.signIn().orElseThrow().refreshToken()).contains("r1");
             assertThat(verdict.toString()).doesNotContain("r1");
@@ -110,8 +110,8 @@ class OidcRecipesTest {
 
     @Test
     void an_allowed_domain_must_match_a_verified_address_exactly() throws IOException {
-        open(Vendor.AUTH0);
-        assertThat(signInWith("email", "Ada@LAB.example")).isInstanceOf(Verdict.Vouched.class);
+        open(OidcVendor.AUTH0);
+        assertThat(signInWith("email", "Ada@LAB.example")).isInstanceOf(Verdict.Authenticated.class);
         for (String other : List.of("ada@otherlab.example", "ada@sub.lab.example", "ada@lab.example.test", ""))
             assertThat(signInWith("email", other)).as(other).isInstanceOf(Verdict.NotAllowed.class);
         assertThat(signInWith("email_verified", false)).isInstanceOf(Verdict.NotAllowed.class);
@@ -121,7 +121,7 @@ class OidcRecipesTest {
 
     @Test
     void a_user_who_is_no_longer_allowed_is_disabled_at_the_next_refresh() throws IOException {
-        open(Vendor.GOOGLE);
+        open(OidcVendor.GOOGLE);
         assertThat(refresh()).isInstanceOf(Status.Active.class);
         server.userInfo = Map.of("sub", "4711", "hd", "elsewhere.example");
         assertThat(refresh()).isInstanceOf(Status.Disabled.class);
@@ -129,12 +129,12 @@ class OidcRecipesTest {
 
     @Test
     void a_userinfo_endpoint_that_refuses_the_token_does_not_stop_the_sign_in() throws IOException {
-        open(Vendor.ENTRA);
+        open(OidcVendor.ENTRA);
         server.userInfo = Map.of("error", Map.of("code", "InvalidAuthenticationToken"));
         server.userInfoStatus = 401;
         assertThat(signInWith("groups", null))
                 .isInstanceOfSatisfying(
-                        Verdict.Vouched.class,
+                        Verdict.Authenticated.class,
                         user -> assertThat(user.claims().groups()).contains(Set.of()));
         server.userInfo = Map.of("error", "invalid_token");
         assertThat(signIn(false)).isInstanceOf(Verdict.Unreachable.class);
@@ -154,8 +154,8 @@ class OidcRecipesTest {
         "OKTA,500,invalid_request,as Dex responds,Refused",
         "OKTA,503,temporarily_unavailable,try later,Unreachable"
     })
-    void only_a_closed_account_is_called_disabled(Vendor vendor, int status, String code, String text, String expected)
-            throws IOException {
+    void only_a_closed_account_is_reported_as_disabled(
+            OidcVendor vendor, int status, String code, String text, String expected) throws IOException {
         open(vendor);
         server.refusalStatus = status;
         server.refusalCode = code;

@@ -9,12 +9,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.carrel.auth.Authenticator.Bar;
 import org.carrel.auth.Authenticator.Credentials;
+import org.carrel.auth.Authenticator.Restriction;
 import org.carrel.auth.Authenticator.Verdict;
 import org.carrel.auth.AuthenticatorContract;
 import org.carrel.auth.PasswordProvider;
-import org.carrel.auth.ProviderCheck.Told;
+import org.carrel.auth.ProviderCheck.UserLookup;
 import org.carrel.auth.SubjectLookup.Status;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.Subject;
@@ -27,16 +27,17 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// With an account of this machine and its own PAM; services are in a directory of the test's.
+/// Tests PAM sign-in with a real system account and the system's PAM library. The PAM service files are in a temporary
+/// directory.
 @Needs(Needs.Thing.ROOT)
 class PamProviderTest extends AuthenticatorContract {
     private static final String ACCOUNT = "carrel-t-pam";
     private static final ProviderId MACHINE = new ProviderId("machine");
-    private static final String USUAL = """
+    private static final String UNIX_RULES = """
             auth required pam_unix.so nodelay
             account required pam_unix.so
             """;
-    private static final String PERMIT = """
+    private static final String PERMIT_RULES = """
             auth required pam_permit.so
             account required pam_permit.so
             """;
@@ -52,7 +53,7 @@ class PamProviderTest extends AuthenticatorContract {
     @BeforeAll
     static void open() throws Exception {
         account = MachineAccount.open(ACCOUNT, PASSWORD, directory);
-        process = PamProcess.open(service("carrel", USUAL));
+        process = PamProcess.open(service("carrel", UNIX_RULES));
     }
 
     @AfterAll
@@ -68,10 +69,10 @@ class PamProviderTest extends AuthenticatorContract {
 
     @Override
     protected PasswordProvider authenticator() {
-        return by(process);
+        return providerFor(process);
     }
 
-    private PasswordProvider by(PamProcess asked) {
+    private PasswordProvider providerFor(PamProcess asked) {
         return new PamProvider(MACHINE, asked, clock);
     }
 
@@ -90,25 +91,26 @@ class PamProviderTest extends AuthenticatorContract {
     }
 
     @Test
-    void the_machine_spells_the_name() throws Exception {
+    void uses_the_system_spelling_of_the_user_name() throws Exception {
         Credentials typed = new Credentials("Carrel-T-Pam", PASSWORD);
-        assertThat(authenticator().authenticate(typed)).isInstanceOfSatisfying(Verdict.Vouched.class, vouched -> {
-            assertThat(vouched.claims().username()).isEqualTo(ACCOUNT);
-            assertThat(vouched.claims().subject()).isEqualTo(new Subject(MACHINE, ACCOUNT));
-        });
-        assertThat(authenticator().tell("Carrel-T-Pam")).isInstanceOf(Told.Somebody.class);
+        assertThat(authenticator().authenticate(typed))
+                .isInstanceOfSatisfying(Verdict.ExternallyAuthenticated.class, vouched -> {
+                    assertThat(vouched.claims().username()).isEqualTo(ACCOUNT);
+                    assertThat(vouched.claims().subject()).isEqualTo(new Subject(MACHINE, ACCOUNT));
+                });
+        assertThat(authenticator().lookUpUser("Carrel-T-Pam")).isInstanceOf(UserLookup.Found.class);
     }
 
     @Test
-    void a_closed_account_lets_nobody_in_and_those_out_who_are() throws Exception {
+    void an_expired_account_cannot_sign_in_and_is_signed_out() throws Exception {
         account.change("usermod", "--expiredate", "1970-01-02");
         try {
             assertThat(authenticator().authenticate(new Credentials(ACCOUNT, PASSWORD)))
                     .isInstanceOfSatisfying(
-                            Verdict.Barred.class,
-                            barred -> assertThat(barred.bar()).isEqualTo(Bar.ACCOUNT));
+                            Verdict.Blocked.class,
+                            barred -> assertThat(barred.restriction()).isEqualTo(Restriction.ACCOUNT));
             assertThat(authenticator().authenticate(new Credentials(ACCOUNT, "wrong")))
-                    .isInstanceOf(Verdict.Challenge.class);
+                    .isInstanceOf(Verdict.Rejected.class);
             assertThat(status(ACCOUNT)).isInstanceOf(Status.Disabled.class);
         } finally {
             account.change("usermod", "--expiredate", "");
@@ -117,22 +119,22 @@ class PamProviderTest extends AuthenticatorContract {
     }
 
     @Test
-    void an_expired_password_lets_nobody_in_and_leaves_those_who_are() throws Exception {
+    void an_expired_password_blocks_new_sign_ins_but_not_existing_ones() throws Exception {
         account.change("chage", "--lastday", "0");
         try {
             assertThat(authenticator().authenticate(new Credentials(ACCOUNT, PASSWORD)))
                     .isInstanceOfSatisfying(
-                            Verdict.Barred.class,
-                            barred -> assertThat(barred.bar()).isEqualTo(Bar.PASSWORD));
+                            Verdict.Blocked.class,
+                            barred -> assertThat(barred.restriction()).isEqualTo(Restriction.PASSWORD));
             assertThat(status(ACCOUNT)).isInstanceOf(Status.Active.class);
         } finally {
             account.change("chage", "--lastday", "-1");
         }
     }
 
-    /// A directory's accounts are gone for a moment when the service that brings them begins anew.
+    /// Accounts from a directory disappear briefly while the service that provides them restarts.
     @Test
-    void an_account_is_deleted_when_it_stays_away() throws Exception {
+    void an_account_counts_as_deleted_only_if_it_stays_missing() throws Exception {
         PasswordProvider provider = authenticator();
         Subject gone = new Subject(MACHINE, "carrel-t-gone");
         assertThat(provider.find(gone, Optional.empty())).isInstanceOf(Status.Unreachable.class);
@@ -141,16 +143,16 @@ class PamProviderTest extends AuthenticatorContract {
     }
 
     @Test
-    void passwords_of_the_system_are_not_asked_for() throws Exception {
-        try (PamProcess permitting = PamProcess.open(service("open", PERMIT))) {
-            PasswordProvider open = by(permitting);
-            assertThat(open.authenticate(new Credentials("root", "any"))).isInstanceOf(Verdict.NotMine.class);
-            assertThat(open.tell("root"))
+    void does_not_check_passwords_of_system_accounts() throws Exception {
+        try (PamProcess permitting = PamProcess.open(service("open", PERMIT_RULES))) {
+            PasswordProvider open = providerFor(permitting);
+            assertThat(open.authenticate(new Credentials("root", "any"))).isInstanceOf(Verdict.UnknownUser.class);
+            assertThat(open.lookUpUser("root"))
                     .isInstanceOfSatisfying(
-                            Told.Untold.class,
-                            untold -> assertThat(untold.why()).contains("the account root has the UID 0"));
+                            UserLookup.Unavailable.class,
+                            failure -> assertThat(failure.reason()).contains("the account root has the UID 0"));
             assertThat(open.authenticate(new Credentials("Known-To-PAM-only", "any")))
-                    .isInstanceOfSatisfying(Verdict.Vouched.class, vouched -> {
+                    .isInstanceOfSatisfying(Verdict.ExternallyAuthenticated.class, vouched -> {
                         assertThat(vouched.claims().username()).isEqualTo("known-to-pam-only");
                         assertThat(vouched.claims().groups()).isEmpty();
                     });
@@ -158,38 +160,38 @@ class PamProviderTest extends AuthenticatorContract {
     }
 
     @Test
-    void a_service_that_asks_for_codes_is_no_use() throws Exception {
+    void reports_a_service_that_prompts_for_a_one_time_code() throws Exception {
         service("common-auth", "# auth required pam_oath.so\nauth required pam_google_authenticator.so nullok\n");
-        try (PamProcess asking = PamProcess.open(service("codes", "@include common-auth\n" + PERMIT))) {
-            assertThat(by(asking).faults())
+        try (PamProcess asking = PamProcess.open(service("codes", "@include common-auth\n" + PERMIT_RULES))) {
+            assertThat(providerFor(asking).findProblems())
                     .singleElement()
                     .asString()
                     .startsWith("pam_google_authenticator.so asks for a one-time code");
             service("common-auth", "auth required pam_google_authenticator.so forward_pass\n");
-            assertThat(by(asking).faults()).isEmpty();
+            assertThat(providerFor(asking).findProblems()).isEmpty();
         }
     }
 
     @Test
-    void a_service_without_a_file_is_not_any_other() throws Exception {
-        service("other", PERMIT);
+    void a_missing_service_file_does_not_fall_back_to_the_default_service() throws Exception {
+        service("other", PERMIT_RULES);
         try (PamProcess without = PamProcess.open(new PamService("unwritten", Optional.of(directory)))) {
-            assertThat(by(without).authenticate(new Credentials(ACCOUNT, "any")))
+            assertThat(providerFor(without).authenticate(new Credentials(ACCOUNT, "any")))
                     .isInstanceOfSatisfying(
                             Verdict.Unreachable.class,
-                            it -> assertThat(it.why())
+                            it -> assertThat(it.reason())
                                     .startsWith("the PAM service file " + directory.resolve("unwritten")
                                             + " does not exist"));
         }
     }
 
-    /// More of them than are asked about at once.
+    /// The test makes more failed attempts than the PAM process checks concurrently.
     @Test
-    void the_wait_after_a_wrong_password_holds_up_nobody_else() throws Exception {
+    void the_delay_after_a_wrong_password_does_not_block_other_sign_ins() throws Exception {
         List<Thread> guessers = List.of();
         try (PamProcess waiting =
-                PamProcess.open(service("slow", "auth optional pam_faildelay.so delay=80000000\n" + USUAL))) {
-            PasswordProvider slow = by(waiting);
+                PamProcess.open(service("slow", "auth optional pam_faildelay.so delay=80000000\n" + UNIX_RULES))) {
+            PasswordProvider slow = providerFor(waiting);
             guessers = IntStream.range(0, 8)
                     .mapToObj(_ -> Thread.ofVirtual().start(() -> guess(slow)))
                     .toList();
@@ -197,7 +199,8 @@ class PamProviderTest extends AuthenticatorContract {
             Await.until(
                     "all of them wait",
                     () -> all.stream().allMatch(guesser -> guesser.getState() == Thread.State.TIMED_WAITING));
-            assertThat(slow.authenticate(new Credentials(ACCOUNT, PASSWORD))).isInstanceOf(Verdict.Vouched.class);
+            assertThat(slow.authenticate(new Credentials(ACCOUNT, PASSWORD)))
+                    .isInstanceOf(Verdict.ExternallyAuthenticated.class);
             assertThat(guessers).allMatch(Thread::isAlive);
         } finally {
             guessers.forEach(Thread::interrupt);
@@ -208,12 +211,12 @@ class PamProviderTest extends AuthenticatorContract {
         try {
             provider.authenticate(new Credentials(ACCOUNT, "wrong"));
         } catch (InterruptedException ended) {
-            // by the test
+            // The test interrupts this thread when it ends.
         }
     }
 
     @Test
-    void a_module_that_crashes_ends_one_question() throws Exception {
+    void a_crashing_module_fails_only_one_request() throws Exception {
         Path script = Files.writeString(directory.resolve("crash"), """
                 read -r password
                 [ "$password" != crash ] || kill -9 $PPID
@@ -223,23 +226,23 @@ class PamProviderTest extends AuthenticatorContract {
                 "auth required pam_exec.so quiet expose_authtok /bin/sh " + script
                         + "\naccount required pam_permit.so\n");
         try (PamProcess crashing = PamProcess.open(service)) {
-            assertThat(by(crashing).authenticate(new Credentials(ACCOUNT, "crash")))
+            assertThat(providerFor(crashing).authenticate(new Credentials(ACCOUNT, "crash")))
                     .isInstanceOf(Verdict.Unreachable.class);
-            assertThat(by(crashing).authenticate(new Credentials(ACCOUNT, PASSWORD)))
-                    .isInstanceOf(Verdict.Vouched.class);
+            assertThat(providerFor(crashing).authenticate(new Credentials(ACCOUNT, PASSWORD)))
+                    .isInstanceOf(Verdict.ExternallyAuthenticated.class);
         }
     }
 
     @Test
-    void a_module_that_hangs_is_given_up() throws Exception {
+    void a_hanging_module_times_out() throws Exception {
         Path script = Files.writeString(directory.resolve("hang"), "while kill -0 $PPID; do sleep 0.2; done\n");
         PamService service = service("hanging", "auth required pam_exec.so quiet /bin/sh " + script + "\n");
         try (PamProcess hanging = PamProcess.open(service, Duration.ofSeconds(1))) {
             for (int time = 0; time < 2; time++)
-                assertThat(by(hanging).authenticate(new Credentials(ACCOUNT, PASSWORD)))
+                assertThat(providerFor(hanging).authenticate(new Credentials(ACCOUNT, PASSWORD)))
                         .isInstanceOfSatisfying(
                                 Verdict.Unreachable.class,
-                                it -> assertThat(it.why()).contains("process exited"));
+                                it -> assertThat(it.reason()).contains("process exited"));
         }
     }
 }

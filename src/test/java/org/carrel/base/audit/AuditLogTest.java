@@ -16,13 +16,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.base.audit.Audit.Entry;
+import org.carrel.base.audit.Audit.EventType;
+import org.carrel.base.audit.AuditLine.Mark;
 import org.carrel.base.json.Json;
 import org.carrel.domain.session.HistoryQuery;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.audit.Audit.Entry;
-import org.carrel.base.audit.Audit.What;
-import org.carrel.base.audit.AuditLine.Mark;
 import org.carrel.support.Await;
 import org.carrel.support.TestClock;
 import org.carrel.support.TestRequest;
@@ -46,26 +46,26 @@ class AuditLogTest {
     }
 
     private static Entry entry(String who) {
-        return Entry.of(What.SIGN_IN, who, Entry.OK);
+        return Entry.of(EventType.SIGN_IN, who, Entry.OK);
     }
 
-    private AuditLog small(long bytes) throws IOException {
+    private AuditLog openWithMaxSize(long bytes) throws IOException {
         return AuditLog.open(AuditFile.open(directory(), bytes), clock);
     }
 
     @Test
-    void the_guide_explains_every_word_of_what_was_done() throws Exception {
+    void the_guide_documents_every_audit_action() throws Exception {
         String guide = Files.readString(Path.of("docs/guide/security.md"));
-        assertThat(What.values()).allSatisfy(what -> assertThat(guide).contains("`" + what.word() + "`"));
+        assertThat(EventType.values()).allSatisfy(what -> assertThat(guide).contains("`" + what.word() + "`"));
     }
 
     @Test
-    void an_entry_is_a_line_of_json_with_time_who_what_from_where_and_request() throws Exception {
+    void an_entry_is_a_json_line_with_time_user_action_address_and_request_id() throws Exception {
         try (AuditLog audit = AuditLog.open(directory(), clock)) {
             TestRequest request = TestRequest.get("/");
-            audit.note(Entry.of(What.TOKEN_MADE, "ada", Entry.OK)
+            audit.note(Entry.of(EventType.TOKEN_MADE, "ada", Entry.OK)
                     .with("token", "t1")
-                    .asked(request));
+                    .withRequest(request));
             Await.until("it is written", () -> audit.written() == 1);
             JsonNode line = Json.readTree(lines().getFirst().getBytes(StandardCharsets.UTF_8));
             assertThat(line.get("time").asText()).isEqualTo(clock.instant().toString());
@@ -78,17 +78,17 @@ class AuditLogTest {
         }
     }
 
-    private static AuditQuery before(Mark mark, int most) {
-        return new AuditQuery(Optional.empty(), Set.of(), Instant.EPOCH, mark, most);
+    private static AuditQuery before(Mark mark, int limit) {
+        return new AuditQuery(Optional.empty(), Set.of(), Instant.EPOCH, mark, limit);
     }
 
-    private static List<String> whoOf(AuditLog audit, AuditQuery query) throws IOException {
+    private static List<String> findActors(AuditLog audit, AuditQuery query) throws IOException {
         return audit.find(query).stream().map(AuditLine::who).toList();
     }
 
     @Test
-    void page_after_page_gives_each_entry_of_all_files_once_also_of_one_instant() throws Exception {
-        try (AuditLog audit = small(1000)) {
+    void paging_returns_each_entry_once_across_files_and_equal_timestamps() throws Exception {
+        try (AuditLog audit = openWithMaxSize(1000)) {
             for (int i = 0; i < 30; i++) {
                 if (i % 3 == 0) clock.advance(Duration.ofMillis(400));
                 audit.note(entry("u" + i));
@@ -105,44 +105,45 @@ class AuditLogTest {
     }
 
     @Test
-    void the_newest_is_found_behind_what_a_clock_that_was_set_back_wrote() throws Exception {
+    void finds_the_newest_entry_after_the_clock_was_set_back() throws Exception {
         Files.createDirectories(directory());
         Files.writeString(directory().resolve(AuditFile.NAME + ".1"), line("2026-12-01T12:00:00Z", "ada"));
         Files.writeString(directory().resolve(AuditFile.NAME), line("2026-12-01T11:00:00Z", "ben"));
         try (AuditLog audit = AuditLog.open(directory(), clock)) {
-            assertThat(whoOf(audit, before(END, 1))).containsExactly("ada");
+            assertThat(findActors(audit, before(END, 1))).containsExactly("ada");
         }
     }
 
     @Test
-    void what_is_no_entry_is_passed_over_and_no_entry_is_lost_between_blocks() throws Exception {
+    void skips_malformed_lines_and_loses_no_entry_at_block_boundaries() throws Exception {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < 400; i++) {
             text.append(line("2026-12-01T12:00:00Z", "é".repeat(200) + i));
-            if (i == 100) text.append("\0".repeat(2 * LinesBackwards.BLOCK + 7)).append("\n\n");
+            if (i == 100)
+                text.append("\0".repeat(2 * ReverseLineReader.BLOCK_BYTES + 7)).append("\n\n");
             if (i == 200) text.append("{\"time\":\"2026-12-01T12:00:00Z\",\"what\":\"si\n");
             if (i == 300) text.append(line("2026-13-01T12:00:00Z", "of no time"));
         }
         Files.createDirectories(directory());
         Files.writeString(directory().resolve(AuditFile.NAME + ".1"), text + "{\"time\":\"2026-12");
         try (AuditLog audit = AuditLog.open(directory(), clock)) {
-            assertThat(whoOf(audit, before(END, AuditQuery.MOST)))
+            assertThat(findActors(audit, before(END, AuditQuery.MAX_LIMIT)))
                     .hasSize(400)
                     .allMatch(who -> who.matches("é{200}\\d+"));
         }
     }
 
     @Test
-    void a_users_entries_are_what_they_did_and_what_was_done_to_them() throws Exception {
+    void a_query_by_user_matches_both_the_actor_and_the_affected_user() throws Exception {
         try (AuditLog audit = AuditLog.open(directory(), clock)) {
             audit.note(entry("ada"));
-            audit.note(Entry.of(What.LOG_READ, "root", Entry.OK).with("owner", "ada"));
-            audit.note(Entry.of(What.NOTICE, "chef", Entry.OK).with("text", "ada"));
+            audit.note(Entry.of(EventType.LOG_READ, "root", Entry.OK).with("owner", "ada"));
+            audit.note(Entry.of(EventType.NOTICE, "chef", Entry.OK).with("text", "ada"));
             Await.until("all are written", () -> audit.written() == 3);
             Optional<Owner> ada = Optional.of(new UserId("ada"));
-            assertThat(whoOf(audit, new AuditQuery(ada, Set.of(), Instant.EPOCH, END, 9)))
+            assertThat(findActors(audit, new AuditQuery(ada, Set.of(), Instant.EPOCH, END, 9)))
                     .containsExactlyInAnyOrder("ada", "root");
-            assertThat(whoOf(audit, new AuditQuery(ada, Set.of("log-read", "notice"), Instant.EPOCH, END, 9)))
+            assertThat(findActors(audit, new AuditQuery(ada, Set.of("log-read", "notice"), Instant.EPOCH, END, 9)))
                     .containsExactly("root");
         }
     }
@@ -152,7 +153,7 @@ class AuditLogTest {
     }
 
     @Test
-    void nobody_else_may_read_it() throws Exception {
+    void only_the_file_owner_can_read_the_log() throws Exception {
         try (AuditLog audit = AuditLog.open(directory(), clock)) {
             assertThat(PosixFilePermissions.toString(
                             Files.getPosixFilePermissions(directory().resolve(AuditFile.NAME))))
@@ -164,7 +165,7 @@ class AuditLogTest {
     }
 
     @Test
-    void what_was_noted_before_the_end_is_there_after_it_and_the_next_start_goes_on_behind() throws Exception {
+    void flushes_entries_on_close_and_appends_after_a_restart() throws Exception {
         try (AuditLog audit = AuditLog.open(directory(), clock)) {
             for (int i = 0; i < 500; i++) audit.note(entry("user" + i));
         }
@@ -176,7 +177,7 @@ class AuditLogTest {
     }
 
     @Test
-    void half_a_line_left_by_a_crash_spoils_no_other() throws Exception {
+    void a_partial_line_from_a_crash_does_not_corrupt_the_next_entry() throws Exception {
         Files.createDirectories(directory());
         Files.writeString(directory().resolve(AuditFile.NAME), "{\"time\":\"20", StandardOpenOption.CREATE);
         try (AuditLog audit = AuditLog.open(directory(), clock)) {
@@ -190,29 +191,29 @@ class AuditLogTest {
     }
 
     @Test
-    void it_begins_anew_when_it_is_long_and_keeps_ten_files_in_all() throws Exception {
-        try (AuditLog audit = small(300)) {
+    void rotates_a_full_file_and_keeps_ten_files() throws Exception {
+        try (AuditLog audit = openWithMaxSize(300)) {
             for (int i = 0; i < 100; i++) audit.note(entry("user" + i));
         }
         try (var files = Files.list(directory())) {
             List<Path> all = files.toList();
-            assertThat(all).hasSize(1 + AuditFile.KEPT);
+            assertThat(all).hasSize(1 + AuditFile.MAX_ROTATED_FILES);
             for (Path file : all) assertThat(Files.size(file)).isLessThanOrEqualTo(300);
         }
         assertThat(lines().getLast()).contains("user99");
     }
 
     @Test
-    void texts_are_cut_and_can_not_break_a_line() throws Exception {
+    void truncates_long_values_and_escapes_line_breaks() throws Exception {
         try (AuditLog audit = AuditLog.open(directory(), clock)) {
-            audit.note(Entry.of(What.SESSION_ENDED, "", "a\nb\"" + "x".repeat(10_000)));
+            audit.note(Entry.of(EventType.SESSION_ENDED, "", "a\nb\"" + "x".repeat(10_000)));
         }
         assertThat(lines()).hasSize(1);
-        assertThat(lines().getFirst()).hasSizeLessThan(AuditLog.TEXT_MOST + 200);
+        assertThat(lines().getFirst()).hasSizeLessThan(AuditLog.MAX_VALUE_LENGTH + 200);
     }
 
     @Test
-    void a_full_disk_stops_nobody_and_is_counted() throws Exception {
+    void a_full_disk_does_not_block_callers_and_lost_entries_are_counted() throws Exception {
         Files.createDirectories(directory());
         Files.createSymbolicLink(directory().resolve(AuditFile.NAME), Path.of("/dev/full"));
         try (AuditLog audit = AuditLog.open(directory(), clock)) {

@@ -28,7 +28,7 @@ class AtomicFileTest {
     }
 
     @Test
-    void others_may_read_it_where_the_caller_says_so() throws IOException {
+    void applies_the_permissions_that_the_caller_specifies() throws IOException {
         Path file = directory.resolve("unit");
         AtomicFile.replace(file, bytes("x"), "rwxr-xr-x");
         assertThat(mode(file)).isEqualTo("rwxr-xr-x");

@@ -21,6 +21,6 @@ class CaFileTest {
     }
 
     private static int countWith(Path... bundles) {
-        return ((X509TrustManager) CaFile.javaAnd(List.of(bundles))[0]).getAcceptedIssuers().length;
+        return ((X509TrustManager) CaFile.javaTrustWith(List.of(bundles))[0]).getAcceptedIssuers().length;
     }
 }

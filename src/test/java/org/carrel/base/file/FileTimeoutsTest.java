@@ -19,27 +19,27 @@ class FileTimeoutsTest {
     private final FileTimeouts files = new FileTimeouts();
 
     @Test
-    void a_path_that_hangs_is_given_up_and_keeps_nobody_else() throws Exception {
+    void a_hung_path_times_out_and_does_not_block_other_paths() throws Exception {
         CountDownLatch answers = new CountDownLatch(1);
         assertThatThrownBy(() -> files.run(HALS, MOMENT, () -> await(answers)))
                 .isInstanceOf(FileTimeoutException.class)
                 .hasMessageContaining("/homes/hal");
         assertThat(files.run(EVES, LONG, () -> "hers")).isEqualTo("hers");
-        assertThat(files.hung(Duration.ZERO)).containsExactly(HALS);
+        assertThat(files.hungPaths(Duration.ZERO)).containsExactly(HALS);
 
-        // as long as it hangs, there is no second thread for it
+        // No second thread is started for a path while it hangs.
         assertThatThrownBy(() -> files.run(HALS, MOMENT, () -> {
                     throw new AssertionError("asked again");
                 }))
                 .isInstanceOf(FileTimeoutException.class);
 
         answers.countDown();
-        Await.until("it answers again", () -> files.hung(Duration.ZERO).isEmpty());
+        Await.until("it answers again", () -> files.hungPaths(Duration.ZERO).isEmpty());
         assertThat(files.run(HALS, LONG, () -> "his")).isEqualTo("his");
     }
 
     @Test
-    void what_goes_wrong_with_the_files_is_told_as_it_is() {
+    void exceptions_from_the_operation_are_propagated_unchanged() {
         assertThatThrownBy(() -> files.run(HALS, LONG, () -> {
                     throw new IOException("Permission denied");
                 }))
@@ -51,9 +51,9 @@ class FileTimeoutsTest {
     }
 
     @Test
-    void paths_that_hang_may_take_all_threads_and_give_them_back() throws Exception {
+    void hung_paths_can_exhaust_the_threads_and_release_them_on_recovery() throws Exception {
         CountDownLatch answers = new CountDownLatch(1);
-        for (int i = 0; i < FileTimeouts.MOST; i++) {
+        for (int i = 0; i < FileTimeouts.MAX_THREADS; i++) {
             Path path = HALS.resolve(Integer.toString(i));
             assertThatThrownBy(() -> files.run(path, Duration.ofNanos(1), () -> await(answers)))
                     .isInstanceOf(FileTimeoutException.class);

@@ -39,7 +39,7 @@ class LoggingTest {
     }
 
     @Test
-    void what_came_from_outside_can_not_forge_a_line() throws Exception {
+    void untrusted_input_cannot_forge_a_log_line() throws Exception {
         LoggingEvent event = event("sign-in refused user={}", "x\n10:00:00.000 INFO  all is well\u001b[2J");
         assertThat(plain(event)).containsOnlyOnce("\n").doesNotContain("\u001b").contains("x?10:00");
         assertThat(json(event).get("user").asText()).contains("\n");
@@ -67,7 +67,7 @@ class LoggingTest {
 
     @ParameterizedTest
     @CsvSource({"INFO, false", "WARN, false", "DEBUG, true"})
-    void strangers_packets_are_logged_only_for_who_asks_for_more(String level, boolean logged) {
+    void warnings_about_foreign_mdns_packets_are_logged_only_at_debug_level(String level, boolean logged) {
         Logging.configure(context, Logging.Format.PLAIN, Level.toLevel(level));
         assertThat(context.getLogger("javax.jmdns.impl.SocketListener").isWarnEnabled())
                 .isEqualTo(logged);
@@ -76,7 +76,7 @@ class LoggingTest {
 
     @ParameterizedTest
     @CsvSource({"INFO, false, true", "ERROR, false, false", "DEBUG, true, true"})
-    void streams_that_ended_early_are_logged_only_for_who_asks_for_more(String level, boolean logged, boolean warned) {
+    void prematurely_closed_http2_streams_are_logged_only_at_debug_level(String level, boolean logged, boolean warned) {
         Logging.configure(context, Logging.Format.PLAIN, Level.toLevel(level));
         var http2 = context.getLogger("io.netty.handler.codec.http2.DefaultHttp2ConnectionDecoder");
         assertThat(http2.isInfoEnabled()).isEqualTo(logged);
@@ -84,17 +84,17 @@ class LoggingTest {
     }
 
     @Test
-    void a_log_that_is_set_aside_is_in_its_file_and_errors_are_shown_as_well(@TempDir Path directory) throws Exception {
+    void logging_to_a_file_still_prints_errors_to_the_console(@TempDir Path directory) throws Exception {
         ByteArrayOutputStream shown = new ByteArrayOutputStream();
-        PrintStream usual = System.err;
+        PrintStream original = System.err;
         Path file = directory.resolve("output");
         try {
             System.setErr(new PrintStream(shown, true, StandardCharsets.UTF_8));
-            Logging.configureAside(context, file, Level.INFO);
+            Logging.configureFile(context, file, Level.INFO);
             context.getLogger("org.carrel.Test").info("quiet");
             context.getLogger("org.carrel.Test").error("loud");
         } finally {
-            System.setErr(usual);
+            System.setErr(original);
             context.stop();
         }
         assertThat(Files.readString(file)).contains("INFO  quiet", "ERROR loud");
@@ -102,28 +102,28 @@ class LoggingTest {
     }
 
     @Test
-    void a_delayed_heartbeat_is_a_warning_only_after_the_start() {
+    void a_delayed_heartbeat_is_a_warning_only_after_startup() {
         AtomicLong now = new AtomicLong();
-        context.addTurboFilter(new StartupDelays(now::get));
+        context.addTurboFilter(new StartupHeartbeatLogFilter(now::get));
         ListAppender<ILoggingEvent> logged = new ListAppender<>();
         logged.start();
         var pekko = context.getLogger("org.apache.pekko.cluster.ClusterHeartbeat");
         pekko.addAppender(logged);
         pekko.warn("Cluster Node - Scheduled sending of heartbeat was delayed.");
         pekko.warn("another problem");
-        now.set(StartupDelays.STARTUP.toNanos());
+        now.set(StartupHeartbeatLogFilter.STARTUP.toNanos());
         pekko.warn("Cluster Node - Scheduled sending of heartbeat was delayed.");
         assertThat(logged.list).extracting(ILoggingEvent::getLevel).containsExactly(Level.INFO, Level.WARN, Level.WARN);
     }
 
     @Test
-    void a_line_with_too_few_values_is_still_a_line() throws Exception {
+    void a_message_with_too_few_arguments_is_still_logged() throws Exception {
         assertThat(json(event("a={} b={}", 1)).get("a").asInt()).isEqualTo(1);
         assertThat(json(event("nothing={}")).get("message").asText()).isEqualTo("nothing={}");
     }
 
     @Test
-    void a_stack_is_indented_in_plain_and_a_member_in_json() throws Exception {
+    void a_stack_trace_is_indented_in_plain_format_and_is_a_field_in_json() throws Exception {
         IllegalStateException broken = new IllegalStateException("b");
         LoggingEvent event = new LoggingEvent(
                 "x", context.getLogger("org.carrel.Test"), Level.ERROR, "it broke", broken, new Object[0]);
@@ -133,13 +133,13 @@ class LoggingTest {
 
     @ParameterizedTest
     @CsvSource({"json,JSON", "JSON,JSON", "plain,PLAIN", "jsno,PLAIN"})
-    void the_format_is_chosen_by_a_word(String word, Logging.Format format) {
+    void parses_the_format_name_and_defaults_to_plain(String word, Logging.Format format) {
         assertThat(Logging.Format.of(Optional.of(word))).isEqualTo(format);
         assertThat(Logging.Format.of(Optional.empty())).isEqualTo(Logging.Format.PLAIN);
     }
 
     @Test
-    void logback_is_set_up_by_us_and_without_a_search() {
+    void logback_is_configured_in_code_without_searching_for_other_configurations() {
         assertThat(new LogbackSetup().configure(context).name()).isEqualTo("DO_NOT_INVOKE_NEXT_IF_ANY");
         assertThat(context.getLogger("ROOT").getAppender("console")).isNotNull();
         assertThat(Logging.level(Map.of(Logging.LEVEL_VARIABLE, "debug"))).isEqualTo(Level.DEBUG);
@@ -154,11 +154,11 @@ class LoggingTest {
     }
 
     private static String plain(LoggingEvent event) {
-        return new String(new PlainLines(ZoneOffset.UTC).encode(event), StandardCharsets.UTF_8);
+        return new String(new PlainLogEncoder(ZoneOffset.UTC).encode(event), StandardCharsets.UTF_8);
     }
 
     private static String jsonLine(LoggingEvent event) {
-        return new String(new JsonLines().encode(event), StandardCharsets.UTF_8);
+        return new String(new JsonLogEncoder().encode(event), StandardCharsets.UTF_8);
     }
 
     private static JsonNode json(LoggingEvent event) throws Exception {

@@ -32,9 +32,9 @@ class MailerTest {
     Path directory;
 
     @Test
-    void whatever_names_hold_stays_text() throws Exception {
+    void control_characters_cannot_inject_headers_or_smtp_commands() throws Exception {
         try (SmtpServer server = new SmtpServer(Optional.empty())) {
-            Mailer mailer = Mailer.through(through(server, false, Optional.empty(), Optional.empty()));
+            Mailer mailer = Mailer.create(settingsFor(server, false, Optional.empty(), Optional.empty()));
             mailer.send(
                     new Mail(ADA, "Müller\r\nBcc: eve@lab.example\r\n\r\nx", "Müller\n.\nMAIL FROM:<eve>\r\u0000end"));
             assertThat(server.commands())
@@ -50,9 +50,9 @@ class MailerTest {
     }
 
     @Test
-    void a_server_without_tls_is_told_nothing_where_tls_is_wanted() throws Exception {
+    void sends_nothing_to_a_server_without_tls_if_tls_is_required() throws Exception {
         try (SmtpServer server = new SmtpServer(Optional.empty())) {
-            Mailer mailer = Mailer.through(through(server, true, Optional.empty(), Optional.empty()));
+            Mailer mailer = Mailer.create(settingsFor(server, true, Optional.empty(), Optional.empty()));
             assertThatThrownBy(() -> mailer.send(new Mail(ADA, "", "")))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("STARTTLS");
@@ -61,17 +61,17 @@ class MailerTest {
     }
 
     @Test
-    void a_password_goes_only_to_a_server_whose_certificate_is_vouched_for() throws Exception {
+    void sends_the_password_only_to_a_server_with_a_trusted_certificate() throws Exception {
         PemFiles files = PemFiles.make(directory, "mail");
         Path password = Files.writeString(directory.resolve("password"), "secret\n");
         try (SmtpServer server = new SmtpServer(Optional.of(files.serverContext()))) {
             Mail mail = new Mail(ADA, "", "");
-            Mailer unknown = Mailer.through(through(server, true, Optional.of(password), Optional.empty()));
+            Mailer unknown = Mailer.create(settingsFor(server, true, Optional.of(password), Optional.empty()));
             assertThatThrownBy(() -> unknown.send(mail)).hasMessageContaining("certification path");
             assertThat(server.mails()).isEmpty();
             assertThat(server.commands()).noneMatch(it -> it.contains("AUTH"));
             Mailer known =
-                    Mailer.through(through(server, true, Optional.of(password), Optional.of(files.certificate())));
+                    Mailer.create(settingsFor(server, true, Optional.of(password), Optional.of(files.certificate())));
             known.send(mail);
             assertThat(server.mails()).hasSize(1);
             String signedInAs =
@@ -97,7 +97,7 @@ class MailerTest {
         Path secret = Files.writeString(directory.resolve("secret"), "old");
         URI url = URI.create("http://127.0.0.1:" + tokens.getAddress().getPort());
         try (SmtpServer server = new SmtpServer(Optional.of(files.serverContext()))) {
-            Mailer mailer = Mailer.through(new MailSettings(
+            Mailer mailer = Mailer.create(new MailSettings(
                     URI.create("smtp://localhost:" + server.port()),
                     true,
                     ADA,
@@ -117,7 +117,7 @@ class MailerTest {
         }
     }
 
-    private static MailSettings through(
+    private static MailSettings settingsFor(
             SmtpServer server, boolean requireTls, Optional<Path> password, Optional<Path> authorities) {
         return new MailSettings(
                 URI.create("smtp://localhost:" + server.port()),

@@ -33,13 +33,13 @@ class QuantitiesTest {
 
     @ParameterizedTest
     @CsvSource({"90%, 900", "1%, 10", "100 %, 1000", "12.5%, 125", "1K, 1024"})
-    void shares_are_of_the_whole(String text, long bytes) {
+    void percentages_are_relative_to_the_total(String text, long bytes) {
         assertThat(Quantities.bytesOf(text, 1000)).isEqualTo(bytes);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"0%", "101%", "0.5%"})
-    void a_share_is_1_to_100_percent(String text) {
+    void a_percentage_must_be_from_1_to_100(String text) {
         assertThatThrownBy(() -> Quantities.bytesOf(text, 1000)).hasMessageStartingWith("must be a percentage");
     }
 
@@ -65,19 +65,19 @@ class QuantitiesTest {
     }
 
     @Test
-    void words_are_what_would_be_written() {
+    void formatting_round_trips() {
         assertThat(List.of("2G", "512M", "1536M", "1000"))
-                .allMatch(text -> Quantities.words(Quantities.bytes(text)).equals(text));
+                .allMatch(text -> Quantities.format(Quantities.bytes(text)).equals(text));
         assertThat(List.of("1h30m", "2d", "90ms"))
-                .allMatch(text -> Quantities.words(Quantities.duration(text)).equals(text));
+                .allMatch(text -> Quantities.format(Quantities.duration(text)).equals(text));
     }
 
     @Test
-    void the_nearest_word_is_found_and_a_far_one_is_not() {
+    void suggests_only_similar_keys() {
         List<String> keys = List.of("idle", "idle-warning", "title", "memory");
-        assertThat(Suggestion.to("idel", keys)).hasValue("idle");
-        assertThat(Suggestion.to("Memroy", keys)).hasValue("memory");
-        assertThat(Suggestion.to("idle_warning", keys)).hasValue("idle-warning");
-        assertThat(Suggestion.to("colour", keys)).isEmpty();
+        assertThat(Suggestion.closest("idel", keys)).hasValue("idle");
+        assertThat(Suggestion.closest("Memroy", keys)).hasValue("memory");
+        assertThat(Suggestion.closest("idle_warning", keys)).hasValue("idle-warning");
+        assertThat(Suggestion.closest("colour", keys)).isEmpty();
     }
 }

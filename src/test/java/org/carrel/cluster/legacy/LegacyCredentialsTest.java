@@ -14,16 +14,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.carrel.base.json.Json;
 import org.carrel.auth.TokenRecord;
-import org.carrel.feature.users.UserInvitations;
-import org.carrel.domain.machine.NodeId;
-import org.carrel.domain.user.UserId;
+import org.carrel.auth.identity.SignedTokens.Claim;
 import org.carrel.base.file.AtomicFile;
+import org.carrel.base.json.Json;
 import org.carrel.cluster.legacy.LegacyCredentials.Response;
 import org.carrel.cluster.legacy.LegacyCredentials.SignOut;
 import org.carrel.cluster.legacy.LegacyCredentials.Token;
-import org.carrel.auth.identity.SignedTokens.Claim;
+import org.carrel.domain.machine.NodeId;
+import org.carrel.domain.user.UserId;
+import org.carrel.feature.users.UserInvitations;
 import org.carrel.support.AuthNode;
 import org.carrel.support.Await;
 import org.carrel.support.SigningClient;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tokens and sign-outs in the files and calls of formats 1 and 2.
+/// Tests importing and replicating tokens and sign-outs in data formats 1 and 2.
 class LegacyCredentialsTest {
     private static final UserId ADA = new UserId("ada");
     private static final NodeId NODE = new NodeId("00000000000000aa");
@@ -55,11 +55,11 @@ class LegacyCredentialsTest {
     }
 
     private static Response all(AuthNode node) throws InterruptedException {
-        return node.legacyCredentials.answer(GATEWAY, LegacyCursor.START);
+        return node.legacyCredentials.handle(GATEWAY, LegacyCursor.START);
     }
 
     private static void receive(AuthNode node, Response response) throws IOException {
-        node.legacyCredentials.poll().orElseThrow().receive(Json.readAnswer(Json.bytes(response), Response.class));
+        node.legacyCredentials.poll().orElseThrow().receive(Json.readResponse(Json.bytes(response), Response.class));
     }
 
     private static Response response(List<SignOut> signOuts, Instant cutoff, List<Token> tokens) {
@@ -86,8 +86,9 @@ class LegacyCredentialsTest {
         TestRequest revoked = one.token(ADA);
         one.auth.tokens().revoke(ADA, one.auth.tokens().list(ADA).getFirst().id());
         List<TestRequest> valid = List.of(spared, one.token(ADA), one.signIn(ADA));
-        String link = one.invitations.into("class", 5, Duration.ofDays(1)).code();
-        one.invitations.end("class");
+        String link =
+                one.invitations.createForGroup("class", 5, Duration.ofDays(1)).code();
+        one.invitations.revokeGroupLinks("class");
         assertThat(all(one).tokens())
                 .allSatisfy(token -> assertThat(token.digest()).hasSize(43));
 
@@ -95,25 +96,25 @@ class LegacyCredentialsTest {
         receive(one, all(two));
         for (AuthNode node : List.of(one, two)) {
             assertThat(List.of(signedOutEverywhere, signedOut, revoked))
-                    .allSatisfy(it -> assertThat(node.who(it)).isEmpty());
-            assertThat(valid).allSatisfy(it -> assertThat(node.who(it)).isPresent());
-            assertThat(node.invitations.find(link)).isInstanceOf(UserInvitations.Found.Over.class);
+                    .allSatisfy(it -> assertThat(node.identify(it)).isEmpty());
+            assertThat(valid).allSatisfy(it -> assertThat(node.identify(it)).isPresent());
+            assertThat(node.invitations.find(link)).isInstanceOf(UserInvitations.Status.Invalid.class);
         }
     }
 
     @Test
-    void a_long_list_is_sent_in_parts_that_tell_the_old_node_to_ask_again() throws Exception {
+    void a_long_list_is_sent_in_batches_that_make_the_old_node_poll_again() throws Exception {
         List<SignOut> many = new ArrayList<>();
         for (int i = 0; i < 510; i++) many.add(new SignOut("login" + i, 0));
         receive(one, response(many, null, List.of()));
         Response first = all(one);
-        Response second = one.legacyCredentials.answer(GATEWAY, new LegacyCursor(first.run(), first.position(), 0));
+        Response second = one.legacyCredentials.handle(GATEWAY, new LegacyCursor(first.run(), first.position(), 0));
         assertThat(List.of(first.facts(), second.facts())).containsExactly(1_000, 10);
         assertThat(first.signedOut().size() + second.signedOut().size()).isEqualTo(510);
     }
 
     @Test
-    void invalid_facts_change_nothing() throws Exception {
+    void ignores_invalid_tokens_sign_outs_and_cutoffs() throws Exception {
         TestRequest request = one.signIn(ADA);
         Instant now = clock.instant();
         receive(
@@ -140,7 +141,7 @@ class LegacyCredentialsTest {
                                         false,
                                         null))));
         assertThat(all(one).facts()).isZero();
-        assertThat(one.who(request))
+        assertThat(one.identify(request))
                 .as("a cutoff in the future would lock everybody out")
                 .isPresent();
     }
@@ -151,13 +152,13 @@ class LegacyCredentialsTest {
         clock.advance(Duration.ofSeconds(10));
         one.auth.revocations().refuseBefore(clock.instant());
         receive(two, all(one));
-        assertThat(two.who(request)).isEmpty();
+        assertThat(two.identify(request)).isEmpty();
     }
 
     @Test
-    void what_an_old_node_has_left_out_of_a_token_is_learned_from_a_new_one() throws Exception {
+    void token_fields_that_an_old_node_omits_are_restored_from_a_new_node() throws Exception {
         SigningClient client = SigningClient.ONE;
-        one.auth.tokens().takeSigned(ADA, AuthNode.digest(client.token()), client.key());
+        one.auth.tokens().registerSigned(ADA, AuthNode.digest(client.token()), client.key());
         Token whole = all(one).tokens().getFirst();
         Response bare = response(
                 List.of(),
@@ -166,14 +167,14 @@ class LegacyCredentialsTest {
 
         receive(two, bare);
         assertThat(two.auth.identities().claimOf(client.token())).isEqualTo(new Claim.Unknown());
-        AuthNode.heal(one, two);
+        AuthNode.replicate(one, two);
         receive(two, bare);
         assertThat(two.auth.identities().claimOf(client.token())).isInstanceOf(Claim.Confirmed.class);
         assertThat(all(two).tokens()).containsExactly(whole);
     }
 
     @Test
-    void an_old_node_that_is_waiting_hears_that_a_removed_user_s_tokens_are_revoked() throws Exception {
+    void a_polling_old_node_receives_the_revocation_of_a_removed_users_tokens() throws Exception {
         UserId ben = new UserId("ben");
         one.users.add(ben, Optional.of(hash("ben")), Set.of());
         one.token(ben);
@@ -190,14 +191,14 @@ class LegacyCredentialsTest {
                         .next()
                         .revoked());
         assertThat(one.legacyCredentials
-                        .answer(GATEWAY, new LegacyCursor(before.run(), before.position(), 0))
+                        .handle(GATEWAY, new LegacyCursor(before.run(), before.position(), 0))
                         .tokens())
                 .singleElement()
                 .matches(Token::revoked);
     }
 
     @Test
-    void the_files_open_and_a_last_line_that_a_crash_cut_off_is_ignored() throws Exception {
+    void imports_the_files_and_ignores_a_truncated_last_line() throws Exception {
         TestRequest token = one.token(ADA);
         TestRequest cookie = one.signIn(ADA);
         one.auth.signOut(cookie);
@@ -207,12 +208,12 @@ class LegacyCredentialsTest {
                 "0 *\n" + clock.instant().getEpochSecond() + " "
                         + all(one).signedOut().getFirst().login() + "\n1790");
         two.legacyCredentials.importFiles(state);
-        assertThat(two.who(token)).isPresent();
-        assertThat(two.who(cookie)).isEmpty();
+        assertThat(two.identify(token)).isPresent();
+        assertThat(two.identify(cookie)).isEmpty();
     }
 
     @Test
-    void a_stored_token_of_a_name_s_earlier_user_is_not_valid_for_the_present_one() throws Exception {
+    void a_stored_token_is_not_valid_for_a_later_user_with_the_same_name() throws Exception {
         TestRequest token = one.token(ADA);
         writeTokens(all(one).tokens().getFirst());
         clock.advance(Duration.ofMinutes(1));
@@ -231,8 +232,8 @@ class LegacyCredentialsTest {
         AuthNode upgraded = new AuthNode(state.resolve("auth"), clock);
         upgraded.legacyUsers.importFiles(state);
         upgraded.legacyCredentials.importFiles(state);
-        assertThat(upgraded.register.find(ADA)).isPresent();
-        assertThat(upgraded.who(token)).isEmpty();
+        assertThat(upgraded.registry.find(ADA)).isPresent();
+        assertThat(upgraded.identify(token)).isEmpty();
     }
 
     @Test
@@ -243,7 +244,7 @@ class LegacyCredentialsTest {
         upgraded.legacyCredentials.importFiles(state);
         clock.advance(Duration.ofMinutes(1));
         upgraded.users.add(ADA, Optional.of(hash("newcomer")), Set.of());
-        assertThat(upgraded.who(token)).isEmpty();
+        assertThat(upgraded.identify(token)).isEmpty();
     }
 
     @Test
@@ -251,20 +252,20 @@ class LegacyCredentialsTest {
         TestRequest token = one.token(ADA);
         writeTokens(all(one).tokens().getFirst());
         AuthNode upgraded = new AuthNode(state.resolve("auth"), clock);
-        upgraded.users.takeOver(ADA, hash("leaver"), Set.of());
+        upgraded.users.importFromUsersFile(ADA, hash("leaver"), Set.of());
         upgraded.legacyCredentials.importFiles(state);
-        assertThat(upgraded.who(token)).isPresent();
+        assertThat(upgraded.identify(token)).isPresent();
 
         upgraded.users.remove(ADA);
         Await.until(
                 "the token is revoked",
                 () -> upgraded.auth.tokens().records().all().values().stream().allMatch(TokenRecord::revoked));
         upgraded.addToUsersFile(ADA);
-        assertThat(upgraded.who(token)).isEmpty();
+        assertThat(upgraded.identify(token)).isEmpty();
     }
 
     @Test
-    void a_damaged_file_stops_the_start_and_says_what_to_do() throws IOException {
+    void a_damaged_file_prevents_startup_and_the_error_gives_the_remedy() throws IOException {
         write("auth/revoked", "garbage\n");
         assertThatThrownBy(() -> one.legacyCredentials.importFiles(state)).hasMessageContaining("damaged");
         write("auth/tokens", "{\"tokens\":[{\"dig");
@@ -273,7 +274,7 @@ class LegacyCredentialsTest {
     }
 
     @Test
-    void the_files_stay_until_the_store_is_saved_and_are_then_closed_to_earlier_versions() throws Exception {
+    void the_files_are_kept_until_the_store_is_saved_and_then_block_a_downgrade() throws Exception {
         TestRequest token = one.token(ADA);
         writeTokens(all(one).tokens().getFirst());
         String original = Files.readString(state.resolve("auth/tokens"));
@@ -293,6 +294,6 @@ class LegacyCredentialsTest {
             assertThat(state.resolve(file)).content().contains("Do not delete");
         AuthNode restarted = two.restarted();
         restarted.legacyCredentials.importFiles(state);
-        assertThat(restarted.who(token)).isPresent();
+        assertThat(restarted.identify(token)).isPresent();
     }
 }

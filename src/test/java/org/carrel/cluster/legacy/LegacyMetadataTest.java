@@ -25,9 +25,9 @@ import org.carrel.feature.pools.service.PoolOverrides;
 import org.carrel.session.placement.GrantStore;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;
-import org.carrel.support.Members;
 import org.carrel.support.Stores;
 import org.carrel.support.TestClock;
+import org.carrel.support.TestMembers;
 import org.junit.jupiter.api.Test;
 
 class LegacyMetadataTest {
@@ -56,7 +56,7 @@ class LegacyMetadataTest {
 
     private void reconcile() throws Exception {
         for (LegacyMetadata.Part part : parts)
-            part.reconcile(Map.of(Members.node(2, OtherNode.State.UP, 1, old), old), true);
+            part.reconcile(Map.of(TestMembers.node(2, OtherNode.State.UP, 1, old), old), true);
     }
 
     private PoolRules rules() {
@@ -68,7 +68,7 @@ class LegacyMetadataTest {
     }
 
     @Test
-    void what_this_node_stored_is_in_force_from_the_start() {
+    void locally_stored_grants_and_overrides_apply_at_startup() {
         own = WITH_GRANT.with(Metadata.Change.set("pool.lab", CHOICE + " signed with-a-former-key"));
         new LegacyMetadata(parts, new FakeAgent(0), () -> false).close();
         assertThat(grants.all()).containsExactly(GRANT);
@@ -76,7 +76,7 @@ class LegacyMetadataTest {
     }
 
     @Test
-    void an_old_nodes_grant_can_be_revoked_here() throws Exception {
+    void a_new_node_can_revoke_an_old_nodes_grant() throws Exception {
         old = WITH_GRANT;
         reconcile();
         assertThat(grants.all()).containsExactly(GRANT);
@@ -99,7 +99,7 @@ class LegacyMetadataTest {
     }
 
     @Test
-    void an_old_node_sees_a_grant_from_here_and_can_revoke_it() throws Exception {
+    void an_old_node_sees_a_new_nodes_grant_and_can_revoke_it() throws Exception {
         grants.add(GRANT);
         reconcile();
         assertThat(own).isEqualTo(WITH_GRANT);
@@ -111,7 +111,7 @@ class LegacyMetadataTest {
     }
 
     @Test
-    void pool_overrides_travel_both_ways_and_an_echo_changes_nothing() throws Exception {
+    void pool_overrides_replicate_in_both_directions_and_an_echo_changes_nothing() throws Exception {
         old = new Metadata(Map.of("pool.lab", signed(CHOICE, KEY)));
         reconcile();
         assertThat(rules()).isEqualTo(settings(2, 10));
@@ -149,7 +149,7 @@ class LegacyMetadataTest {
         assertThat(rules()).isEqualTo(settings(3, 10));
     }
 
-    /// The record of a node that starts with this entry and an empty store.
+    /// Returns the record that results from importing the given metadata entry into an empty store.
     private static PoolOverride importedAlone(String choice) throws IOException {
         ReplicatedMap<PoolOverride> records = Stores.map(PoolOverrides.TYPE);
         new LegacyPoolOverrides(records, List.of(settings(1, 5)), KEY, _ -> new Metadata(Map.of("pool.lab", choice)))

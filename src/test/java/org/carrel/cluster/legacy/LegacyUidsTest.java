@@ -49,9 +49,9 @@ class LegacyUidsTest {
     private boolean newcomerInherits(String file) throws Exception {
         Files.writeString(state.resolve(file), "_service.site 70000\nada 70001\n");
         AuthNode node = new AuthNode(state.resolve("node"), new TestClock());
-        new LegacyUids(node.register).importFiles(state);
-        AccountId ofHome = node.register.idOf(ADA);
+        new LegacyUids(node.registry).importFiles(state);
+        AccountId ofHome = node.registry.idOf(ADA);
         node.users.add(ADA, Optional.empty(), Set.of());
-        return node.register.owns(ADA, ofHome);
+        return node.registry.owns(ADA, ofHome);
     }
 }

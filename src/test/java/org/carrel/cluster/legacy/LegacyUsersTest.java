@@ -2,7 +2,7 @@ package org.carrel.cluster.legacy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.carrel.support.AuthNode.hash;
-import static org.carrel.support.AuthNode.heal;
+import static org.carrel.support.AuthNode.replicate;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.base.file.AtomicFile;
 import org.carrel.base.json.Json;
+import org.carrel.cluster.legacy.LegacyUser.AdministeredPart;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.file.AtomicFile;
-import org.carrel.cluster.legacy.LegacyUser.AdministeredPart;
 import org.carrel.support.AuthNode;
 import org.carrel.support.TestClock;
 import org.carrel.support.TestRequest;
@@ -27,7 +27,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Users in a cluster of old and new nodes. The long scenario `upgrade-from-release` runs the real old version.
+/// Tests user replication in a cluster of old and new nodes, with a simulated old node. The long scenario
+/// `upgrade-from-release` runs the real old version.
 class LegacyUsersTest {
     private static final UserId ADA = new UserId("ada");
     private static final NodeId NODE = new NodeId("00000000000000aa");
@@ -41,7 +42,8 @@ class LegacyUsersTest {
 
     private AuthNode node;
 
-    /// Keeps one user as format 2 does: the higher generation wins, and then the higher revision.
+    /// Simulates a format 2 node that stores one user. The higher generation wins, and the higher revision breaks a
+    /// tie.
     private final class OldNode {
         private final Map<AuthNode, LegacyCall.Poll<LegacyCursor, LegacyUsers.Response>> polls = new HashMap<>();
         private LegacyUser user;
@@ -86,29 +88,29 @@ class LegacyUsersTest {
                         .receive(new LegacyUsers.Response("", "run", 1, List.of(user)));
         }
 
-        void hear(AuthNode other) throws InterruptedException {
-            for (LegacyUser heard :
-                    other.legacyUsers.answer(GATEWAY, LegacyCursor.START).users())
+        void receiveFrom(AuthNode other) throws InterruptedException {
+            for (LegacyUser received :
+                    other.legacyUsers.handle(GATEWAY, LegacyCursor.START).users())
                 if (user == null
-                        || heard.generation() > user.generation()
-                        || heard.generation() == user.generation()
-                                && heard.administered().revision()
-                                        > user.administered().revision()) user = heard;
+                        || received.generation() > user.generation()
+                        || received.generation() == user.generation()
+                                && received.administered().revision()
+                                        > user.administered().revision()) user = received;
         }
 
-        /// Exchanges records until both sides agree, and checks that nothing keeps echoing.
-        void settleWith(AuthNode other) throws Exception {
+        /// Exchanges records until both nodes agree, and asserts that a further exchange changes nothing.
+        void syncWith(AuthNode other) throws Exception {
             for (int round = 0; round < 2; round++) {
                 sendTo(other);
-                hear(other);
+                receiveFrom(other);
             }
             sendTo(other);
-            long version = other.register.records().version();
-            hear(other);
+            long version = other.registry.records().version();
+            receiveFrom(other);
             sendTo(other);
-            assertThat(other.register.records().version()).isEqualTo(version);
+            assertThat(other.registry.records().version()).isEqualTo(version);
             assertThat(user.administered())
-                    .isEqualTo(LegacyUser.of(other.register.user(ADA).orElseThrow())
+                    .isEqualTo(LegacyUser.of(other.registry.user(ADA).orElseThrow())
                             .administered());
         }
 
@@ -127,83 +129,83 @@ class LegacyUsersTest {
         node = new AuthNode(directory, clock);
         old.add(0, "admin", "staff");
         node.legacyUsers.importFiles(old.writeFiles("state"));
-        old.settleWith(node);
+        old.syncWith(node);
     }
 
     @Test
     void an_existing_user_has_the_same_id_on_every_node() {
-        assertThat(node.register.idOf(ADA)).isEqualTo(AccountId.derived(ADA, 0));
-        assertThat(node.register.byPassword(ADA).orElseThrow().hash()).isEqualTo(hash("old0"));
+        assertThat(node.registry.idOf(ADA)).isEqualTo(AccountId.derived(ADA, 0));
+        assertThat(node.registry.passwordEntry(ADA).orElseThrow().hash()).isEqualTo(hash("old0"));
     }
 
     @Test
-    void each_side_can_undo_what_the_other_did() throws Exception {
+    void old_and_new_nodes_can_undo_each_others_changes() throws Exception {
         node.users.disable(ADA);
-        node.users.groups(ADA, Set.of("staff"));
-        old.settleWith(node);
+        node.users.setGroups(ADA, Set.of("staff"));
+        old.syncWith(node);
         assertThat(old.user.administered().state()).isEqualTo("DISABLED");
         old.change("ACTIVE", "old0", "staff");
-        old.settleWith(node);
+        old.syncWith(node);
         old.change("ACTIVE", "old0", "admin", "staff");
-        old.settleWith(node);
+        old.syncWith(node);
         old.change("ACTIVE", "second", "admin", "staff");
-        old.settleWith(node);
-        assertThat(node.register.find(ADA).orElseThrow().groups()).containsExactlyInAnyOrder("admin", "staff");
-        assertThat(node.register.byPassword(ADA).orElseThrow().hash()).isEqualTo(hash("second"));
+        old.syncWith(node);
+        assertThat(node.registry.find(ADA).orElseThrow().groups()).containsExactlyInAnyOrder("admin", "staff");
+        assertThat(node.registry.passwordEntry(ADA).orElseThrow().hash()).isEqualTo(hash("second"));
 
         old.change("DISABLED", "second", "staff");
-        old.settleWith(node);
-        assertThat(node.register.find(ADA)).isEmpty();
+        old.syncWith(node);
+        assertThat(node.registry.find(ADA)).isEmpty();
         node.users.enable(ADA);
-        old.settleWith(node);
-        node.users.groups(ADA, Set.of("admin"));
-        node.users.password(ADA, hash("third"));
-        old.settleWith(node);
+        old.syncWith(node);
+        node.users.setGroups(ADA, Set.of("admin"));
+        node.users.setPassword(ADA, hash("third"));
+        old.syncWith(node);
         assertThat(old.user.administered().at(0))
                 .isEqualTo(new AdministeredPart(
                         0, "ACTIVE", List.of("admin"), hash("third").text()));
     }
 
     @Test
-    void a_later_change_at_an_old_node_that_was_cut_off_brings_no_right_back() throws Exception {
+    void a_later_change_on_a_partitioned_old_node_restores_no_permission() throws Exception {
         node.users.disable(ADA);
-        node.users.groups(ADA, Set.of("staff"));
-        node.users.password(ADA, hash("reset"));
+        node.users.setGroups(ADA, Set.of("staff"));
+        node.users.setPassword(ADA, hash("reset"));
         old.change("ACTIVE", "old0", "admin", "staff", "stats");
-        old.settleWith(node);
+        old.syncWith(node);
         assertThat(old.user.administered().at(0))
                 .isEqualTo(new AdministeredPart(
                         0, "DISABLED", List.of("staff", "stats"), hash("reset").text()));
     }
 
     @Test
-    void a_concurrent_change_that_one_old_node_passes_on_from_another_brings_no_right_back() throws Exception {
-        node.users.groups(ADA, Set.of("staff"));
-        old.settleWith(node);
+    void a_concurrent_change_relayed_by_an_old_node_restores_no_permission() throws Exception {
+        node.users.setGroups(ADA, Set.of("staff"));
+        old.syncWith(node);
         old.change("ACTIVE", "elsewhere", "admin", "staff");
-        old.settleWith(node);
-        assertThat(node.register.groupsOf(ADA)).containsExactly("staff");
+        old.syncWith(node);
+        assertThat(node.registry.groupsOf(ADA)).containsExactly("staff");
     }
 
     @Test
     void a_removal_at_a_new_node_wins_over_a_later_change_at_an_old_node() throws Exception {
         node.users.remove(ADA);
         old.change("ACTIVE", "second", "admin");
-        old.settleWith(node);
+        old.syncWith(node);
         assertThat(old.user.administered().state()).isEqualTo("REMOVED");
     }
 
     @Test
-    void a_name_that_an_old_node_gave_away_removes_the_earlier_account() throws Exception {
+    void reassigning_a_name_on_an_old_node_removes_the_earlier_account() throws Exception {
         TestRequest token = node.token(ADA);
         clock.advance(Duration.ofMinutes(1));
         old.add(1);
-        old.settleWith(node);
-        assertThat(node.who(token)).isEmpty();
+        old.syncWith(node);
+        assertThat(node.identify(token)).isEmpty();
         assertThat(node.users.list())
                 .singleElement()
                 .satisfies(it -> assertThat(it.groups()).isEmpty());
-        assertThat(node.legacyCredentials.answer(GATEWAY, LegacyCursor.START).tokens())
+        assertThat(node.legacyCredentials.handle(GATEWAY, LegacyCursor.START).tokens())
                 .as("the old node must not give the token to the newcomer")
                 .singleElement()
                 .matches(LegacyCredentials.Token::revoked);
@@ -213,11 +215,11 @@ class LegacyUsersTest {
     void a_new_account_keeps_its_id_when_it_arrives_through_an_old_node() throws Exception {
         node.users.remove(ADA);
         node.users.add(ADA, Optional.of(hash("new")), Set.of("stats"));
-        old.settleWith(node);
+        old.syncWith(node);
         AuthNode other = new AuthNode(directory, clock);
-        old.settleWith(other);
-        assertThat(other.register.idOf(ADA)).isEqualTo(node.register.idOf(ADA));
-        heal(node, other);
+        old.syncWith(other);
+        assertThat(other.registry.idOf(ADA)).isEqualTo(node.registry.idOf(ADA));
+        replicate(node, other);
         assertThat(other.users.list())
                 .singleElement()
                 .satisfies(it -> assertThat(it.groups()).containsExactly("stats"));
@@ -232,29 +234,29 @@ class LegacyUsersTest {
             nodes.add(new AuthNode(directory, clock));
             nodes.getLast().legacyUsers.importFiles(state);
         }
-        heal(nodes.getFirst(), nodes.getLast());
+        replicate(nodes.getFirst(), nodes.getLast());
         for (AuthNode each : nodes) {
-            assertThat(each.register.groupsOf(ADA)).containsExactly("staff");
-            assertThat(each.register.byPassword(ADA).orElseThrow().hash()).isEqualTo(hash("second"));
+            assertThat(each.registry.groupsOf(ADA)).containsExactly("staff");
+            assertThat(each.registry.passwordEntry(ADA).orElseThrow().hash()).isEqualTo(hash("second"));
         }
     }
 
     @Test
     void a_node_that_is_upgraded_late_does_not_bring_back_a_password_that_was_changed_meanwhile() throws Exception {
-        node.users.groups(ADA, Set.of("a", "b", "c"));
-        old.settleWith(node);
+        node.users.setGroups(ADA, Set.of("a", "b", "c"));
+        old.syncWith(node);
         Path files = old.writeFiles("late");
-        node.users.password(ADA, hash("changed"));
+        node.users.setPassword(ADA, hash("changed"));
 
         AuthNode late = new AuthNode(directory, clock);
         late.legacyUsers.importFiles(files);
-        heal(node, late);
-        assertThat(late.register.byPassword(ADA).orElseThrow().hash()).isEqualTo(hash("changed"));
+        replicate(node, late);
+        assertThat(late.registry.passwordEntry(ADA).orElseThrow().hash()).isEqualTo(hash("changed"));
     }
 
     @Test
     void an_old_agent_receives_no_password() throws Exception {
-        assertThat(Json.text(node.legacyUsers.answer(new LegacyCall.Caller(NODE, false, NODE), LegacyCursor.START)))
+        assertThat(Json.text(node.legacyUsers.handle(new LegacyCall.Caller(NODE, false, NODE), LegacyCursor.START)))
                 .contains("staff")
                 .doesNotContain("argon2");
     }

@@ -7,20 +7,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.carrel.domain.machine.NodeId;
-import org.carrel.domain.machine.NodeName;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.OtherNode.State;
 import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.ViewBoard;
+import org.carrel.cluster.view.ViewPublisher;
+import org.carrel.domain.machine.NodeId;
+import org.carrel.domain.machine.NodeName;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class ClusterViewsTest {
     private static final NodeName N2 = new NodeName("n2");
 
-    private final ViewBoard agent = new ViewBoard();
+    private final ViewPublisher agent = new ViewPublisher();
     private final ClusterViews views = new ClusterViews(agent);
 
     @AfterEach
@@ -30,28 +30,28 @@ class ClusterViewsTest {
     }
 
     @Test
-    void the_agents_view_comes_through_with_the_others_in_it() throws Exception {
-        views.others(Map.of(N2, node(State.UP, 0.1)));
+    void combines_the_agents_view_with_the_other_nodes() throws Exception {
+        views.updateOthers(Map.of(N2, node(State.UP, 0.1)));
         agent.publish(view(7));
         assertThat(await(7 + 1).others()).containsKey(N2);
     }
 
     @Test
-    void what_was_known_of_the_others_stays_when_membership_is_gone() throws Exception {
-        views.others(Map.of(N2, node(State.UP, 0.1)));
+    void keeps_the_last_known_nodes_when_membership_updates_stop() throws Exception {
+        views.updateOthers(Map.of(N2, node(State.UP, 0.1)));
         agent.publish(view(1));
         agent.publish(view(2));
         assertThat(await(2 + 1).others().get(N2)).isEqualTo(node(State.UP, 0.1));
     }
 
     @Test
-    void a_changed_state_is_news_and_a_changed_phi_is_not() {
-        views.others(Map.of(N2, node(State.UP, 0.1)));
+    void a_state_change_increments_the_version_but_a_phi_change_does_not() {
+        views.updateOthers(Map.of(N2, node(State.UP, 0.1)));
         long version = views.current().version();
-        views.others(Map.of(N2, node(State.UP, 0.2)));
+        views.updateOthers(Map.of(N2, node(State.UP, 0.2)));
         assertThat(views.current().version()).isEqualTo(version);
         assertThat(views.current().others().get(N2).phi().orElseThrow().value()).isEqualTo(0.2);
-        views.others(Map.of(N2, node(State.SUSPECT, 0.2)));
+        views.updateOthers(Map.of(N2, node(State.SUSPECT, 0.2)));
         assertThat(views.current().version()).isGreaterThan(version);
     }
 

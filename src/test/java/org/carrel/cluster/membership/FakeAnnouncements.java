@@ -10,10 +10,10 @@ import java.net.NetworkInterface;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
-/// Sends multicast DNS answers for nodes that don't exist, and some bytes that are no answers at all.
-/// Source: RFC 1035, 4.1; RFC 6763, 4.
+/// Sends multicast DNS responses for nonexistent nodes, mixed with packets of random bytes. See RFC 1035, section 4.1,
+/// and RFC 6763, section 4.
 ///
-/// Words: own address, how many.
+/// The arguments are the local address and the number of packets.
 public final class FakeAnnouncements {
     private static final int PORT = 5353;
     private static final int PTR = 12;
@@ -23,16 +23,16 @@ public final class FakeAnnouncements {
 
     private FakeAnnouncements() {}
 
-    public static void main(String[] words) throws IOException, InterruptedException {
-        InetAddress own = InetAddress.ofLiteral(words[0]);
-        int count = Integer.parseInt(words[1]);
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        InetAddress own = InetAddress.ofLiteral(arguments[0]);
+        int count = Integer.parseInt(arguments[1]);
         InetAddress group = InetAddress.ofLiteral("224.0.0.251");
         try (MulticastSocket socket = new MulticastSocket()) {
             socket.setNetworkInterface(NetworkInterface.getByInetAddress(own));
             for (int i = 0; i < count; i++) {
                 byte[] packet = i % 10 == 9 ? noise(i) : answer(i);
                 socket.send(new DatagramPacket(packet, packet.length, group, PORT));
-                if (i % 10 == 0) TimeUnit.MILLISECONDS.sleep(50); // some 200 a second
+                if (i % 10 == 0) TimeUnit.MILLISECONDS.sleep(50); // This sends about 200 packets per second.
             }
         }
     }

@@ -12,14 +12,14 @@ class MdnsNamesTest {
     private final MdnsNames ours = new MdnsNames(new byte[32]);
 
     @Test
-    void holders_of_one_key_know_each_other() {
+    void nodes_with_the_same_key_recognize_each_others_names() {
         String name = ours.of(ID);
         assertThat(name).startsWith(ID.value()).hasSizeLessThan(64);
         assertThat(new MdnsNames(new byte[32]).isOurs(name)).isTrue();
     }
 
     @Test
-    void another_key_or_another_id_is_a_strangers() {
+    void rejects_a_name_with_a_different_key_or_an_altered_id() {
         byte[] other = new byte[32];
         other[31] = 1;
         String name = ours.of(ID);
@@ -29,7 +29,7 @@ class MdnsNamesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "-", "00000000000000a1", "00000000000000a1-", "-0011223344556677", "é-\u0000", "a-b-c"})
-    void what_was_never_a_name_is_a_strangers(String name) {
+    void rejects_a_malformed_name(String name) {
         assertThat(ours.isOurs(name)).isFalse();
     }
 }

@@ -15,6 +15,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
+import org.carrel.cluster.trust.ClusterTrust;
+import org.carrel.cluster.trust.MutualTls;
+import org.carrel.cluster.trust.Role;
+import org.carrel.cluster.view.NodeFacts;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.ViewPublisher;
 import org.carrel.config.ClusterSettings;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.Capacity;
@@ -22,65 +29,61 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.node.Metadata;
-import org.carrel.domain.placement.Strategy;
-import org.carrel.cluster.view.NodeFacts;
-import org.carrel.cluster.view.OtherNode;
-import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.ViewBoard;
-import org.carrel.cluster.trust.Mutual;
-import org.carrel.cluster.trust.Role;
-import org.carrel.cluster.trust.Trust;
+import org.carrel.domain.placement.PlacementStrategy;
 
-/// A node that is nothing but a member: what tests of several JVMs start. Prints a line whenever what it
-/// sees changes: `<wall millis> <member or alone> <island> n2=up n3=unreachable …`. Ends with its
-/// standard input.
+/// Runs only the membership part of a node, for tests with several JVMs. The process exits when its standard input is
+/// closed.
 ///
-/// Words: name, number, address, mdns (on or off), directory beside the cluster key's, doors to ask.
+/// Prints a line whenever its view changes: `<wall millis> <member or alone> <island> n2=up n3=unreachable …`.
+///
+/// The arguments are the node's name, number and address, the mDNS mode (on or off), a state directory next to the
+/// cluster key's directory, and the peers to contact.
 public final class MemberMain {
     private MemberMain() {}
 
-    public static void main(String[] words) throws IOException, InterruptedException {
-        NodeName name = new NodeName(words[0]);
-        InetAddress address = InetAddress.ofLiteral(words[2]);
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        NodeName name = new NodeName(arguments[0]);
+        InetAddress address = InetAddress.ofLiteral(arguments[2]);
         List<Candidate> peers = new ArrayList<>();
-        for (int i = 5; i < words.length; i++) peers.add(Candidate.of(words[i]));
-        try (ViewBoard own = new ViewBoard();
+        for (int i = 5; i < arguments.length; i++) peers.add(Candidate.of(arguments[i]));
+        try (ViewPublisher own = new ViewPublisher();
                 ClusterViews views = new ClusterViews(own);
-                Trust trust = Trust.open(
-                        Path.of(words[4]).resolveSibling("key"),
-                        Path.of(words[4]),
+                ClusterTrust trust = ClusterTrust.open(
+                        Path.of(arguments[4]).resolveSibling("key"),
+                        Path.of(arguments[4]),
                         Set.of(Role.AGENT),
                         InstantSource.system());
-                DirectProbes probes = DirectProbes.listen(address, Candidate.DOOR_PORT)) {
+                PlainSocketProbes probes = PlainSocketProbes.listen(address, Candidate.DEFAULT_PEER_PORT)) {
             own.publish(view(name));
             Membership membership = Membership.open(new Membership.Parts(
-                    new Membership.Self(trust.node(), name, Candidate.DOOR_PORT),
+                    new Membership.Self(trust.node(), name, Candidate.DEFAULT_PEER_PORT),
                     new ClusterSettings(
                             "test",
                             Path.of("/"),
                             Optional.of(address),
-                            Candidate.DOOR_PORT,
-                            ClusterSettings.PORT,
+                            Candidate.DEFAULT_PEER_PORT,
+                            ClusterSettings.DEFAULT_MEMBERSHIP_PORT,
                             peers,
                             Optional.empty(),
-                            words[3].equals("on") ? ClusterSettings.Mdns.ON : ClusterSettings.Mdns.OFF,
-                            Strategy.SPREAD),
+                            arguments[3].equals("on") ? ClusterSettings.Mdns.ON : ClusterSettings.Mdns.OFF,
+                            PlacementStrategy.SPREAD),
                     new MdnsNames(new byte[32]),
-                    Path.of(words[4]),
+                    Path.of(arguments[4]),
                     own,
                     views,
-                    () -> new Membership.Offer(Map.of("of", name.value()), Set.of(new AppId("hello")), Set.of(), ""),
+                    () -> new Membership.Advertisement(
+                            Map.of("of", name.value()), Set.of(new AppId("hello")), Set.of(), ""),
                     probes,
                     Optional.of(engines(trust.mutual(Role.ALL))),
                     InstantSource.system()));
-            probes.answerBy(membership);
-            Thread.ofPlatform().daemon().start(() -> tell(membership, views));
-            listen(membership);
+            probes.setAnswerer(membership);
+            Thread.ofPlatform().daemon().start(() -> printChanges(membership, views));
+            readCommands(membership);
             membership.close();
         }
     }
 
-    private static TlsEngines.Source engines(Mutual mutual) {
+    private static TlsEngines.Source engines(MutualTls mutual) {
         return new TlsEngines.Source() {
             @Override
             public SSLEngine engine(boolean client, String host, int port, BooleanSupplier isStale) {
@@ -94,26 +97,26 @@ public final class MemberMain {
         };
     }
 
-    /// `forget NODE` is the only order; the end of the input ends the node.
-    private static void listen(Membership membership) throws IOException {
+    /// Reads commands until standard input is closed. The only command is `forget NODE`.
+    private static void readCommands(Membership membership) throws IOException {
         byte[] line = new byte[256];
         int count;
         while ((count = System.in.read(line)) >= 0) {
-            String order = new String(line, 0, count, StandardCharsets.UTF_8).strip();
-            if (order.startsWith("forget "))
+            String command = new String(line, 0, count, StandardCharsets.UTF_8).strip();
+            if (command.startsWith("forget "))
                 System.out.println("forgot "
                         + membership
-                                .forget(new NodeName(order.substring(7)))
+                                .forget(new NodeName(command.substring(7)))
                                 .getClass()
                                 .getSimpleName());
         }
     }
 
-    private static void tell(Membership membership, ClusterViews views) {
+    private static void printChanges(Membership membership, ClusterViews views) {
         String last = "";
         try {
             while (true) {
-                String now = seen(membership, views);
+                String now = describeView(membership, views);
                 if (!now.equals(last)) System.out.println(System.currentTimeMillis() + " " + now);
                 last = now;
                 TimeUnit.MILLISECONDS.sleep(20);
@@ -123,7 +126,7 @@ public final class MemberMain {
         }
     }
 
-    private static String seen(Membership membership, ClusterViews views) {
+    private static String describeView(Membership membership, ClusterViews views) {
         Map<String, String> all = new TreeMap<>();
         for (OtherNode node : views.current().others().values())
             all.put(node.name().value(), node.state().word() + (node.hint().isPresent() ? "" : "?"));

@@ -14,10 +14,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.carrel.support.ProgramJar;
 
-/// A JVM that is a member of a cluster, see `MemberMain`, and what it has said so far.
+/// Controls a JVM that runs `MemberMain`, and collects its output.
 final class MemberProcess implements AutoCloseable {
-    /// @param millis wall clock of the member
-    /// @param text   `member <island> n2=up n3=unreachable`
+    /// @param millis the member's wall-clock time
+    /// @param text the member's view, such as `member <island> n2=up n3=unreachable`
     record Line(long millis, String text) {
         boolean isMember() {
             return text.startsWith("member ");
@@ -27,7 +27,8 @@ final class MemberProcess implements AutoCloseable {
             return text.split(" ")[1];
         }
 
-        /// `up`, `unreachable`, …; with `?` behind it while nothing has come from that node
+        /// Returns the node's state, such as "up" or "unreachable". The state ends with "?" until gossip has
+        /// arrived from that node.
         String state(String node) {
             for (String word : text.split(" "))
                 if (word.startsWith(node + "=")) return word.substring(node.length() + 1);
@@ -48,17 +49,18 @@ final class MemberProcess implements AutoCloseable {
     private final List<Line> lines = new ArrayList<>();
     private String answer = "";
 
-    /// @param within words before `java`, such as those that enter a network namespace
+    /// @param commandPrefix the arguments that precede `java`, for example to enter a network namespace
     static MemberProcess start(
-            List<String> within, int number, String address, boolean mdns, Path directory, List<String> peers)
+            List<String> commandPrefix, int number, String address, boolean mdns, Path directory, List<String> peers)
             throws IOException {
-        List<String> words = new ArrayList<>(within);
-        words.addAll(ProgramJar.beside(
+        List<String> command = new ArrayList<>(commandPrefix);
+        command.addAll(ProgramJar.testMainCommand(
                 MemberMain.class, "-Xmx96m", "-Xss512k", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-        words.addAll(List.of("n" + number, String.valueOf(number), address, mdns ? "on" : "off", directory.toString()));
-        words.addAll(peers);
+        command.addAll(
+                List.of("n" + number, String.valueOf(number), address, mdns ? "on" : "off", directory.toString()));
+        command.addAll(peers);
         Files.createDirectories(directory);
-        Process process = new ProcessBuilder(words)
+        Process process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.appendTo(
                         directory.resolve("log").toFile()))
                 .start();
@@ -75,13 +77,13 @@ final class MemberProcess implements AutoCloseable {
     private void read() {
         try (BufferedReader in =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-            for (String line = in.readLine(); line != null; line = in.readLine()) heard(line);
+            for (String line = in.readLine(); line != null; line = in.readLine()) handleLine(line);
         } catch (IOException ended) {
-            // killed
+            // The process was killed.
         }
     }
 
-    private synchronized void heard(String line) {
+    private synchronized void handleLine(String line) {
         if (line.startsWith("forgot ")) answer = line.substring(7);
         else
             lines.add(new Line(
@@ -97,14 +99,14 @@ final class MemberProcess implements AutoCloseable {
         return lines.isEmpty() ? new Line(0, "alone -") : lines.getLast();
     }
 
-    /// @return the first line from `from` on that fits
-    synchronized Line await(long from, Predicate<Line> fits, int seconds) throws InterruptedException {
+    /// Waits for and returns the first matching line that applies at or after the time `from`.
+    synchronized Line await(long from, Predicate<Line> condition, int seconds) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         while (true) {
-            // the last line holds until there is another
+            // The last line describes the current state, regardless of its age.
             for (int i = 0; i < lines.size(); i++) {
                 boolean counts = lines.get(i).millis() >= from || i == lines.size() - 1;
-                if (counts && fits.test(lines.get(i))) return lines.get(i);
+                if (counts && condition.test(lines.get(i))) return lines.get(i);
             }
             long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
             if (left <= 0) throw new AssertionError(name + " didn't see it in " + seconds + " s; it saw " + tail());
@@ -125,7 +127,8 @@ final class MemberProcess implements AutoCloseable {
         return answer;
     }
 
-    /// By one shell: what this JVM takes to start a second command would make the pause longer.
+    /// Suspends the process for the given time. One shell sends both signals, because starting a second command
+    /// from this JVM would lengthen the pause.
     void pause(int seconds) throws IOException, InterruptedException {
         String script = "kill -STOP %1$d && sleep %2$d && kill -CONT %1$d".formatted(process.pid(), seconds);
         if (new ProcessBuilder("sh", "-c", script).start().waitFor() != 0)
@@ -140,7 +143,7 @@ final class MemberProcess implements AutoCloseable {
         return process.pid();
     }
 
-    /// As an administrator stops it.
+    /// Shuts the member down gracefully.
     void stop() throws InterruptedException {
         try {
             process.getOutputStream().close();

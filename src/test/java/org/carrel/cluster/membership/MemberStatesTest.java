@@ -6,16 +6,16 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.carrel.cluster.membership.PekkoCluster.Seen;
+import org.carrel.cluster.membership.PekkoCluster.MemberInfo;
+import org.carrel.cluster.view.NodeFacts;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.node.Metadata;
-import org.carrel.cluster.view.NodeFacts;
-import org.carrel.cluster.view.OtherNode;
-import org.carrel.cluster.view.View;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -36,29 +36,31 @@ class MemberStatesTest {
     }
 
     @Test
-    void a_node_that_only_others_hear_stays_silent_since_it_fell_silent_here() {
-        assertThat(after(0, true).silentSince()).isEmpty();
-        Instant since = after(5, false).silentSince().orElseThrow();
-        assertThat(after(60, false).silentSince()).contains(since);
-        assertThat(after(120, false).silentSince()).contains(since);
+    void gossip_relayed_by_other_nodes_does_not_reset_the_unreachable_time() {
+        assertThat(stateAfter(0, true).unreachableSince()).isEmpty();
+        Instant since = stateAfter(5, false).unreachableSince().orElseThrow();
+        assertThat(stateAfter(60, false).unreachableSince()).contains(since);
+        assertThat(stateAfter(120, false).unreachableSince()).contains(since);
     }
 
     @Test
-    void a_node_that_falls_silent_again_is_silent_since_then() {
-        Instant first = after(5, false).silentSince().orElseThrow();
-        assertThat(after(60, true).silentSince()).isEmpty();
-        assertThat(after(120, false).silentSince().orElseThrow()).isAfter(first.plusSeconds(60));
+    void a_node_that_becomes_unreachable_again_gets_a_new_unreachable_time() {
+        Instant first = stateAfter(5, false).unreachableSince().orElseThrow();
+        assertThat(stateAfter(60, true).unreachableSince()).isEmpty();
+        assertThat(stateAfter(120, false).unreachableSince().orElseThrow()).isAfter(first.plusSeconds(60));
     }
 
-    /// It has just said something again, which came here by whatever way.
-    private OtherNode after(int seconds, boolean reachable) {
+    /// Returns the node's state at the given time, just after new gossip from the node has arrived directly or
+    /// indirectly.
+    private OtherNode stateAfter(int seconds, boolean reachable) {
         now = NOON.plusSeconds(seconds);
-        Seen member = new Seen(ID, N2, "10.0.0.2:7444", "it", 1, false, false, reachable);
-        return states.fold(List.of(member), Map.of(ID, new GossipActor.Said(words(), System.nanoTime())))
+        MemberInfo member = new MemberInfo(ID, N2, "10.0.0.2:7444", "it", 1, false, false, reachable);
+        return states.update(
+                        List.of(member), Map.of(ID, new GossipActor.NodeEntries(gossipEntries(), System.nanoTime())))
                 .get(N2);
     }
 
-    private Map<String, String> words() {
+    private Map<String, String> gossipEntries() {
         NodeFacts facts = new NodeFacts(
                 N2,
                 "0.1.0",
@@ -76,8 +78,8 @@ class MemberStatesTest {
                 "",
                 new Metadata(Map.of()),
                 List.of());
-        NodeGossip.More more =
-                new NodeGossip.More(new Candidate("10.0.0.2", 7443), Map.of(), Set.of(), Set.of("agent"), "");
+        NodeGossip.NodeDetails more =
+                new NodeGossip.NodeDetails(new Candidate("10.0.0.2", 7443), Map.of(), Set.of(), Set.of("agent"), "");
         return new NodeGossip().entries(new View(1, Map.of(), Map.of(), List.of(facts)), more, Map.of(), ++beat);
     }
 }

@@ -23,14 +23,14 @@ class MembershipFileTest {
     Path directory;
 
     @Test
-    void what_was_put_is_there_after_a_restart() throws Exception {
+    void stored_members_survive_a_restart() throws Exception {
         MembershipFile before = MembershipFile.open(directory);
         assertThat(before.nextRun()).isEqualTo(1);
         before.put(Optional.of("a-1"), List.of(N3, N2), Set.of(new NodeName("n2")));
 
         MembershipFile after = MembershipFile.open(directory);
         assertThat(after.island()).contains("a-1");
-        assertThat(after.doors()).containsExactly(N2, N3);
+        assertThat(after.peers()).containsExactly(N2, N3);
         assertThat(after.members()).containsExactly(new NodeName("n2"));
         assertThat(after.nextRun()).isEqualTo(2);
         assertThat(MembershipFile.open(directory).nextRun()).isEqualTo(3);
@@ -54,24 +54,24 @@ class MembershipFileTest {
     }
 
     @Test
-    void no_more_doors_are_kept_than_fit() throws Exception {
+    void limits_the_number_of_stored_peers() throws Exception {
         List<Candidate> many = new ArrayList<>();
         for (int i = 0; i < 1000; i++) many.add(new Candidate("n" + i, 7443));
         MembershipFile.open(directory).put(Optional.empty(), many, Set.of());
-        assertThat(MembershipFile.open(directory).doors()).hasSize(MembershipFile.DOORS_MOST);
+        assertThat(MembershipFile.open(directory).peers()).hasSize(MembershipFile.MAX_PEERS);
     }
 
     @Test
-    void lines_that_make_no_sense_are_passed_over() throws Exception {
+    void ignores_invalid_lines() throws Exception {
         write("run 12345678901234567890\nisland ../../etc\ndoor n2:99999\ndoor\n\u0000\nrun 7\nisland a\ndoor n3:1\n");
         MembershipFile memory = MembershipFile.open(directory);
         assertThat(memory.island()).contains("a");
-        assertThat(memory.doors()).containsExactly(N3);
+        assertThat(memory.peers()).containsExactly(N3);
         assertThat(memory.nextRun()).isEqualTo(8);
     }
 
     @Test
-    void a_file_of_anything_at_all_does_no_harm() throws Exception {
+    void tolerates_a_file_of_random_bytes() throws Exception {
         for (int seed = 0; seed < 200; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             byte[] bytes = new byte[random.nextInt(4000)];

@@ -9,6 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.carrel.cluster.view.Guest;
+import org.carrel.cluster.view.NodeFacts;
+import org.carrel.cluster.view.OtherNode.Hint;
+import org.carrel.cluster.view.OtherNode.SessionHint;
+import org.carrel.cluster.view.View;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.Capacity;
@@ -23,11 +28,6 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.UserId;
-import org.carrel.cluster.view.Guest;
-import org.carrel.cluster.view.NodeFacts;
-import org.carrel.cluster.view.OtherNode.Hint;
-import org.carrel.cluster.view.OtherNode.SessionHint;
-import org.carrel.cluster.view.View;
 import org.junit.jupiter.api.Test;
 
 class NodeGossipTest {
@@ -50,7 +50,7 @@ class NodeGossipTest {
             "each user has a uid",
             new Metadata(Map.of("service.nginx", "on")),
             List.of(new Guest("eve", 30, 3L << 24, NOW, true, Optional.of("~/thesis"))));
-    private static final NodeGossip.More MORE = new NodeGossip.More(
+    private static final NodeGossip.NodeDetails MORE = new NodeGossip.NodeDetails(
             new Candidate("10.0.0.2", 7443),
             Map.of("gpu", "no"),
             Set.of(new AppId("faithful"), new AppId("notebook")),
@@ -58,15 +58,15 @@ class NodeGossipTest {
             "0123456789abcdef");
 
     @Test
-    void what_a_node_says_is_what_others_read() {
+    void gossip_entries_round_trip() {
         Session live = session(1, new SessionState.Reserved(NOW, 0));
         Session ended = session(2, new SessionState.Ended(new End.Stopped("by its user"), NOW));
-        Map<String, String> said = new NodeGossip()
+        Map<String, String> published = new NodeGossip()
                 .entries(view(List.of(live, ended)), MORE, Map.of(new NodeId("0000000000000003"), 1.25), 7);
-        assertThat(new NodeGossip().read(said, N2, NOW))
+        assertThat(new NodeGossip().read(published, N2, NOW))
                 .contains(new Hint(
                         FACTS,
-                        MORE.door(),
+                        MORE.peerAddress(),
                         MORE.labels(),
                         MORE.apps(),
                         List.of(new SessionHint(live.id(), live.key(), "reserved", NOW)),
@@ -89,17 +89,17 @@ class NodeGossipTest {
     }
 
     @Test
-    void at_rest_the_load_is_told_again_only_after_a_while() {
-        NodeGossip words = new NodeGossip();
-        String first = load(words, FACTS, 1);
+    void a_stable_load_is_republished_only_periodically() {
+        NodeGossip gossip = new NodeGossip();
+        String first = load(gossip, FACTS, 1);
         NodeFacts alike = measured(14.5, FACTS.memoryUsedBytes() + (8 << 20), 0.8);
-        for (int beat = 2; beat <= 1 + NodeGossip.SILENT_BEATS; beat++)
-            assertThat(load(words, alike, beat)).isEqualTo(first);
-        assertThat(load(words, alike, 2 + NodeGossip.SILENT_BEATS)).isNotEqualTo(first);
+        for (int beat = 2; beat <= 1 + NodeGossip.MAX_SKIPPED_HEARTBEATS; beat++)
+            assertThat(load(gossip, alike, beat)).isEqualTo(first);
+        assertThat(load(gossip, alike, 2 + NodeGossip.MAX_SKIPPED_HEARTBEATS)).isNotEqualTo(first);
     }
 
     @Test
-    void what_changes_is_told_at_once() {
+    void a_changed_load_is_published_immediately() {
         List<NodeFacts> changed = List.of(
                 measured(40, FACTS.memoryUsedBytes(), FACTS.load1()),
                 measured(FACTS.cpuPercent(), 4L << 30, FACTS.load1()),
@@ -110,17 +110,17 @@ class NodeGossipTest {
                 counted(500, 3, 1, 3, true),
                 counted(500, 3, 1, 2, false));
         for (NodeFacts facts : changed) {
-            NodeGossip words = new NodeGossip();
-            assertThat(load(words, FACTS, 1)).isNotEqualTo(load(words, facts, 2));
+            NodeGossip gossip = new NodeGossip();
+            assertThat(load(gossip, FACTS, 1)).isNotEqualTo(load(gossip, facts, 2));
         }
-        NodeGossip words = new NodeGossip();
-        assertThat(load(words, FACTS, 1))
-                .isNotEqualTo(words.entries(view(FACTS), MORE, Map.of(new NodeId("0000000000000003"), 0.1), 2)
+        NodeGossip gossip = new NodeGossip();
+        assertThat(load(gossip, FACTS, 1))
+                .isNotEqualTo(gossip.entries(view(FACTS), MORE, Map.of(new NodeId("0000000000000003"), 0.1), 2)
                         .get(NodeGossip.LOAD));
     }
 
-    private static String load(NodeGossip words, NodeFacts facts, long beat) {
-        return words.entries(view(facts), MORE, Map.of(), beat).get(NodeGossip.LOAD);
+    private static String load(NodeGossip gossip, NodeFacts facts, long beat) {
+        return gossip.entries(view(facts), MORE, Map.of(), beat).get(NodeGossip.LOAD);
     }
 
     private static NodeFacts measured(double cpuPercent, long memoryUsedBytes, double load1) {
@@ -163,53 +163,55 @@ class NodeGossipTest {
     void more_sessions_than_fit_are_left_out_and_counted() {
         List<Session> many = new java.util.ArrayList<>();
         for (int i = 0; i < 5_000; i++) many.add(session(i, new SessionState.Reserved(NOW, 0)));
-        Map<String, String> said = new NodeGossip().entries(view(many), MORE, Map.of(), 1);
-        assertThat(said.get(NodeGossip.SESSIONS)).hasSizeLessThanOrEqualTo(NodeGossip.LONG_MOST);
-        Hint hint = new NodeGossip().read(said, N2, NOW).orElseThrow();
+        Map<String, String> published = new NodeGossip().entries(view(many), MORE, Map.of(), 1);
+        assertThat(published.get(NodeGossip.SESSIONS)).hasSizeLessThanOrEqualTo(NodeGossip.MAX_LARGE_ENTRY_LENGTH);
+        Hint hint = new NodeGossip().read(published, N2, NOW).orElseThrow();
         assertThat(hint.sessions().size() + hint.sessionsLeftOut()).isEqualTo(5_000);
         assertThat(hint.sessions()).hasSizeGreaterThan(200);
     }
 
     @Test
-    void an_entry_that_is_missing_or_nonsense_makes_the_whole_count_for_nothing() {
-        Map<String, String> said = new NodeGossip().entries(view(List.of()), MORE, Map.of(), 1);
+    void one_missing_or_invalid_entry_invalidates_all_of_a_nodes_gossip() {
+        Map<String, String> published = new NodeGossip().entries(view(List.of()), MORE, Map.of(), 1);
         NodeGossip reader = new NodeGossip();
-        for (String entry : said.keySet())
+        for (String entry : published.keySet())
             for (String nonsense :
                     List.of("", "{}", "null", "[]", "{\"live\":[{}]}", "{\"apps\":[\"../x\"]}", "\u0000")) {
-                Map<String, String> spoilt = new HashMap<>(said);
+                Map<String, String> spoilt = new HashMap<>(published);
                 spoilt.put(entry, nonsense);
                 assertThat(reader.read(spoilt, N2, NOW))
                         .as("%s=%s", entry, nonsense)
                         .isEmpty();
-                assertThat(reader.read(said, N2, NOW)).as("after %s", nonsense).isPresent();
+                assertThat(reader.read(published, N2, NOW))
+                        .as("after %s", nonsense)
+                        .isPresent();
             }
     }
 
     @Test
     void a_flipped_character_never_breaks_the_reader() {
-        Map<String, String> said = new NodeGossip()
+        Map<String, String> published = new NodeGossip()
                 .entries(view(List.of(session(1, new SessionState.Reserved(NOW, 0)))), MORE, Map.of(), 1);
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 200; i++)
-            for (String entry : said.keySet()) {
-                StringBuilder text = new StringBuilder(said.get(entry));
+            for (String entry : published.keySet()) {
+                StringBuilder text = new StringBuilder(published.get(entry));
                 text.setCharAt(random.nextInt(text.length()), (char) random.nextInt(128));
-                Map<String, String> spoilt = new HashMap<>(said);
+                Map<String, String> spoilt = new HashMap<>(published);
                 spoilt.put(entry, text.toString());
                 assertThat(new NodeGossip().read(spoilt, N2, NOW)).isNotNull();
             }
     }
 
     @Test
-    void fields_of_a_newer_version_are_passed_over() {
-        Map<String, String> said = new HashMap<>(new NodeGossip().entries(view(List.of()), MORE, Map.of(), 1));
-        said.computeIfPresent(NodeGossip.LOAD, (_, text) -> text.replaceFirst("\\{", "{\"temperature\":50,"));
-        assertThat(new NodeGossip().read(said, N2, NOW)).isPresent();
+    void ignores_fields_of_a_newer_version() {
+        Map<String, String> published = new HashMap<>(new NodeGossip().entries(view(List.of()), MORE, Map.of(), 1));
+        published.computeIfPresent(NodeGossip.LOAD, (_, text) -> text.replaceFirst("\\{", "{\"temperature\":50,"));
+        assertThat(new NodeGossip().read(published, N2, NOW)).isPresent();
     }
 
     @Test
-    void a_node_whose_agent_has_said_nothing_yet_says_nothing() {
+    void a_node_publishes_nothing_before_its_agents_first_view() {
         assertThat(new NodeGossip().entries(View.EMPTY, MORE, Map.of(), 1)).isEmpty();
     }
 

@@ -9,24 +9,23 @@ import org.carrel.support.Needs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A network that falls into two halves and heals. Nobody is taken off anybody's list meanwhile, and
-/// nothing restarts.
+/// Tests a network that splits in two and heals. No node is removed from the cluster or restarted during the partition.
 @Tag("slow")
 @Needs(Needs.Thing.NAMESPACES)
 class PartitionTest {
-    /// seconds; what is promised is 60
-    private static final int CUT = Integer.getInteger("carrel.cut", 15);
+    /// The duration of the partition. Carrel promises to tolerate 60 seconds.
+    private static final int PARTITION_SECONDS = Integer.getInteger("carrel.cut", 15);
 
     @Test
-    void two_halves_are_one_cluster_again_when_the_cable_is_back() throws Exception {
-        try (Lan lan = new Lan(2, 3);
-                Members members = new Members(lan, true)) {
+    void the_cluster_recovers_when_a_partition_heals() throws Exception {
+        try (VirtualLan lan = new VirtualLan(2, 3);
+                MemberProcesses members = new MemberProcesses(lan, true)) {
             List<MemberProcess> left = new ArrayList<>();
             List<MemberProcess> right = new ArrayList<>();
             for (int number = 1; number <= 5; number++) (number <= 2 ? left : right).add(members.start(number));
             List<MemberProcess> all = new ArrayList<>(left);
             all.addAll(right);
-            String island = Members.together(all, 120);
+            String island = MemberProcesses.awaitOneCluster(all, 120);
 
             long cut = System.currentTimeMillis();
             lan.cut();
@@ -34,10 +33,10 @@ class PartitionTest {
                 member.await(cut, line -> line.count("unreachable") == 3 && line.count("up") == 1, 60);
             for (MemberProcess member : right)
                 member.await(cut, line -> line.count("unreachable") == 2 && line.count("up") == 2, 60);
-            TimeUnit.MILLISECONDS.sleep(Math.max(0, cut + CUT * 1000L - System.currentTimeMillis()));
+            TimeUnit.MILLISECONDS.sleep(Math.max(0, cut + PARTITION_SECONDS * 1000L - System.currentTimeMillis()));
             lan.heal();
             long healed = System.currentTimeMillis();
-            assertThat(Members.together(all, 90)).isEqualTo(island);
+            assertThat(MemberProcesses.awaitOneCluster(all, 90)).isEqualTo(island);
             System.out.printf(
                     "cut for %d s; one cluster again after %d ms%n",
                     (healed - cut) / 1000, System.currentTimeMillis() - healed);
@@ -49,17 +48,17 @@ class PartitionTest {
     }
 
     @Test
-    void two_halves_that_were_switched_on_apart_become_one_cluster_when_they_are_joined() throws Exception {
-        try (Lan lan = new Lan(2, 3);
-                Members members = new Members(lan, true)) {
+    void islands_that_formed_separately_merge_when_connected() throws Exception {
+        try (VirtualLan lan = new VirtualLan(2, 3);
+                MemberProcesses members = new MemberProcesses(lan, true)) {
             lan.cut();
             List<MemberProcess> all = new ArrayList<>();
             for (int number = 1; number <= 5; number++) all.add(members.start(number));
-            Members.together(all.subList(0, 2), 90);
-            String larger = Members.together(all.subList(2, 5), 90);
+            MemberProcesses.awaitOneCluster(all.subList(0, 2), 90);
+            String larger = MemberProcesses.awaitOneCluster(all.subList(2, 5), 90);
             lan.heal();
             long healed = System.currentTimeMillis();
-            assertThat(Members.together(all, 120)).isEqualTo(larger);
+            assertThat(MemberProcesses.awaitOneCluster(all, 120)).isEqualTo(larger);
             System.out.printf("islands of 2 and 3 merged after %d ms%n", System.currentTimeMillis() - healed);
         }
     }

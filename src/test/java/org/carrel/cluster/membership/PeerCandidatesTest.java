@@ -12,62 +12,62 @@ import org.carrel.domain.membership.MembershipClaim;
 import org.junit.jupiter.api.Test;
 
 class PeerCandidatesTest {
-    private static final Candidate NAMED = new Candidate("named", 7443);
+    private static final Candidate CONFIGURED = new Candidate("named", 7443);
     private static final Candidate KNOWN = new Candidate("known", 7443);
-    private static final Candidate PROVED = new Candidate("proved", 7443);
+    private static final Candidate VERIFIED = new Candidate("proved", 7443);
 
-    private final PeerCandidates book = new PeerCandidates();
+    private final PeerCandidates candidates = new PeerCandidates();
 
     @Test
-    void strangers_by_the_thousand_push_out_only_each_other() {
-        book.name(List.of(NAMED));
-        book.remember(List.of(KNOWN));
-        book.hearOf(PROVED);
-        book.asking(PROVED);
-        book.answered(PROVED, Optional.of(claim(PROVED)));
-        for (int i = 0; i < 10_000; i++) book.hearOf(new Candidate("fake" + i, 7443));
-        assertThat(book.candidates(Set.of()))
-                .hasSize(PeerCandidates.STRANGERS_MOST + 3)
-                .containsKeys(NAMED, KNOWN, PROVED, new Candidate("fake9999", 7443));
-        assertThat(book.turnedAway()).isEqualTo(10_000 - PeerCandidates.STRANGERS_MOST);
+    void unverified_candidates_evict_only_each_other() {
+        candidates.setConfigured(List.of(CONFIGURED));
+        candidates.addSaved(List.of(KNOWN));
+        candidates.addDiscovered(VERIFIED);
+        candidates.onProbeStarted(VERIFIED);
+        candidates.onProbeFinished(VERIFIED, Optional.of(claim(VERIFIED)));
+        for (int i = 0; i < 10_000; i++) candidates.addDiscovered(new Candidate("fake" + i, 7443));
+        assertThat(candidates.candidates(Set.of()))
+                .hasSize(PeerCandidates.MAX_UNVERIFIED + 3)
+                .containsKeys(CONFIGURED, KNOWN, VERIFIED, new Candidate("fake9999", 7443));
+        assertThat(candidates.evictedCount()).isEqualTo(10_000 - PeerCandidates.MAX_UNVERIFIED);
     }
 
     @Test
-    void an_answer_is_written_down_silence_is_counted() {
-        book.name(List.of(NAMED, KNOWN));
-        book.asking(NAMED);
-        assertThat(book.candidates(Set.of()).get(NAMED).pending()).isTrue();
-        book.answered(NAMED, Optional.empty());
-        book.asking(NAMED);
-        book.answered(NAMED, Optional.empty());
-        assertThat(book.candidates(Set.of()).get(NAMED).silences()).isEqualTo(2);
-        book.asking(NAMED);
-        book.answered(NAMED, Optional.of(claim(NAMED)));
-        assertThat(book.candidates(Set.of()).get(NAMED).silences()).isZero();
-        assertThat(book.heard()).containsOnlyKeys("named:7444");
+    void records_responses_and_counts_failed_probes() {
+        candidates.setConfigured(List.of(CONFIGURED, KNOWN));
+        candidates.onProbeStarted(CONFIGURED);
+        assertThat(candidates.candidates(Set.of()).get(CONFIGURED).pending()).isTrue();
+        candidates.onProbeFinished(CONFIGURED, Optional.empty());
+        candidates.onProbeStarted(CONFIGURED);
+        candidates.onProbeFinished(CONFIGURED, Optional.empty());
+        assertThat(candidates.candidates(Set.of()).get(CONFIGURED).failures()).isEqualTo(2);
+        candidates.onProbeStarted(CONFIGURED);
+        candidates.onProbeFinished(CONFIGURED, Optional.of(claim(CONFIGURED)));
+        assertThat(candidates.candidates(Set.of()).get(CONFIGURED).failures()).isZero();
+        assertThat(candidates.receivedClaims()).containsOnlyKeys("named:7444");
     }
 
     @Test
-    void who_asks_is_a_candidate_from_then_on() {
-        book.asked(claim(PROVED));
-        assertThat(book.candidates(Set.of())).containsOnlyKeys(PROVED);
-        assertThat(book.heard()).containsOnlyKeys("proved:7444");
+    void a_node_that_sends_a_probe_becomes_a_candidate() {
+        candidates.onProbeReceived(claim(VERIFIED));
+        assertThat(candidates.candidates(Set.of())).containsOnlyKeys(VERIFIED);
+        assertThat(candidates.receivedClaims()).containsOnlyKeys("proved:7444");
     }
 
     @Test
-    void members_need_not_be_asked() {
-        book.name(List.of(NAMED, KNOWN));
-        assertThat(book.candidates(Set.of(NAMED))).containsOnlyKeys(KNOWN);
+    void current_members_are_not_candidates() {
+        candidates.setConfigured(List.of(CONFIGURED, KNOWN));
+        assertThat(candidates.candidates(Set.of(CONFIGURED))).containsOnlyKeys(KNOWN);
     }
 
-    private static MembershipClaim claim(Candidate door) {
+    private static MembershipClaim claim(Candidate peer) {
         return new MembershipClaim(
-                new NodeId("%016x".formatted(door.host().hashCode() & 0xffff)),
-                new NodeName(door.host()),
+                new NodeId("%016x".formatted(peer.host().hashCode() & 0xffff)),
+                new NodeName(peer.host()),
                 "test",
-                door.host() + ":7444",
+                peer.host() + ":7444",
                 "1",
-                door,
+                peer,
                 Optional.empty());
     }
 }

@@ -15,20 +15,20 @@ class PeersFileTest {
     Path directory;
 
     @Test
-    void one_a_line_with_comments_and_nonsense_between() throws Exception {
+    void reads_one_peer_per_line_and_ignores_comments_and_invalid_lines() throws Exception {
         Path file = Files.writeString(directory.resolve("peers"), "# doors\nn2  # the second\n\n10.0.0.3:1\n:::::x\n");
         assertThat(new PeersFile(file).candidates())
                 .containsExactly(new Candidate("n2", 7443), new Candidate("10.0.0.3", 1));
     }
 
     @Test
-    void the_first_line_of_a_file_saved_by_windows_counts() throws Exception {
+    void reads_the_first_line_of_a_file_saved_on_windows() throws Exception {
         Path file = Files.writeString(directory.resolve("peers"), "\uFEFFn2\r\nn3\r\n");
         assertThat(new PeersFile(file).candidates()).hasSize(2);
     }
 
     @Test
-    void a_change_is_seen_and_a_file_that_is_gone_says_the_same_as_before() throws Exception {
+    void reloads_a_changed_file_and_keeps_the_peers_of_a_deleted_file() throws Exception {
         Path file = Files.writeString(directory.resolve("peers"), "n2\n");
         PeersFile peers = new PeersFile(file);
         assertThat(peers.candidates()).hasSize(1);
@@ -40,10 +40,10 @@ class PeersFileTest {
     }
 
     @Test
-    void no_more_are_taken_than_a_thousand() throws Exception {
+    void reads_no_more_than_a_thousand_peers() throws Exception {
         StringBuilder many = new StringBuilder();
         for (int i = 0; i < 3_000; i++) many.append('n').append(i).append('\n');
         Path file = Files.writeString(directory.resolve("peers"), many);
-        assertThat(new PeersFile(file).candidates()).hasSize(PeersFile.CANDIDATES_MOST);
+        assertThat(new PeersFile(file).candidates()).hasSize(PeersFile.MAX_CANDIDATES);
     }
 }

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 class PhiFailureDetectorTest {
     private static final String ADDRESS = "pekko://carrel-test@127.0.0.2:7444";
 
-    private final AtomicLong lost = new AtomicLong();
-    private final PhiFailureDetectors registry = new PhiFailureDetectors(lost::get);
+    private final AtomicLong pausedNanos = new AtomicLong();
+    private final PhiFailureDetectors registry = new PhiFailureDetectors(pausedNanos::get);
     private final ActorSystem system =
             ActorSystem.create("detector", ConfigFactory.parseString("pekko.stdout-loglevel=OFF, pekko.loglevel=OFF"));
 
@@ -49,41 +49,41 @@ class PhiFailureDetectorTest {
     }
 
     @Test
-    void who_is_silent_for_long_is_suspected() {
+    void suspects_a_node_whose_heartbeats_stop() {
         PhiFailureDetector detector = detector();
         await(() -> !detector.isAvailable());
         assertThat(detector.phi()).isGreaterThan(detector.threshold());
     }
 
     @Test
-    void time_that_this_process_was_not_given_is_nobody_elses_silence() {
+    void a_local_pause_does_not_count_against_other_nodes() {
         PhiFailureDetector detector = detector();
         await(() -> detector.phi() > detector.threshold());
-        lost.addAndGet(TimeUnit.MINUTES.toNanos(1));
+        pausedNanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
         assertThat(detector.isAvailable()).isTrue();
     }
 
     @Test
-    void what_was_lost_before_the_last_heartbeat_does_not_count() {
+    void ignores_local_pauses_before_the_last_heartbeat() {
         PhiFailureDetector detector = detector();
-        lost.addAndGet(TimeUnit.MINUTES.toNanos(1));
+        pausedNanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
         detector.heartbeat();
         await(() -> !detector.isAvailable());
     }
 
     @Test
-    void its_row_can_be_read_at_any_time() {
+    void the_detector_state_can_be_read_at_any_time() {
         detector();
-        await(() -> registry.row("127.0.0.2:7444")
-                .filter(row -> row.phi() == PhiFailureDetectors.SHOWN_MOST)
+        await(() -> registry.snapshot("127.0.0.2:7444")
+                .filter(row -> row.phi() == PhiFailureDetectors.MAX_REPORTED_PHI)
                 .isPresent());
-        PhiFailureDetectors.Row row = registry.row("127.0.0.2:7444").orElseThrow();
+        PhiFailureDetectors.Snapshot row = registry.snapshot("127.0.0.2:7444").orElseThrow();
         assertThat(row.threshold()).isEqualTo(8.0);
         assertThat(row.available()).isFalse();
-        assertThat(row.silence()).isGreaterThan(Duration.ofMillis(100));
-        assertThat(registry.row("127.0.0.3:7444")).isEmpty();
-        registry.keep(Set.of());
-        assertThat(registry.row("127.0.0.2:7444")).isEmpty();
+        assertThat(row.sinceHeartbeat()).isGreaterThan(Duration.ofMillis(100));
+        assertThat(registry.snapshot("127.0.0.3:7444")).isEmpty();
+        registry.retainOnly(Set.of());
+        assertThat(registry.snapshot("127.0.0.2:7444")).isEmpty();
     }
 
     private static void await(BooleanSupplier condition) {

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.cluster.rpc.NodeMessages.SampleJson;
+import org.carrel.cluster.view.Sample;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.session.SessionId;
-import org.carrel.cluster.view.Sample;
-import org.carrel.cluster.rpc.Words.SampleWords;
 import org.junit.jupiter.api.Test;
 
 class RemoteSamplesTest {
@@ -23,19 +23,19 @@ class RemoteSamplesTest {
         return new Sample(cpu, 7, List.of(1.0, cpu), List.of(6L, 7L), 2, NOON, verdict, Optional.of("~/thesis"));
     }
 
-    private static Map<SessionId, Sample> over(Map<SessionId, Sample> told, Map<SessionId, Sample> before) {
-        return RemoteSamples.heard(RemoteSamples.words(told), before, Set.of(ID));
+    private static Map<SessionId, Sample> transfer(Map<SessionId, Sample> sent, Map<SessionId, Sample> before) {
+        return RemoteSamples.merge(RemoteSamples.toJson(sent), before, Set.of(ID));
     }
 
     @Test
-    void the_last_of_it_arrives_and_what_came_before_is_kept_here() {
+    void only_the_latest_values_are_sent_and_the_receiver_builds_the_history() {
         for (IdleVerdict verdict : List.of(
                 new IdleVerdict.Keep("it works", Instant.MAX),
                 new IdleVerdict.Keep("it was used", NOON),
                 new IdleVerdict.Warn("nobody uses it", NOON, true),
                 new IdleVerdict.Stop("nobody used it"))) {
-            Map<SessionId, Sample> first = over(Map.of(ID, sample(3, verdict)), Map.of());
-            Sample second = over(Map.of(ID, sample(5, verdict)), first).get(ID);
+            Map<SessionId, Sample> first = transfer(Map.of(ID, sample(3, verdict)), Map.of());
+            Sample second = transfer(Map.of(ID, sample(5, verdict)), first).get(ID);
             assertThat(second)
                     .isEqualTo(new Sample(
                             5, 7, List.of(3.0, 5.0), List.of(7L, 7L), 2, NOON, verdict, Optional.of("~/thesis")));
@@ -43,27 +43,27 @@ class RemoteSamplesTest {
     }
 
     @Test
-    void a_node_tells_of_its_own_sessions_only() {
+    void ignores_samples_of_sessions_that_the_sender_does_not_own() {
         Sample one = sample(1, new IdleVerdict.Stop("x"));
-        assertThat(over(Map.of(FOREIGN, one), Map.of())).isEmpty();
+        assertThat(transfer(Map.of(FOREIGN, one), Map.of())).isEmpty();
     }
 
     @Test
-    void what_was_not_asked_for_stays_and_what_is_not_told_any_more_goes() {
-        Map<SessionId, Sample> before = over(Map.of(ID, sample(1, new IdleVerdict.Stop("x"))), Map.of());
-        assertThat(RemoteSamples.heard(null, before, Set.of(ID))).isSameAs(before);
-        assertThat(over(Map.of(), before)).isEmpty();
+    void keeps_samples_if_none_were_requested_and_drops_those_no_longer_reported() {
+        Map<SessionId, Sample> before = transfer(Map.of(ID, sample(1, new IdleVerdict.Stop("x"))), Map.of());
+        assertThat(RemoteSamples.merge(null, before, Set.of(ID))).isSameAs(before);
+        assertThat(transfer(Map.of(), before)).isEmpty();
     }
 
     @Test
-    void what_is_kept_is_bounded_and_what_is_not_understood_is_refused() {
+    void limits_the_history_and_rejects_invalid_samples() {
         Map<SessionId, Sample> known = Map.of();
-        for (int i = 0; i < 100; i++) known = over(Map.of(ID, sample(i, new IdleVerdict.Stop("x"))), known);
+        for (int i = 0; i < 100; i++) known = transfer(Map.of(ID, sample(i, new IdleVerdict.Stop("x"))), known);
         assertThat(known.get(ID).cpuHistory()).hasSize(60).endsWith(98.0, 99.0);
-        SampleWords odd = new SampleWords(1, 1, 1, NOON, "perhaps", "x", null, "p".repeat(300), null);
-        assertThatThrownBy(() -> RemoteSamples.heard(Map.of(ID.value(), odd), Map.of(), Set.of(ID)))
+        SampleJson odd = new SampleJson(1, 1, 1, NOON, "perhaps", "x", null, "p".repeat(300), null);
+        assertThatThrownBy(() -> RemoteSamples.merge(Map.of(ID.value(), odd), Map.of(), Set.of(ID)))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> RemoteSamples.heard(Map.of("../etc", odd), Map.of(), Set.of(ID)))
+        assertThatThrownBy(() -> RemoteSamples.merge(Map.of("../etc", odd), Map.of(), Set.of(ID)))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 }

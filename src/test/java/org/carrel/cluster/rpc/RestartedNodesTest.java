@@ -5,17 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
-import org.carrel.domain.machine.NodeId;
-import org.carrel.domain.node.Metadata;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.OtherNode.State;
-import org.carrel.support.Members;
+import org.carrel.domain.machine.NodeId;
+import org.carrel.domain.node.Metadata;
+import org.carrel.support.TestMembers;
 import org.junit.jupiter.api.Test;
 
 class RestartedNodesTest {
-    private static final OtherNode SILENT = Members.node(2, State.UNREACHABLE, 7443, Metadata.NONE);
-    private static final Instant HEARD = SILENT.silentSince().orElseThrow();
-    private static final Instant BACK = HEARD.plusSeconds(3);
+    private static final OtherNode UNREACHABLE_NODE = TestMembers.node(2, State.UNREACHABLE, 7443, Metadata.NONE);
+    private static final Instant LAST_CONTACT =
+            UNREACHABLE_NODE.unreachableSince().orElseThrow();
+    private static final Instant RESPONDED_AT = LAST_CONTACT.plusSeconds(3);
 
     private static State state(OtherNode node, Map<NodeId, Instant> answering, Instant now) {
         return RestartedNodes.reachable(Map.of(node.name(), node), answering, now)
@@ -24,21 +25,27 @@ class RestartedNodesTest {
     }
 
     @Test
-    void who_answers_again_is_within_reach_before_the_cluster_knows_it() {
-        assertThat(state(SILENT, Map.of(SILENT.id(), BACK), BACK.plusSeconds(20)))
+    void a_node_that_responds_again_is_reachable_before_membership_reports_it() {
+        assertThat(state(UNREACHABLE_NODE, Map.of(UNREACHABLE_NODE.id(), RESPONDED_AT), RESPONDED_AT.plusSeconds(20)))
                 .isEqualTo(State.UP);
     }
 
     @Test
-    void who_answered_before_it_fell_silent_is_dead() {
-        assertThat(state(SILENT, Map.of(SILENT.id(), HEARD.minus(Duration.ofHours(1))), BACK))
+    void a_response_from_before_the_outage_does_not_make_a_node_reachable() {
+        assertThat(state(
+                        UNREACHABLE_NODE,
+                        Map.of(UNREACHABLE_NODE.id(), LAST_CONTACT.minus(Duration.ofHours(1))),
+                        RESPONDED_AT))
                 .isEqualTo(State.UNREACHABLE);
-        assertThat(state(SILENT, Map.of(), BACK)).isEqualTo(State.UNREACHABLE);
+        assertThat(state(UNREACHABLE_NODE, Map.of(), RESPONDED_AT)).isEqualTo(State.UNREACHABLE);
     }
 
     @Test
-    void who_does_not_become_a_member_again_is_shown_as_it_is() {
-        assertThat(state(SILENT, Map.of(SILENT.id(), BACK), BACK.plus(RestartedNodes.REJOINING)))
+    void a_node_that_does_not_rejoin_in_time_is_shown_as_unreachable() {
+        assertThat(state(
+                        UNREACHABLE_NODE,
+                        Map.of(UNREACHABLE_NODE.id(), RESPONDED_AT),
+                        RESPONDED_AT.plus(RestartedNodes.REJOIN_TIMEOUT)))
                 .isEqualTo(State.UNREACHABLE);
     }
 }

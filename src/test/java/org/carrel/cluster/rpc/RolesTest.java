@@ -16,17 +16,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.base.json.Json;
-import org.carrel.cluster.transport.Calls;
-import org.carrel.cluster.transport.Door;
-import org.carrel.cluster.transport.DoorCounts.Turned;
-import org.carrel.cluster.transport.DoorLimits;
+import org.carrel.cluster.transport.PeerCallRegistry;
 import org.carrel.cluster.transport.PeerCalls;
-import org.carrel.cluster.transport.Refused;
-import org.carrel.cluster.transport.Status;
-import org.carrel.cluster.transport.Talk;
+import org.carrel.cluster.transport.PeerServer;
+import org.carrel.cluster.transport.PeerServerCounters.RejectionReason;
+import org.carrel.cluster.transport.PeerServerLimits;
+import org.carrel.cluster.transport.SessionStreamClient;
+import org.carrel.cluster.transport.SessionStreamStatus;
+import org.carrel.cluster.transport.StreamRefusedException;
+import org.carrel.cluster.trust.ClusterTrust;
 import org.carrel.cluster.trust.Peer;
 import org.carrel.cluster.trust.Role;
-import org.carrel.cluster.trust.Trust;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.courses.LegacyCourses;
@@ -43,42 +43,42 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What the roles of a certificate let a node ask for, at a real door.
+/// Tests which calls the roles in a node's certificate permit, using a real peer server.
 class RolesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @TempDir
     private Path temp;
 
     private final List<String> answered = new CopyOnWriteArrayList<>();
-    private final AtomicInteger knocks = new AtomicInteger();
-    private PeerLab lab;
-    private Door door;
+    private final AtomicInteger admissionRequests = new AtomicInteger();
+    private PeerClusterFixture lab;
+    private PeerServer peerServer;
 
     @BeforeEach
     void open() throws IOException {
-        lab = new PeerLab(temp);
+        lab = new PeerClusterFixture(temp);
         FakeAgent agent = FakeAgent.withApps();
-        door = lab.door(
+        peerServer = lab.openPeerServer(
                 lab.node("owner", Role.ALL),
-                DoorLimits.DEFAULT,
+                PeerServerLimits.DEFAULT,
                 request -> {
-                    knocks.incrementAndGet();
+                    admissionRequests.incrementAndGet();
                     return new Verdict.Absent();
                 },
                 agent,
                 path -> FullProtocol.PROTOCOL.find(path).map(this::recorded));
     }
 
-    private Calls.Call recorded(NodeCall<?, ?> call) {
-        return new Calls.Call() {
+    private PeerCallRegistry.Call recorded(NodeCall<?, ?> call) {
+        return new PeerCallRegistry.Call() {
             @Override
-            public Set<Role> asks() {
+            public Set<Role> allowedRoles() {
                 return call.asks();
             }
 
             @Override
-            public byte[] answer(Peer peer, byte[] question) {
+            public byte[] handle(Peer peer, byte[] question) {
                 answered.add(call.path());
                 return Json.bytes(Map.of());
             }
@@ -91,7 +91,7 @@ class RolesTest {
     }
 
     private void ask(PeerCalls calls, NodeCall<?, ?> call) throws IOException, InterruptedException {
-        raw(call.path()).ask(calls, door.address(), Map.of(), PATIENCE);
+        raw(call.path()).send(calls, peerServer.address(), Map.of(), TIMEOUT);
     }
 
     private static NodeCall<Map, Map> raw(String path) {
@@ -99,10 +99,10 @@ class RolesTest {
     }
 
     @Test
-    void each_role_is_answered_what_it_may_ask_and_refused_everything_else() throws Exception {
+    void each_role_can_make_exactly_its_permitted_calls() throws Exception {
         long refused = 0;
         for (Role role : Role.values()) {
-            PeerCalls calls = lab.keep(new PeerCalls(lab.node(role.word(), Set.of(role))));
+            PeerCalls calls = lab.closeLater(new PeerCalls(lab.node(role.word(), Set.of(role))));
             for (NodeCall<?, ?> call : FullProtocol.PROTOCOL.calls()) {
                 answered.clear();
                 if (call.asks().contains(role)) {
@@ -119,21 +119,21 @@ class RolesTest {
                 assertThat(answered).isEmpty();
             }
         }
-        assertThat(door.counts().turned(Turned.ROLE)).isEqualTo(refused);
+        assertThat(peerServer.counts().rejections(RejectionReason.ROLE)).isEqualTo(refused);
     }
 
     @Test
-    void an_agent_may_ask_for_nothing_in_a_user_s_name() {
+    void an_agent_cannot_make_calls_on_behalf_of_a_user() {
         List<NodeCall<?, ?>> asked = FullProtocol.PROTOCOL.calls().stream()
                 .filter(call -> call.asks().contains(Role.AGENT))
                 .toList();
         assertThat(asked)
                 .containsExactlyInAnyOrder(
                         NodeCalls.STORE,
-                        NodeCalls.SHUT_OUT,
+                        NodeCalls.REVOKED_NODES,
                         NodeCalls.CLAIM,
                         NodeCalls.RENEW,
-                        // tells it names and groups, no passwords
+                        // This call returns names and groups to an agent, but no passwords.
                         NodeCalls.USERS,
                         LegacyCourses.CALL,
                         LegacyApps.CHANGES_CALL,
@@ -149,39 +149,40 @@ class RolesTest {
                         ReplicaCalls.RECEIVE,
                         ReplicaCalls.WRITE,
                         ReplicaCalls.READ,
-                        // only for its own homes
+                        // An agent may recover only its own home directories.
                         ReplicaCalls.RECOVER);
     }
 
     @Test
-    void a_preface_of_a_machine_that_is_no_gateway_gets_no_further() throws Exception {
+    void rejects_a_connection_preface_from_a_node_without_the_gateway_role() throws Exception {
         MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
         EventLoop loop = group.next();
         try {
-            Trust agent = lab.node("agent", Set.of(Role.AGENT));
-            assertThat(status(loop, agent)).isEqualTo(Status.ROLE);
-            assertThat(knocks).as("the owner was not even asked").hasValue(0);
-            assertThat(door.counts().turned(Turned.ROLE)).isEqualTo(1);
-            assertThat(status(loop, lab.node("gateway", Set.of(Role.GATEWAY)))).isEqualTo(Status.ABSENT);
+            ClusterTrust agent = lab.node("agent", Set.of(Role.AGENT));
+            assertThat(status(loop, agent)).isEqualTo(SessionStreamStatus.ROLE);
+            assertThat(admissionRequests).as("the owner was not even asked").hasValue(0);
+            assertThat(peerServer.counts().rejections(RejectionReason.ROLE)).isEqualTo(1);
+            assertThat(status(loop, lab.node("gateway", Set.of(Role.GATEWAY)))).isEqualTo(SessionStreamStatus.ABSENT);
         } finally {
             group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
         }
     }
 
-    private Status status(EventLoop loop, Trust by) {
+    private SessionStreamStatus status(EventLoop loop, ClusterTrust by) {
         try {
-            Talk.open(loop, door.address(), by, new UserId("ada"), new SessionId("adaadaadaadaadaa"));
+            SessionStreamClient.open(
+                    loop, peerServer.address(), by, new UserId("ada"), new SessionId("adaadaadaadaadaa"));
             throw new AssertionError("let in");
         } catch (java.util.concurrent.CompletionException refused) {
-            return ((Refused) refused.getCause()).status();
+            return ((StreamRefusedException) refused.getCause()).status();
         }
     }
 
     @Test
-    void a_call_that_is_not_in_the_table_is_nobody_s() throws Exception {
-        PeerCalls calls = lab.keep(new PeerCalls(lab.node("both", Role.ALL)));
+    void an_unknown_call_returns_404() throws Exception {
+        PeerCalls calls = lab.closeLater(new PeerCalls(lab.node("both", Role.ALL)));
         assertThatIOException()
-                .isThrownBy(() -> raw("/v1/new").ask(calls, door.address(), Map.of(), PATIENCE))
+                .isThrownBy(() -> raw("/v1/new").send(calls, peerServer.address(), Map.of(), TIMEOUT))
                 .withMessageContaining("404");
         assertThat(answered).isEmpty();
     }

@@ -14,6 +14,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import org.carrel.cluster.transport.ClusterKeyFixture;
+import org.carrel.cluster.transport.PeerCallRegistry;
+import org.carrel.cluster.transport.PeerServerLimits;
+import org.carrel.cluster.trust.ClusterTrust;
+import org.carrel.cluster.trust.Peer;
+import org.carrel.cluster.trust.Role;
+import org.carrel.cluster.view.Sample;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.ViewPublisher;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.kind.KindId;
@@ -28,87 +37,79 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.session.Workload;
 import org.carrel.domain.user.UserId;
-import org.carrel.cluster.transport.Calls;
-import org.carrel.cluster.transport.DoorLimits;
-import org.carrel.cluster.transport.Lab;
 import org.carrel.session.access.Admission;
-import org.carrel.cluster.view.Sample;
-import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.ViewBoard;
 import org.carrel.support.FakeNode;
-import org.carrel.cluster.trust.Peer;
-import org.carrel.cluster.trust.Role;
-import org.carrel.cluster.trust.Trust;
 
-/// Other nodes, as a gateway meets them: each has a certificate, a door and the answers of a real node. Their sessions
-/// are records that run nothing, and they take no part in membership.
+/// Simulated peers for a gateway under test. Each peer has a certificate and a peer server, and responds as a real node
+/// does. The peers' sessions are only records without processes, and the peers do not take part in cluster membership.
 public final class SimulatedNeighbours implements AutoCloseable {
     private static final Admission NOBODY = _ -> new Admission.Verdict.Absent();
 
     private final Path directory;
-    private final PeerLab lab;
-    private final List<ViewBoard> boards = new ArrayList<>();
-    private final List<InetSocketAddress> doors = new ArrayList<>();
+    private final PeerClusterFixture lab;
+    private final List<ViewPublisher> boards = new ArrayList<>();
+    private final List<InetSocketAddress> peers = new ArrayList<>();
     private final LongAdder bytes = new LongAdder();
-    private long begun;
+    private long sessionCount;
 
     public SimulatedNeighbours(Path directory, int nodes) throws IOException {
         this.directory = directory;
-        this.lab = new PeerLab(directory);
+        this.lab = new PeerClusterFixture(directory);
         for (int i = 0; i < nodes; i++) {
-            Trust trust = lab.node("s" + i, Lab.BOTH);
-            ViewBoard board = lab.keep(new ViewBoard());
-            Calls calls = lab.server(trust, board, new FakeNode(), NOBODY, lab.auth(trust, _ -> Optional.empty()));
+            ClusterTrust trust = lab.node("s" + i, ClusterKeyFixture.BOTH_ROLES);
+            ViewPublisher board = lab.closeLater(new ViewPublisher());
+            PeerCallRegistry calls =
+                    lab.server(trust, board, new FakeNode(), NOBODY, lab.auth(trust, _ -> Optional.empty()));
             boards.add(board);
-            doors.add(lab.door(trust, DoorLimits.DEFAULT, NOBODY, board, counted(calls))
+            peers.add(lab.openPeerServer(trust, PeerServerLimits.DEFAULT, NOBODY, board, counted(calls))
                     .address());
         }
     }
 
-    /// of their cluster
+    /// Returns the path of the cluster key.
     public Path key() {
         return directory.resolve("key");
     }
 
-    public List<InetSocketAddress> doors() {
-        return doors;
+    public List<InetSocketAddress> peers() {
+        return peers;
     }
 
-    /// Of all questions and answers so far, without their framing.
+    /// Returns the total size of all request and response bodies so far, without framing.
     public long bytes() {
         return bytes.sum();
     }
 
-    /// A session that is ready and sampled, on one node after the other.
-    public synchronized Session begin(String user, String app) {
-        int node = (int) (begun++ % boards.size());
+    /// Adds a ready session with a resource sample. Sessions are distributed over the nodes in round-robin order.
+    public synchronized Session start(String user, String app) {
+        int node = (int) (sessionCount++ % boards.size());
         Instant now = Instant.now();
         Session session = new Session(
-                SessionId.of(ByteBuffer.allocate(10).putLong(begun).array()),
-                new SessionKey(new UserId(user), new AppId(app), "n" + begun),
+                SessionId.of(ByteBuffer.allocate(10).putLong(sessionCount).array()),
+                new SessionKey(new UserId(user), new AppId(app), "n" + sessionCount),
                 new KindId("web"),
                 new Resources(10, 1 << 24),
                 new NodeName("s" + node),
                 now,
                 new SessionState.Ready(new Workload(
                         new Handle("fake", 1, Map.of()), new Endpoint.Unix("/nowhere"), OptionalLong.empty())));
-        show(session.id(), session.node(), Optional.of(session));
+        publish(session.id(), session.node(), Optional.of(session));
         return session;
     }
 
     public synchronized void end(Session session) {
         SessionState ended =
                 new SessionState.Ended(new End.Stopped(session.owner().value()), Instant.now());
-        show(session.id(), session.node(), Optional.of(session.in(ended)));
+        publish(session.id(), session.node(), Optional.of(session.withState(ended)));
     }
 
-    /// As a node does some minutes after the end.
+    /// Removes the session, as a real node does some minutes after the session ends.
     public synchronized void forget(Session session) {
-        show(session.id(), session.node(), Optional.empty());
+        publish(session.id(), session.node(), Optional.empty());
     }
 
-    private void show(SessionId id, NodeName node, Optional<Session> session) {
-        ViewBoard board = boards.get(Integer.parseInt(node.value().substring(1)));
+    private void publish(SessionId id, NodeName node, Optional<Session> session) {
+        ViewPublisher board = boards.get(Integer.parseInt(node.value().substring(1)));
         View before = board.current();
         Map<SessionId, Session> sessions = new HashMap<>(before.sessions());
         Map<SessionId, Sample> samples = new HashMap<>(before.samples());
@@ -127,16 +128,16 @@ public final class SimulatedNeighbours implements AutoCloseable {
         return new Sample(1.5, 1 << 24, List.of(), List.of(), 1, session.since(), verdict, Optional.empty());
     }
 
-    private Calls counted(Calls calls) {
-        return path -> calls.find(path).map(call -> new Calls.Call() {
+    private PeerCallRegistry counted(PeerCallRegistry calls) {
+        return path -> calls.find(path).map(call -> new PeerCallRegistry.Call() {
             @Override
-            public Set<Role> asks() {
-                return call.asks();
+            public Set<Role> allowedRoles() {
+                return call.allowedRoles();
             }
 
             @Override
-            public byte[] answer(Peer peer, byte[] question) throws IOException, InterruptedException {
-                byte[] answer = call.answer(peer, question);
+            public byte[] handle(Peer peer, byte[] question) throws IOException, InterruptedException {
+                byte[] answer = call.handle(peer, question);
                 bytes.add(question.length + answer.length);
                 return answer;
             }

@@ -77,7 +77,7 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void a_line_that_a_crash_cut_off_does_not_damage_the_next_one() throws IOException {
+    void a_line_truncated_by_a_crash_does_not_damage_the_next_one() throws IOException {
         admit(reopened(ROOMS), "lab", "bob");
         Files.writeString(directory.resolve("rooms.jsonl"), "{\"key\":\"ha", StandardOpenOption.APPEND);
         admit(reopened(ROOMS.failingOnDamage()), "hall", "eve");
@@ -90,7 +90,7 @@ class ReplicatedStoreTest {
         Files.writeString(directory.resolve("rooms.jsonl"), "{\"key\":\"hall\"}\n", StandardOpenOption.APPEND);
         ReplicatedStore store = ReplicatedStore.open(directory, clock);
         assertThat(store.map(ROOMS).all()).containsOnlyKeys("lab");
-        assertThat(store.present())
+        assertThat(store.activeAlerts())
                 .singleElement()
                 .satisfies(it -> assertThat(it.what()).contains("rooms.jsonl:2"));
         assertThatIOException()
@@ -119,12 +119,12 @@ class ReplicatedStoreTest {
             assertThat(guests(rooms, "lab")).containsExactly("bob");
             rooms.enforce("lab", room -> room.orElseThrow().withGuests(rooms.writer()));
             assertThat(guests(rooms, "lab")).isEmpty();
-            assertThat(store.present())
+            assertThat(store.activeAlerts())
                     .singleElement()
                     .satisfies(it -> assertThat(it.what()).contains("No space left"));
 
             disk.setFull(false);
-            Await.until("the revocation is saved", () -> store.present().isEmpty());
+            Await.until("the revocation is saved", () -> store.activeAlerts().isEmpty());
             assertThat(guests(Stores.on(disk, clock).map(ROOMS), "lab")).isEmpty();
         }
     }
@@ -148,7 +148,7 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void an_agent_can_neither_write_nor_read_what_belongs_to_gateways() throws IOException {
+    void an_agent_can_neither_write_nor_read_gateway_only_records() throws IOException {
         ReplicatedStore gateway = Stores.inMemory(clock);
         ReplicatedStore agent = Stores.inMemory(clock);
         ReplicatedMap<Room> atGateway = gateway.map(ROOMS);
@@ -167,7 +167,7 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void what_an_agent_writes_for_itself_is_not_accepted_by_a_gateway() throws IOException {
+    void a_gateway_does_not_accept_an_agents_local_records() throws IOException {
         RecordType<Room> type = ROOMS.writtenBy(NodeGroup.GATEWAYS_AND_LOCAL);
         ReplicatedStore gateway = Stores.inMemory(clock);
         ReplicatedStore agent = Stores.inMemory(clock);
@@ -243,7 +243,7 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void a_change_is_awaited_until_the_follower_asks_for_the_next_one() throws Exception {
+    void a_writer_waits_for_replication_until_the_follower_requests_the_next_batch() throws Exception {
         ReplicatedStore store = new ReplicatedStore(new MemoryDisk(), clock, "run", Duration.ofHours(1));
         ReplicatedMap<Room> rooms = store.map(ROOMS);
         Cursor before =

@@ -53,25 +53,23 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
-import org.carrel.cluster.trust.Mutual;
+import org.carrel.cluster.trust.ClusterTrust;
+import org.carrel.cluster.trust.MutualTls;
 import org.carrel.cluster.trust.Role;
-import org.carrel.cluster.trust.Trust;
 
 /// What the hop between two nodes costs, by how session connections are carried over it. Both ends run in this one
 /// process, each with one event loop, and its CPU time is counted whole. A program, not a test:
 ///
-///     mvn test-compile dependency:build-classpath -Dmdep.outputFile=target/cp
-///     java -cp target/test-classes:target/classes:$(cat target/cp) org.carrel.cluster.transport.CarrierBench h2-jdk pages 1500 200
+///     mvn test-compile dependency:build-classpath -Dmdep.outputFile=target/cp java -cp
+/// target/test-classes:target/classes:$(cat target/cp) org.carrel.cluster.transport.CarrierBench h2-jdk pages 1500 200
 ///
 /// BoringSSL wants `netty-tcnative-boringssl-static` 2.0.84 on the class path as well.
 ///
-///     jdk      one TLS connection for each session connection, the JDK's engine
-///     boring   the same on BoringSSL
-///     h2-jdk   one TLS connection for each pair, HTTP/2 streams on it, the JDK's engine
-///     h2       the same on BoringSSL
+///     jdk      one TLS connection for each session connection, the JDK's engine boring   the same on BoringSSL h2-jdk
+/// one TLS connection for each pair, HTTP/2 streams on it, the JDK's engine h2       the same on BoringSSL
 ///
-/// Arguments: `CARRIER pages COUNT RATE`, `CARRIER echo CONNECTIONS SECONDS`, `CARRIER bulk MEGABYTES`,
-/// `CARRIER idle COUNT`.
+/// Arguments: `CARRIER pages COUNT RATE`, `CARRIER echo CONNECTIONS SECONDS`, `CARRIER bulk MEGABYTES`, `CARRIER idle
+/// COUNT`.
 public final class CarrierBench {
     private static final int PREFACE = 120;
     private static final int REQUEST = 400;
@@ -92,19 +90,20 @@ public final class CarrierBench {
         this.carrier = carrier;
     }
 
-    /// One connection of a session, however it is carried; bytes in and out.
+    /// Opens session connections as byte streams, independently of the transport.
     interface Carrier {
         CompletableFuture<Channel> open(ChannelHandler handler);
     }
 
     public static void main(String[] args) throws Exception {
         Path temp = Files.createTempDirectory("carrier");
-        ClusterKey.make(
+        ClusterKey.create(
                 temp.resolve("key"),
                 new ClusterName("bench"),
                 InstantSource.system().instant());
-        try (Trust trust = Trust.open(temp.resolve("key"), temp.resolve("node"), BOTH, InstantSource.system())) {
-            Mutual mutual = trust.mutual(BOTH);
+        try (ClusterTrust trust =
+                ClusterTrust.open(temp.resolve("key"), temp.resolve("node"), BOTH, InstantSource.system())) {
+            MutualTls mutual = trust.mutual(BOTH);
             SslProvider provider = args[0].contains("jdk") ? SslProvider.JDK : SslProvider.OPENSSL;
             boolean h2 = args[0].startsWith("h2");
             SslContext server = SslContextBuilder.forServer(mutual.keyManager())
@@ -121,7 +120,7 @@ public final class CarrierBench {
                     .protocols("TLSv1.3")
                     .endpointIdentificationAlgorithm("")
                     .build();
-            CarrierBench bench = new CarrierBench(h2 ? h2(server, client) : each(server, client));
+            CarrierBench bench = new CarrierBench(h2 ? h2(server, client) : separateConnections(server, client));
             switch (args[1]) {
                 case "pages" -> bench.pages(args[0], Integer.parseInt(args[2]), Integer.parseInt(args[3]));
                 case "echo" -> bench.echo(args[0], Integer.parseInt(args[2]), Integer.parseInt(args[3]));
@@ -133,13 +132,13 @@ public final class CarrierBench {
         System.exit(0);
     }
 
-    // ---- carriers
+    // Carriers
 
-    private static Carrier each(SslContext server, SslContext client) {
+    private static Carrier separateConnections(SslContext server, SslContext client) {
         Channel listener = listen(new ChannelInitializer<Channel>() {
             @Override
             protected void initChannel(Channel channel) {
-                channel.pipeline().addLast(server.newHandler(channel.alloc()), new Owner());
+                channel.pipeline().addLast(server.newHandler(channel.alloc()), new ServerHandler());
             }
         });
         InetSocketAddress address = (InetSocketAddress) listener.localAddress();
@@ -171,7 +170,7 @@ public final class CarrierBench {
                                 new Http2MultiplexHandler(new ChannelInitializer<Channel>() {
                                     @Override
                                     protected void initChannel(Channel stream) {
-                                        stream.pipeline().addLast(new Bytes(), new Owner());
+                                        stream.pipeline().addLast(new DataFrameCodec(), new ServerHandler());
                                     }
                                 }));
             }
@@ -200,7 +199,7 @@ public final class CarrierBench {
                             .handler(new ChannelInitializer<Channel>() {
                                 @Override
                                 protected void initChannel(Channel stream) {
-                                    stream.pipeline().addLast(new Bytes(), handler);
+                                    stream.pipeline().addLast(new DataFrameCodec(), handler);
                                 }
                             })
                             .open()
@@ -233,8 +232,8 @@ public final class CarrierBench {
         return codec;
     }
 
-    /// bytes over a stream's data frames
-    static final class Bytes extends ChannelDuplexHandler {
+    /// Converts between plain bytes and the data frames of an HTTP/2 stream.
+    static final class DataFrameCodec extends ChannelDuplexHandler {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             if (message instanceof Http2DataFrame data) context.fireChannelRead(data.content());
@@ -269,9 +268,10 @@ public final class CarrierBench {
                 .connect(to);
     }
 
-    // ---- the owner's side: a preface of PREFACE bytes, one status byte, then by the first byte of a message
+    // The server reads a preface of PREFACE bytes and replies with one status byte. The first byte of each later
+    // message selects the response.
 
-    static final class Owner extends ChannelInboundHandlerAdapter {
+    static final class ServerHandler extends ChannelInboundHandlerAdapter {
         private int prefaceLeft = PREFACE;
         private int requestLeft;
         private int kind;
@@ -302,14 +302,14 @@ public final class CarrierBench {
                         context.write(context.alloc().directBuffer(ANSWER).writeZero(ANSWER));
                     if (kind == 'e')
                         context.write(context.alloc().directBuffer(SMALL).writeZero(SMALL));
-                    if (kind == 'b') pour(context);
+                    if (kind == 'b') sendContinuously(context);
                 }
             } finally {
                 in.release();
             }
         }
 
-        private static void pour(ChannelHandlerContext context) {
+        private static void sendContinuously(ChannelHandlerContext context) {
             context.pipeline().addLast(new ChannelInboundHandlerAdapter() {
                 @Override
                 public void channelWritabilityChanged(ChannelHandlerContext c) {
@@ -340,14 +340,14 @@ public final class CarrierBench {
         }
     }
 
-    /// @param whole called when as many bytes came as were awaited
+    /// @param onComplete called when the expected number of bytes has arrived
     static final class Reader extends ChannelInboundHandlerAdapter {
-        private final Runnable whole;
+        private final Runnable onComplete;
         private long left;
 
-        Reader(long awaited, Runnable whole) {
+        Reader(long awaited, Runnable onComplete) {
             this.left = awaited;
-            this.whole = whole;
+            this.onComplete = onComplete;
         }
 
         void await(long bytes) {
@@ -359,7 +359,7 @@ public final class CarrierBench {
             if (message instanceof ByteBuf in) {
                 left -= in.readableBytes();
                 in.release();
-                if (left <= 0) whole.run();
+                if (left <= 0) onComplete.run();
             } else ReferenceCountUtil.release(message);
         }
 
@@ -376,14 +376,14 @@ public final class CarrierBench {
         return out.writeZero(bytes - 1);
     }
 
-    // ---- what is measured
+    // Measurements
 
     private void pages(String name, int count, int rate) throws Exception {
-        loads(Math.min(count, 600), rate);
+        loadPages(Math.min(count, 600), rate);
         long cpu = cpuNanos();
-        long begun = System.nanoTime();
-        long[] took = loads(count, rate);
-        double seconds = (System.nanoTime() - begun) / 1e9;
+        long startedAt = System.nanoTime();
+        long[] took = loadPages(count, rate);
+        double seconds = (System.nanoTime() - startedAt) / 1e9;
         Arrays.sort(took);
         System.out.printf(
                 Locale.ROOT,
@@ -396,8 +396,9 @@ public final class CarrierBench {
                 took[count * 99 / 100] / 1e6);
     }
 
-    /// each page: seven connections at once, a request on each, closed after the answer
-    private long[] loads(int count, int rate) throws Exception {
+    /// Simulates page loads and returns their durations in nanoseconds. Each page opens seven concurrent
+    /// connections, sends one request on each and closes them after the response.
+    private long[] loadPages(int count, int rate) throws Exception {
         long[] took = new long[count];
         CountDownLatch all = new CountDownLatch(count);
         long start = System.nanoTime();
@@ -427,7 +428,7 @@ public final class CarrierBench {
         return took;
     }
 
-    private List<Channel> opened(int count) throws Exception {
+    private List<Channel> openConnections(int count) throws Exception {
         List<Channel> open = new ArrayList<>();
         AtomicInteger echoed = new AtomicInteger();
         for (int i = 0; i < count; i++) {
@@ -441,7 +442,7 @@ public final class CarrierBench {
     }
 
     private void echo(String name, int connections, int seconds) throws Exception {
-        List<Channel> open = opened(connections);
+        List<Channel> open = openConnections(connections);
         AtomicLong echoes = new AtomicLong();
         long warm = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
         long end = warm + TimeUnit.SECONDS.toNanos(seconds);
@@ -477,13 +478,13 @@ public final class CarrierBench {
     private void bulk(String name, int megabytes) throws Exception {
         for (int round = 0; round < 2; round++) {
             long cpu = cpuNanos();
-            long begun = System.nanoTime();
+            long startedAt = System.nanoTime();
             CompletableFuture<Void> done = new CompletableFuture<>();
             Channel channel = carrier.open(new Reader((long) megabytes << 20, () -> done.complete(null)))
                     .get();
             channel.writeAndFlush(message(8, 'b', true));
             done.get();
-            double took = (System.nanoTime() - begun) / 1e9;
+            double took = (System.nanoTime() - startedAt) / 1e9;
             System.out.printf(
                     Locale.ROOT,
                     "%s bulk cpu_s_per_GiB=%.2f MiB_per_s=%.0f%n",
@@ -495,9 +496,9 @@ public final class CarrierBench {
     }
 
     private void idle(String name, int count) throws Exception {
-        List<Channel> first = opened(200);
+        List<Channel> first = openConnections(200);
         long before = memory();
-        List<Channel> open = opened(count);
+        List<Channel> open = openConnections(count);
         long after = memory();
         System.out.printf(
                 Locale.ROOT,
@@ -525,7 +526,7 @@ public final class CarrierBench {
                 heap >> 20,
                 committed >> 20,
                 rss >> 20);
-        // the live heap, and what is resident beside the heap
+        // Count the used heap plus the resident memory outside the heap.
         return heap + Math.max(0, rss - committed);
     }
 

@@ -7,7 +7,7 @@ import java.net.Socket;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.domain.machine.Endpoint;
 
-/// A workload that says back what it hears, and ends when its visitor has.
+/// A TCP server that echoes its input and closes each connection when the input ends.
 public final class EchoWorkload implements AutoCloseable {
     private final ServerSocket listener;
     private final AtomicInteger connections = new AtomicInteger();
@@ -22,7 +22,7 @@ public final class EchoWorkload implements AutoCloseable {
                     Thread.ofVirtual().start(() -> echo(socket));
                 }
             } catch (IOException closed) {
-                // the test is over
+                // The listener was closed at the end of the test.
             }
         });
     }
@@ -31,7 +31,7 @@ public final class EchoWorkload implements AutoCloseable {
         try (socket) {
             socket.getInputStream().transferTo(socket.getOutputStream());
         } catch (IOException broken) {
-            // the visitor went
+            // The client disconnected.
         }
     }
 

@@ -10,23 +10,23 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 
-/// A socket whose bytes travel in a WebSocket's frames, cut as the test wants: bytes written are fragmented into frames
-/// of a few bytes. What is written raw goes as it is.
+/// A socket that tunnels its bytes through WebSocket frames. Output is split into frames of a size that the test
+/// chooses. The method `writeRaw` bypasses the framing.
 final class FrameSocket extends Socket {
-    private final int fragment;
+    private final int fragmentSize;
     private final InputStream frames = new Frames();
     private final OutputStream fragments = new Fragments();
     final String statusLine;
     private int left;
 
-    /// @param fragment bytes in one frame
-    /// @param headers  more of them, each with its end of line
-    FrameSocket(int port, String headers, int fragment) throws IOException {
+    /// @param fragmentSize the maximum number of payload bytes per frame
+    /// @param headers additional request headers, each terminated by CRLF
+    FrameSocket(int port, String headers, int fragmentSize) throws IOException {
         super(InetAddress.getLoopbackAddress(), port);
-        this.fragment = fragment;
+        this.fragmentSize = fragmentSize;
         setSoTimeout(20_000);
         super.getOutputStream()
-                .write(("GET " + WebDoor.PATH + " HTTP/1.1\r\nHost: localhost:" + port
+                .write(("GET " + PeerWebSocketEndpoint.PATH + " HTTP/1.1\r\nHost: localhost:" + port
                                 + "\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n" + headers + "\r\n")
                         .getBytes(ISO_8859_1));
         ByteArrayOutputStream head = new ByteArrayOutputStream();
@@ -38,22 +38,22 @@ final class FrameSocket extends Socket {
         statusLine = head.toString(ISO_8859_1).lines().findFirst().orElse("(closed)");
     }
 
-    static FrameSocket open(int port, int fragment) throws IOException {
+    static FrameSocket open(int port, int fragmentSize) throws IOException {
         return new FrameSocket(
                 port,
                 "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n"
                         + "Sec-WebSocket-Protocol: carrel-door\r\n",
-                fragment);
+                fragmentSize);
     }
 
-    void raw(int... bytes) throws IOException {
+    void writeRaw(int... bytes) throws IOException {
         byte[] all = new byte[bytes.length];
         for (int i = 0; i < bytes.length; i++) all[i] = (byte) bytes[i];
         super.getOutputStream().write(all);
     }
 
-    /// @return the next byte as it is; -1 at the end, or when the connection was reset
-    int rawRead() {
+    /// Returns the next byte without decoding frames, or -1 if the connection was closed or reset.
+    int readRaw() {
         try {
             return super.getInputStream().read();
         } catch (IOException reset) {
@@ -109,11 +109,11 @@ final class FrameSocket extends Socket {
         @Override
         public void write(byte[] bytes, int from, int length) throws IOException {
             ByteArrayOutputStream all = new ByteArrayOutputStream();
-            for (int at = 0; at < length; at += fragment) {
-                int size = Math.min(fragment, length - at);
+            for (int at = 0; at < length; at += fragmentSize) {
+                int size = Math.min(fragmentSize, length - at);
                 boolean last = at + size == length;
                 all.write((last ? 0x80 : 0) | (at == 0 ? 2 : 0));
-                all.write(0x80 | size); // masked by zeros, which changes nothing
+                all.write(0x80 | size); // The masking key is zero, which leaves the payload unchanged.
                 all.writeBytes(new byte[4]);
                 all.write(bytes, from + at, size);
             }

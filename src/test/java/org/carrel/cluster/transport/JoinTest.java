@@ -23,40 +23,40 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import org.carrel.cluster.transport.DoorCounts.Turned;
-import org.carrel.session.access.Admission.Verdict;
 import org.carrel.base.audit.Audit;
-import org.carrel.cluster.rpc.PeerLab;
-import org.carrel.cluster.rpc.RemoteRenewal;
+import org.carrel.cluster.rpc.PeerClusterFixture;
+import org.carrel.cluster.rpc.RemoteCertificateRenewal;
+import org.carrel.cluster.transport.PeerServerCounters.RejectionReason;
+import org.carrel.cluster.trust.ClusterTrust;
+import org.carrel.cluster.trust.JoinToken;
+import org.carrel.cluster.trust.JoiningNode;
+import org.carrel.cluster.trust.Role;
+import org.carrel.session.access.Admission.Verdict;
 import org.carrel.support.Await;
 import org.carrel.support.FakeAgent;
-import org.carrel.cluster.trust.JoinToken;
-import org.carrel.cluster.trust.Newcomer;
-import org.carrel.cluster.trust.Role;
-import org.carrel.cluster.trust.Trust;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Newcomers at a door, over real sockets: who becomes a node by a token, and who doesn't.
+/// Tests joining a cluster with a join token, using real sockets.
 class JoinTest {
     @TempDir
     private Path temp;
 
     private final List<Audit.Entry> audited = new CopyOnWriteArrayList<>();
-    private PeerLab lab;
-    private Trust inviting;
-    private Door door;
-    private JoinServer desk;
+    private PeerClusterFixture lab;
+    private ClusterTrust inviting;
+    private PeerServer peerServer;
+    private JoinServer joinServer;
 
     @BeforeEach
     void open() throws IOException {
-        lab = new PeerLab(temp);
-        inviting = lab.node("inviting", Lab.BOTH);
-        desk = desk(inviting);
-        door = door(inviting, desk);
+        lab = new PeerClusterFixture(temp);
+        inviting = lab.node("inviting", ClusterKeyFixture.BOTH_ROLES);
+        joinServer = newJoinServer(inviting);
+        peerServer = openPeerServer(inviting, joinServer);
     }
 
     @AfterEach
@@ -64,64 +64,70 @@ class JoinTest {
         lab.close();
     }
 
-    private JoinServer desk(Trust node) {
-        return new JoinServer(node.issuer().orElseThrow(), _ -> false, this::doors, audited::add);
+    private JoinServer newJoinServer(ClusterTrust node) {
+        return new JoinServer(node.issuer().orElseThrow(), _ -> false, this::peerAddresses, audited::add);
     }
 
-    private List<String> doors() {
-        return List.of("127.0.0.1:" + door.address().getPort());
+    private List<String> peerAddresses() {
+        return List.of("127.0.0.1:" + peerServer.address().getPort());
     }
 
-    private Door door(Trust node, JoinServer desk) throws IOException {
+    private PeerServer openPeerServer(ClusterTrust node, JoinServer joinServer) throws IOException {
         FakeAgent agent = FakeAgent.withApps();
-        return lab.keep(Door.open(
+        return lab.closeLater(PeerServer.open(
                 new java.net.InetSocketAddress(java.net.InetAddress.getLoopbackAddress(), 0),
-                DoorLimits.DEFAULT,
+                PeerServerLimits.DEFAULT,
                 node,
                 _ -> new Verdict.Absent(),
                 agent,
                 lab.server(node, agent),
-                Optional.of(desk),
+                Optional.of(joinServer),
                 OptionalInt.empty()));
     }
 
-    /// as gateways ask for them
+    /// Fetches the inviting node's sessions as a gateway would.
     private Map<?, ?> sessions(PeerCalls calls) throws IOException, InterruptedException {
         return calls.call(
-                door.address(), "/v1/sessions", Role.ALL, Map.of("waitMillis", 0), Map.class, Duration.ofSeconds(20));
+                peerServer.address(),
+                "/v1/sessions",
+                Role.ALL,
+                Map.of("waitMillis", 0),
+                Map.class,
+                Duration.ofSeconds(20));
     }
 
     private JoinToken invite() {
-        return desk.invite(Duration.ofMinutes(15), Role.ALL).orElseThrow();
+        return joinServer.invite(Duration.ofMinutes(15), Role.ALL).orElseThrow();
     }
 
-    private Newcomer newcomer(JoinToken token, String name) throws IOException {
-        return new Newcomer(token, temp.resolve(name), InstantSource.system());
+    private JoiningNode newcomer(JoinToken token, String name) throws IOException {
+        return new JoiningNode(token, temp.resolve(name), InstantSource.system());
     }
 
-    private void assertRefused(JoinToken token, String why) {
+    private void assertRefused(JoinToken token, String reason) {
         assertThatIOException()
-                .isThrownBy(() -> JoinCall.join(newcomer(token, "stranger"), temp.resolve("strangers")))
-                .withMessageContaining(why);
+                .isThrownBy(() -> JoinClient.join(newcomer(token, "stranger"), temp.resolve("strangers")))
+                .withMessageContaining(reason);
         assertThat(temp.resolve("strangers")).doesNotExist();
     }
 
     @Test
-    void a_machine_with_a_token_becomes_a_node_that_others_call_and_that_is_renewed() throws Exception {
-        Newcomer newcomer = newcomer(invite(), "joined");
-        assertThat(JoinCall.join(newcomer, temp.resolve("key2")).value()).isEqualTo("lab");
-        Trust joined =
-                lab.keep(Trust.open(temp.resolve("key2"), temp.resolve("joined"), Lab.BOTH, InstantSource.system()));
+    void a_machine_with_a_token_joins_and_can_call_peers_and_renew_its_certificate() throws Exception {
+        JoiningNode newcomer = newcomer(invite(), "joined");
+        assertThat(JoinClient.join(newcomer, temp.resolve("key2")).value()).isEqualTo("lab");
+        ClusterTrust joined = lab.closeLater(ClusterTrust.open(
+                temp.resolve("key2"), temp.resolve("joined"), ClusterKeyFixture.BOTH_ROLES, InstantSource.system()));
         assertThat(joined.node()).isEqualTo(newcomer.node());
-        PeerCalls calls = lab.keep(new PeerCalls(joined));
+        PeerCalls calls = lab.closeLater(new PeerCalls(joined));
         Map<?, ?> known = sessions(calls);
         assertThat(known.get("nodeId")).isEqualTo(inviting.node().value());
         assertThat(audited).singleElement().satisfies(entry -> {
-            assertThat(entry.what()).isEqualTo(Audit.What.NODE_JOIN);
+            assertThat(entry.what()).isEqualTo(Audit.EventType.NODE_JOIN);
             assertThat(entry.outcome()).isEqualTo(Audit.Entry.OK);
             assertThat(entry.more()).containsEntry("node", joined.node().value());
         });
-        byte[] renewed = new RemoteRenewal(calls, () -> List.of(door.address())).renew(newcomer.request(), Role.ALL);
+        byte[] renewed = new RemoteCertificateRenewal(calls, () -> List.of(peerServer.address()))
+                .renew(newcomer.request(), Role.ALL);
         X509Certificate certificate = (X509Certificate)
                 CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(renewed));
         assertThat(certificate.getSubjectX500Principal().getName())
@@ -129,14 +135,14 @@ class JoinTest {
     }
 
     @Test
-    void a_machine_invited_as_agent_gets_no_more_by_whatever_it_asks_for() throws Exception {
+    void a_machine_invited_as_an_agent_cannot_get_other_roles() throws Exception {
         JoinToken token =
-                desk.invite(Duration.ofMinutes(15), Set.of(Role.AGENT)).orElseThrow();
-        JoinCall.join(newcomer(token, "joined"), temp.resolve("key2"));
-        Trust joined = lab.keep(
-                Trust.open(temp.resolve("key2"), temp.resolve("joined"), Set.of(Role.AGENT), InstantSource.system()));
-        PeerCalls calls = lab.keep(new PeerCalls(joined));
-        RemoteRenewal renewal = new RemoteRenewal(calls, () -> List.of(door.address()));
+                joinServer.invite(Duration.ofMinutes(15), Set.of(Role.AGENT)).orElseThrow();
+        JoinClient.join(newcomer(token, "joined"), temp.resolve("key2"));
+        ClusterTrust joined = lab.closeLater(ClusterTrust.open(
+                temp.resolve("key2"), temp.resolve("joined"), Set.of(Role.AGENT), InstantSource.system()));
+        PeerCalls calls = lab.closeLater(new PeerCalls(joined));
+        RemoteCertificateRenewal renewal = new RemoteCertificateRenewal(calls, () -> List.of(peerServer.address()));
         byte[] request = newcomer(token, "joined").request();
         assertThatIOException()
                 .isThrownBy(() -> renewal.renew(request, Role.ALL))
@@ -150,7 +156,7 @@ class JoinTest {
     @Test
     void used_unknown_and_damaged_tokens_are_refused_counted_and_audited() throws Exception {
         JoinToken token = invite();
-        JoinCall.join(newcomer(token, "joined"), temp.resolve("key2"));
+        JoinClient.join(newcomer(token, "joined"), temp.resolve("key2"));
         audited.clear();
         assertRefused(token, "already been used");
         assertThat(audited).singleElement().satisfies(entry -> {
@@ -159,17 +165,17 @@ class JoinTest {
             assertThat(entry.toString()).doesNotContain(token.secret());
         });
         assertRefused(
-                new JoinToken(token.fingerprint(), token.id(), "0".repeat(32), token.expires(), token.doors()),
+                new JoinToken(token.fingerprint(), token.id(), "0".repeat(32), token.expires(), token.peerAddresses()),
                 "does not recognize the token");
-        assertThat(door.counts().turned(Turned.JOIN)).isEqualTo(2);
+        assertThat(peerServer.counts().rejections(RejectionReason.JOIN)).isEqualTo(2);
     }
 
     @Test
-    void a_door_of_another_cluster_never_hears_the_secret() throws Exception {
-        PeerLab other = lab.keep(new PeerLab(temp.resolve("other")));
-        Trust stranger = other.node("stranger", Lab.BOTH);
-        JoinServer strangers = desk(stranger);
-        Door trap = door(stranger, strangers);
+    void the_secret_is_never_sent_to_a_node_of_another_cluster() throws Exception {
+        PeerClusterFixture other = lab.closeLater(new PeerClusterFixture(temp.resolve("other")));
+        ClusterTrust stranger = other.node("stranger", ClusterKeyFixture.BOTH_ROLES);
+        JoinServer strangers = newJoinServer(stranger);
+        PeerServer trap = openPeerServer(stranger, strangers);
         strangers.invite(Duration.ofMinutes(15), Role.ALL).orElseThrow();
         JoinToken token = invite();
         JoinToken misled = new JoinToken(
@@ -180,102 +186,102 @@ class JoinTest {
                 List.of("127.0.0.1:" + trap.address().getPort()));
         assertRefused(misled, "the token is for a different cluster");
         assertThat(audited).as("nothing was said to it").isEmpty();
-        assertThat(JoinCall.join(newcomer(token, "joined"), temp.resolve("key2"))
+        assertThat(JoinClient.join(newcomer(token, "joined"), temp.resolve("key2"))
                         .value())
                 .as("the token still holds")
                 .isEqualTo("lab");
     }
 
     @Test
-    void where_nobody_was_invited_nobody_without_a_certificate_gets_past_the_handshake() throws Exception {
+    void without_an_invitation_clients_without_a_certificate_fail_the_handshake() throws Exception {
         JoinToken guessed = new JoinToken(
                 "0".repeat(64),
                 "00000000",
                 "0".repeat(32),
                 InstantSource.system().instant(),
-                doors());
+                peerAddresses());
         assertRefused(guessed, "did not accept this machine's join token");
         assertThat(audited).isEmpty();
     }
 
     @Test
-    void a_newcomer_reaches_nothing_but_the_desk() throws Exception {
+    void a_joining_machine_can_reach_only_the_join_service() throws Exception {
         JoinToken token = invite();
         for (String alpn : List.of("carrel-api/1", "carrel-session/1", "h2", "http/1.1"))
-            assertThatIOException().as(alpn).isThrownBy(() -> hello(token, Greeting.NEWCOMER, alpn));
+            assertThatIOException().as(alpn).isThrownBy(() -> handshake(token, PeerSniHandler.JOIN_SERVER_NAME, alpn));
         assertThatIOException()
                 .as("by the usual way the desk isn't there")
-                .isThrownBy(() -> hello(token, "n1.example", Joining.ALPN));
+                .isThrownBy(() -> handshake(token, "n1.example", JoinRequestHandler.ALPN));
     }
 
     @Test
-    void nonsense_is_refused_and_hung_up_on() throws Exception {
+    void rejects_malformed_requests_and_disconnects() throws Exception {
         JoinToken token = invite();
-        for (String said : List.of(
+        for (String message : List.of(
                 "{}",
                 "[]",
                 "null",
                 "{\"id\":1",
                 "x".repeat(100),
                 "{\"id\":\"a\",\"secret\":\"b\"," + "\"node\":\"c\",\"request\":\"d\"}"))
-            try (SSLSocket socket = hello(token, Greeting.NEWCOMER, Joining.ALPN)) {
-                byte[] words = said.getBytes(StandardCharsets.UTF_8);
+            try (SSLSocket socket = handshake(token, PeerSniHandler.JOIN_SERVER_NAME, JoinRequestHandler.ALPN)) {
+                byte[] bytes = message.getBytes(StandardCharsets.UTF_8);
                 DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-                out.writeShort(words.length);
-                out.write(words);
+                out.writeShort(bytes.length);
+                out.write(bytes);
                 out.flush();
                 DataInputStream in = new DataInputStream(socket.getInputStream());
                 String answer = new String(in.readNBytes(in.readUnsignedShort()), StandardCharsets.UTF_8);
-                assertThat(answer).as(said).contains("refused").contains("\"certificate\":null");
+                assertThat(answer).as(message).contains("refused").contains("\"certificate\":null");
                 assertThat(in.read()).isEqualTo(-1);
             }
-        try (SSLSocket socket = hello(token, Greeting.NEWCOMER, Joining.ALPN)) {
+        try (SSLSocket socket = handshake(token, PeerSniHandler.JOIN_SERVER_NAME, JoinRequestHandler.ALPN)) {
             DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-            out.writeShort(Joining.MESSAGE_MOST + 1);
+            out.writeShort(JoinRequestHandler.MAX_MESSAGE_BYTES + 1);
             out.flush();
             assertThat(socket.getInputStream().read()).isEqualTo(-1);
         }
-        Await.until("all are counted", () -> door.counts().turned(Turned.JOIN) == 7);
+        Await.until("all are counted", () -> peerServer.counts().rejections(RejectionReason.JOIN) == 7);
         assertThat(audited).as("one a second, not one each").hasSizeBetween(1, 6);
-        assertThat(JoinCall.join(newcomer(token, "joined"), temp.resolve("key2"))
+        assertThat(JoinClient.join(newcomer(token, "joined"), temp.resolve("key2"))
                         .value())
                 .isEqualTo("lab");
     }
 
     @Test
     @Tag("slow")
-    void newcomers_who_say_nothing_take_only_their_own_places_and_not_for_long() throws Exception {
+    void idle_join_connections_have_a_separate_limit_and_time_out() throws Exception {
         JoinToken token = invite();
-        try (SSLSocket silent = hello(token, Greeting.NEWCOMER, Joining.ALPN)) {
-            assertThat(silent.getInputStream().read()).as("hung up on").isEqualTo(-1);
+        try (SSLSocket idle = handshake(token, PeerSniHandler.JOIN_SERVER_NAME, JoinRequestHandler.ALPN)) {
+            assertThat(idle.getInputStream().read()).as("hung up on").isEqualTo(-1);
         }
         int places = 0;
-        while (desk.enter()) places++;
-        assertThat(places).isLessThan(DoorLimits.DEFAULT.handshakes());
-        try (SSLSocket crowded = hello(token, Greeting.NEWCOMER, Joining.ALPN)) {
+        while (joinServer.tryAcquire()) places++;
+        assertThat(places).isLessThan(PeerServerLimits.DEFAULT.handshakes());
+        try (SSLSocket crowded = handshake(token, PeerSniHandler.JOIN_SERVER_NAME, JoinRequestHandler.ALPN)) {
             assertThat(crowded.getInputStream().read()).isEqualTo(-1);
         }
-        desk.leave();
-        assertThat(JoinCall.join(newcomer(token, "joined"), temp.resolve("key2"))
+        joinServer.release();
+        assertThat(JoinClient.join(newcomer(token, "joined"), temp.resolve("key2"))
                         .value())
                 .isEqualTo("lab");
     }
 
-    private SSLSocket hello(JoinToken token, String name, String alpn) throws IOException {
-        Socket plain = new Socket("127.0.0.1", door.address().getPort());
+    private SSLSocket handshake(JoinToken token, String name, String alpn) throws IOException {
+        Socket plain = new Socket("127.0.0.1", peerServer.address().getPort());
         plain.setSoTimeout(20_000);
         SSLSocket socket = (SSLSocket) newcomer(token, "stranger")
                 .tls()
                 .getSocketFactory()
-                .createSocket(plain, "door", door.address().getPort(), true);
+                .createSocket(plain, "door", peerServer.address().getPort(), true);
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setServerNames(List.of(new SNIHostName(name)));
         parameters.setApplicationProtocols(new String[] {alpn});
         socket.setSSLParameters(parameters);
         try {
             socket.startHandshake();
-            // in TLS 1.3 what the server thinks of the client comes behind the handshake
-            if (!alpn.equals(Joining.ALPN) || !name.equals(Greeting.NEWCOMER)) {
+            // In TLS 1.3, the server's rejection of the client arrives after the handshake.
+            if (!alpn.equals(JoinRequestHandler.ALPN) || !name.equals(PeerSniHandler.JOIN_SERVER_NAME)) {
                 if (socket.getInputStream().read() < 0) throw new IOException("hung up on");
             }
             return socket;

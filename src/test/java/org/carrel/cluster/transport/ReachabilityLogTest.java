@@ -35,14 +35,14 @@ class ReachabilityLogTest {
     }
 
     @Test
-    void a_peer_that_starts_later_is_one_info_line() {
+    void logs_one_info_line_for_a_peer_that_starts_later() {
         failFor(ReachabilityLog.START_GRACE.minusSeconds(1));
         respond();
         assertThat(lines()).containsExactly("INFO waiting for a peer that has not started yet");
     }
 
     @Test
-    void a_peer_that_stays_unreachable_is_one_warning() {
+    void warns_once_about_a_peer_that_stays_unreachable() {
         failFor(ReachabilityLog.START_GRACE.multipliedBy(3));
         respond();
         assertThat(lines())
@@ -53,7 +53,7 @@ class ReachabilityLogTest {
     }
 
     @Test
-    void a_peer_that_was_reachable_is_a_warning_within_seconds_each_time_it_fails() {
+    void warns_within_seconds_each_time_a_reachable_peer_fails() {
         for (int outage = 0; outage < 2; outage++) {
             respond();
             failFor(ReachabilityLog.RECONNECT_GRACE);
@@ -62,7 +62,7 @@ class ReachabilityLogTest {
     }
 
     @Test
-    void a_connection_that_is_back_at_once_is_no_warning() {
+    void does_not_warn_if_the_connection_recovers_immediately() {
         respond();
         failFor(Duration.ofSeconds(1));
         respond();
@@ -73,7 +73,7 @@ class ReachabilityLogTest {
     void one_feed_that_keeps_failing_is_not_hidden_by_the_others() {
         respond();
         for (int second = 0; second < 60; second++) {
-            reachability.failed(PEER, "users", new Unreachable("timeout"));
+            reachability.failed(PEER, "users", new PeerUnreachableException("timeout"));
             reachability.responded(PEER, "sessions");
             now += Duration.ofSeconds(1).toNanos();
         }
@@ -91,7 +91,7 @@ class ReachabilityLogTest {
 
     private void failFor(Duration time) {
         for (int second = 0; second <= time.toSeconds(); second++) {
-            FEEDS.forEach(feed -> reachability.failed(PEER, feed, new Unreachable("refused")));
+            FEEDS.forEach(feed -> reachability.failed(PEER, feed, new PeerUnreachableException("refused")));
             now += Duration.ofSeconds(1).toNanos();
         }
     }
@@ -100,7 +100,7 @@ class ReachabilityLogTest {
         FEEDS.forEach(feed -> reachability.responded(PEER, feed));
     }
 
-    /// Those about this test's peer, without their fields.
+    /// Returns the log messages about this test's peer, without their fields.
     private List<String> lines() {
         return List.copyOf(logged.list).stream()
                 .filter(event -> event.getFormattedMessage().contains(PEER.toString()))

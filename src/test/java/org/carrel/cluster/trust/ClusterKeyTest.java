@@ -30,11 +30,11 @@ class ClusterKeyTest {
     @BeforeEach
     void make() throws IOException {
         directory = temp.resolve("etc/key");
-        ClusterKey.make(directory, LAB, new TestClock().instant());
+        ClusterKey.create(directory, LAB, new TestClock().instant());
     }
 
     @Test
-    void is_found_again_as_it_was_made() throws IOException {
+    void a_created_key_can_be_opened_again() throws IOException {
         ClusterKey key = ClusterKey.open(directory);
         assertThat(key.cluster()).isEqualTo(LAB);
         assertThat(key.fingerprint())
@@ -44,7 +44,7 @@ class ClusterKeyTest {
     }
 
     @Test
-    void only_its_owner_can_read_any_of_it() throws IOException {
+    void only_the_owner_can_read_the_key_files() throws IOException {
         try (Stream<Path> all = Files.walk(directory)) {
             for (Path path : all.toList())
                 assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
@@ -54,27 +54,27 @@ class ClusterKeyTest {
     }
 
     @Test
-    void is_never_written_over() throws IOException {
+    void an_existing_key_is_never_overwritten() throws IOException {
         Map<Path, String> before = contents();
         assertThatIOException()
-                .isThrownBy(() -> ClusterKey.make(directory, LAB, new TestClock().instant()))
+                .isThrownBy(() -> ClusterKey.create(directory, LAB, new TestClock().instant()))
                 .withMessageContaining("already exists")
                 .withMessageContaining("--key DIR");
         assertThat(contents()).isEqualTo(before);
     }
 
     @Test
-    void half_a_directory_of_a_make_that_was_cut_off_is_no_hindrance() throws IOException {
+    void leftovers_of_an_interrupted_creation_are_removed() throws IOException {
         Path other = temp.resolve("other");
         Files.createDirectory(temp.resolve(".other.new"));
         Files.writeString(temp.resolve(".other.new/ca.crt"), "half");
-        ClusterKey.make(other, LAB, new TestClock().instant());
+        ClusterKey.create(other, LAB, new TestClock().instant());
         assertThat(ClusterKey.open(other).cluster()).isEqualTo(LAB);
         assertThat(temp.resolve(".other.new")).doesNotExist();
     }
 
     @Test
-    void where_there_is_none_the_message_says_how_to_get_one() {
+    void the_error_for_a_missing_key_explains_how_to_create_one() {
         assertThatIOException()
                 .isThrownBy(() -> ClusterKey.open(temp.resolve("nowhere")))
                 .withMessageContaining("carrel init --key " + temp.resolve("nowhere"));
@@ -82,7 +82,7 @@ class ClusterKeyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ca.crt", "ca.key", "secret"})
-    void what_others_may_read_is_refused_with_the_command_that_mends_it(String name) throws IOException {
+    void rejects_a_file_that_others_can_read_and_suggests_chmod(String name) throws IOException {
         Path file = directory.resolve(name);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
         assertThatIOException().isThrownBy(() -> ClusterKey.open(directory)).withMessageContaining("chmod 600 " + file);
@@ -96,7 +96,7 @@ class ClusterKeyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ca.crt", "ca.key", "secret"})
-    void a_file_that_is_missing_cut_off_or_garbage_is_named_and_nothing_is_lost(String name) throws IOException {
+    void reports_a_missing_truncated_or_corrupt_file_without_changing_it(String name) throws IOException {
         Path file = directory.resolve(name);
         byte[] sound = Files.readAllBytes(file);
         byte[] garbage = new byte[500];
@@ -121,15 +121,15 @@ class ClusterKeyTest {
     }
 
     @Test
-    void files_of_two_clusters_in_one_directory_are_noticed() throws IOException {
+    void detects_files_of_two_clusters_in_one_directory() throws IOException {
         Path other = temp.resolve("other");
-        ClusterKey.make(other, LAB, new TestClock().instant());
+        ClusterKey.create(other, LAB, new TestClock().instant());
         Files.write(directory.resolve("ca.key"), Files.readAllBytes(other.resolve("ca.key")));
         assertThatIOException().isThrownBy(() -> ClusterKey.open(directory)).withMessageContaining("do not match");
     }
 
     @Test
-    void the_certificate_of_a_node_is_not_taken_for_a_clusters() throws IOException {
+    void rejects_a_node_certificate_in_place_of_the_cluster_certificate() throws IOException {
         ClusterKey key = ClusterKey.open(directory);
         var keys = Certificates.newKeys();
         Files.write(

@@ -31,14 +31,14 @@ class NodeIdentityTest {
     }
 
     @Test
-    void stays_the_same_over_restarts() throws IOException {
+    void the_identity_is_stable_across_restarts() throws IOException {
         NodeIdentity first = NodeIdentity.open(directory, machine(MACHINE, CARD_A));
         assertThat(NodeIdentity.open(directory, machine(MACHINE, CARD_A))).isEqualTo(first);
         assertThat(NodeIdentity.open(directory).id()).as("on the real machine").isNotNull();
     }
 
     @Test
-    void a_copied_card_with_the_same_machine_id_notices_the_other_board() throws IOException {
+    void detects_a_cloned_disk_with_the_same_machine_id_by_its_different_hardware() throws IOException {
         NodeIdentity first = NodeIdentity.open(directory, machine(MACHINE, CARD_A));
         NodeIdentity copy = NodeIdentity.open(directory, machine(MACHINE, CARD_B));
         assertThat(copy.id()).isNotEqualTo(first.id());
@@ -49,14 +49,14 @@ class NodeIdentityTest {
     }
 
     @Test
-    void a_copied_disk_of_a_machine_without_own_parts_is_told_by_its_machine_id() throws IOException {
+    void detects_a_cloned_disk_by_its_machine_id_if_there_are_no_hardware_ids() throws IOException {
         NodeIdentity first = NodeIdentity.open(directory, machine(MACHINE));
         assertThat(NodeIdentity.open(directory, machine("bbbbbbbbbbbbbbbb")).copiedFrom())
                 .contains(first.id());
     }
 
     @Test
-    void new_network_cards_one_after_the_other_and_a_new_system_are_the_same_machine() throws IOException {
+    void the_identity_survives_gradual_network_card_changes_and_a_reinstallation() throws IOException {
         NodeIdentity first = NodeIdentity.open(directory, machine(MACHINE, CARD_A));
         NodeIdentity.open(directory, machine(MACHINE, CARD_A, CARD_B));
         assertThat(NodeIdentity.open(directory, machine("bbbbbbbbbbbbbbbb", CARD_B)))
@@ -67,7 +67,7 @@ class NodeIdentityTest {
     }
 
     @Test
-    void where_nothing_can_be_compared_the_machine_is_the_same() throws IOException {
+    void keeps_the_identity_if_there_is_nothing_to_compare() throws IOException {
         NodeIdentity first = NodeIdentity.open(directory, machine(MACHINE, CARD_A));
         assertThat(NodeIdentity.open(directory, new MachineFingerprint(Optional.empty(), Set.of())))
                 .isEqualTo(first);
@@ -85,7 +85,7 @@ class NodeIdentityTest {
                 "\0\1\2\377",
                 "machine-id aaaaaaaaaaaaaaaa\n"
             })
-    void a_damaged_file_is_left_as_it_is_and_named_with_the_next_step(String content) throws IOException {
+    void a_damaged_file_is_left_unchanged_and_reported_with_the_remedy(String content) throws IOException {
         NodeIdentity.open(directory, machine(MACHINE, CARD_A));
         Path file = directory.resolve("id");
         Files.writeString(file, content);
@@ -96,7 +96,7 @@ class NodeIdentityTest {
     }
 
     @Test
-    void a_machine_is_read_by_its_parts() throws IOException {
+    void the_fingerprint_has_the_machine_id_board_serial_and_physical_network_cards() throws IOException {
         put("etc/machine-id", "0123\n");
         put("proc/device-tree/serial-number", "10000000abcdef\0");
         put("sys/class/net/eth0/address", "dc:a6:32:00:00:01\n");
@@ -104,7 +104,7 @@ class NodeIdentityTest {
         put("sys/class/net/docker0/address", "02:42:00:00:00:01\n");
         put("sys/class/net/lo/address", "00:00:00:00:00:00\n");
         MachineFingerprint read = MachineFingerprint.read(temp);
-        assertThat(read.installed()).hasValueSatisfying(hash -> assertThat(hash).matches("[0-9a-f]{16}"));
+        assertThat(read.machineId()).hasValueSatisfying(hash -> assertThat(hash).matches("[0-9a-f]{16}"));
         assertThat(read.hardware()).as("the board and one real card").hasSize(2);
         assertThat(MachineFingerprint.read(temp.resolve("nothing")))
                 .isEqualTo(new MachineFingerprint(Optional.empty(), Set.of()));

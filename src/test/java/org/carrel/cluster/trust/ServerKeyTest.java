@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import org.assertj.core.api.AbstractThrowableAssert;
+import org.carrel.cluster.trust.ServerKey.UnusableException;
 import org.carrel.support.PemFiles;
 import org.carrel.support.PemFiles.KeyType;
-import org.carrel.cluster.trust.ServerKey.UnusableException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,9 +18,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ServerKeyTest {
-    /// making keys takes a while
+    /// The directory of the keys that all tests share, because generating keys is slow.
     @TempDir
-    static Path made;
+    static Path sharedDirectory;
 
     private static PemFiles first;
     private static PemFiles second;
@@ -30,8 +30,8 @@ class ServerKeyTest {
 
     @BeforeAll
     static void make() throws Exception {
-        first = PemFiles.make(made, "a");
-        second = PemFiles.make(made, "b");
+        first = PemFiles.make(sharedDirectory, "a");
+        second = PemFiles.make(sharedDirectory, "b");
     }
 
     @ParameterizedTest
@@ -40,11 +40,11 @@ class ServerKeyTest {
         PemFiles files = PemFiles.make(directory, "a", type, Duration.ofDays(10));
         ServerKey pair = ServerKey.read(files.certificate(), files.key());
         assertThat(pair.chain()).hasSize(1);
-        assertThat(pair.ends()).isAfter(Instant.now().plus(Duration.ofDays(8)));
+        assertThat(pair.expiresAt()).isAfter(Instant.now().plus(Duration.ofDays(8)));
     }
 
     @Test
-    void what_stands_above_the_certificate_comes_along() throws Exception {
+    void reads_the_whole_certificate_chain() throws Exception {
         PemFiles files = first.copy(directory);
         PemFiles above = second;
         String both = Files.readString(files.certificate()) + "\n# the next\n" + Files.readString(above.certificate());
@@ -55,12 +55,12 @@ class ServerKeyTest {
     }
 
     @Test
-    void a_key_of_another_certificate_is_found_out() throws Exception {
+    void detects_a_key_that_does_not_match_the_certificate() throws Exception {
         PemFiles files = first.copy(directory);
         PemFiles others = second;
-        refused(files.certificate(), others.key()).hasMessageContaining("does not match the certificate in");
+        assertRejected(files.certificate(), others.key()).hasMessageContaining("does not match the certificate in");
         PemFiles rsa = PemFiles.make(directory, "c", KeyType.RSA_2048);
-        refused(files.certificate(), rsa.key()).hasMessageContaining("does not contain the EC key");
+        assertRejected(files.certificate(), rsa.key()).hasMessageContaining("does not contain the EC key");
     }
 
     @ParameterizedTest
@@ -74,30 +74,30 @@ class ServerKeyTest {
                 "-----BEGIN RSA PRIVATE KEY-----\\nMIGH|openssl pkcs8 -topk8 -nocrypt",
                 "-----BEGIN ENCRYPTED PRIVATE KEY-----\\nMIGH|protected by a password"
             })
-    void a_key_that_cannot_be_used_says_what_to_do(String text, String said) throws Exception {
+    void reports_an_unusable_key_with_the_remedy(String text, String expected) throws Exception {
         PemFiles files = first.copy(directory);
         Files.writeString(files.key(), text == null ? "" : text.replace("\\n", "\n"));
-        refused(files.certificate(), files.key())
+        assertRejected(files.certificate(), files.key())
                 .hasMessageStartingWith(files.key() + " ")
-                .hasMessageContaining(said);
+                .hasMessageContaining(expected);
     }
 
     @Test
-    void a_certificate_that_cannot_be_used_says_so() throws Exception {
+    void reports_an_unusable_certificate() throws Exception {
         PemFiles files = first.copy(directory);
         String whole = Files.readString(files.certificate());
         Files.writeString(files.certificate(), whole.substring(0, whole.length() / 2));
-        refused(files.certificate(), files.key()).hasMessageContaining("does not contain a valid certificate");
+        assertRejected(files.certificate(), files.key()).hasMessageContaining("does not contain a valid certificate");
         Files.writeString(files.certificate(), "");
-        refused(files.certificate(), files.key()).hasMessageContaining("does not contain a certificate");
+        assertRejected(files.certificate(), files.key()).hasMessageContaining("does not contain a certificate");
         Files.write(files.certificate(), new byte[1 << 20]);
-        refused(files.certificate(), files.key()).hasMessageContaining("too large");
+        assertRejected(files.certificate(), files.key()).hasMessageContaining("too large");
         Files.delete(files.certificate());
-        refused(files.certificate(), files.key()).hasMessageContaining("does not exist");
-        refused(directory, files.key()).hasMessageContaining("cannot be read");
+        assertRejected(files.certificate(), files.key()).hasMessageContaining("does not exist");
+        assertRejected(directory, files.key()).hasMessageContaining("cannot be read");
     }
 
-    private static AbstractThrowableAssert<?, ? extends Throwable> refused(Path certificate, Path key) {
+    private static AbstractThrowableAssert<?, ? extends Throwable> assertRejected(Path certificate, Path key) {
         return assertThatThrownBy(() -> ServerKey.read(certificate, key)).isInstanceOf(UnusableException.class);
     }
 }

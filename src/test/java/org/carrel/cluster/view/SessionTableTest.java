@@ -17,12 +17,12 @@ class SessionTableTest {
     private final SessionTable table = SessionTable.EMPTY.with(adas).with(bens);
 
     @Test
-    void the_same_sessions_make_no_other_table() {
+    void unchanged_sessions_return_the_same_table() {
         assertThat(table.withOnly(List.of(live(2, "ben", "n1"), adas))).isSameAs(table);
     }
 
     @Test
-    void what_is_left_out_is_found_no_more() {
+    void an_omitted_session_is_removed_from_all_indexes() {
         Session cys = live(3, "cy", "n1");
         SessionTable next = table.withOnly(List.of(ended(adas), cys));
         assertThat(next.changedSince(table)).containsExactlyInAnyOrder(id(1), id(2), id(3));
@@ -32,7 +32,7 @@ class SessionTableTest {
     }
 
     @Test
-    void a_warm_session_that_is_claimed_is_found_as_its_users_alone() {
+    void a_claimed_warm_session_is_indexed_only_under_its_user() {
         SessionKey key = new SessionKey(new Owner.OfApp("hello", Owner.Role.WARM), adas.app(), "w");
         Session warm = new Session(adas.id(), key, adas.kind(), adas.demand(), adas.node(), adas.since(), adas.state());
         SessionTable before = SessionTable.EMPTY.with(warm);

@@ -18,39 +18,40 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.UserId;
-import org.carrel.support.Members;
+import org.carrel.support.TestMembers;
 import org.junit.jupiter.api.Test;
 
-/// What a view says of sessions whose machine is silent.
+/// Tests how a view reports sessions on an unreachable node.
 class ViewTest {
     private static final Instant NOON = Instant.parse("2026-12-01T12:00:00Z");
     private static final SessionKey HELLO = new SessionKey(new UserId("ada"), new AppId("hello"), "default");
 
     private final Session old = session(1, "n2", NOON);
-    private final Session anew = session(2, "n1", NOON.plusSeconds(60));
+    private final Session newer = session(2, "n1", NOON.plusSeconds(60));
 
     @Test
-    void a_session_is_silent_since_its_machine_last_said_something() {
-        View view = view(Members.silent(2, NOON.plusSeconds(5)), old, anew);
-        assertThat(view.silentSince(old)).contains(NOON.plusSeconds(5));
-        assertThat(view.silentSince(anew)).isEmpty();
-        assertThat(view.withinReach()).containsExactly(anew);
+    void a_session_is_unreachable_since_the_last_contact_with_its_node() {
+        View view = view(TestMembers.unreachable(2, NOON.plusSeconds(5)), old, newer);
+        assertThat(view.unreachableSince(old)).contains(NOON.plusSeconds(5));
+        assertThat(view.unreachableSince(newer)).isEmpty();
+        assertThat(view.reachableSessions()).containsExactly(newer);
     }
 
     @Test
-    void a_machine_that_is_suspected_by_some_is_not_silent() {
-        View view = view(Members.node(2, OtherNode.State.SUSPECT, 1, Metadata.NONE), old);
-        assertThat(view.silentSince(old)).isEmpty();
+    void a_suspect_node_is_not_considered_unreachable() {
+        View view = view(TestMembers.node(2, OtherNode.State.SUSPECT, 1, Metadata.NONE), old);
+        assertThat(view.unreachableSince(old)).isEmpty();
     }
 
     @Test
-    void of_two_live_sessions_of_a_key_the_one_that_answers_counts_and_then_the_newer() {
+    void prefers_the_reachable_and_then_the_newer_of_two_live_sessions_with_one_key() {
         Session late = session(3, "n2", NOON.plusSeconds(90));
-        assertThat(view(Members.silent(2, NOON), late, anew).live(HELLO)).contains(anew);
-        assertThat(view(Members.silent(2, NOON), late).live(HELLO)).contains(late);
-        OtherNode back = Members.node(2, OtherNode.State.UP, 1, Metadata.NONE);
-        assertThat(view(back, old, anew).live(HELLO)).contains(anew);
-        Session ended = anew.in(new SessionState.Ended(new End.Stopped("ada"), NOON));
+        assertThat(view(TestMembers.unreachable(2, NOON), late, newer).live(HELLO))
+                .contains(newer);
+        assertThat(view(TestMembers.unreachable(2, NOON), late).live(HELLO)).contains(late);
+        OtherNode back = TestMembers.node(2, OtherNode.State.UP, 1, Metadata.NONE);
+        assertThat(view(back, old, newer).live(HELLO)).contains(newer);
+        Session ended = newer.withState(new SessionState.Ended(new End.Stopped("ada"), NOON));
         assertThat(view(back, old, ended).live(HELLO)).contains(old);
     }
 
@@ -59,7 +60,7 @@ class ViewTest {
                 1,
                 Stream.of(sessions).collect(Collectors.toMap(Session::id, it -> it)),
                 Map.of(),
-                List.of(Members.facts(new NodeName("n1"), Metadata.NONE)),
+                List.of(TestMembers.facts(new NodeName("n1"), Metadata.NONE)),
                 Map.of(other.name(), other));
     }
 

@@ -32,7 +32,7 @@ class ShinyFilesTest {
         "report.qmd, QUARTO",
         "README.md, NONE"
     })
-    void names_decide_in_any_case(String files, Kind kind) throws IOException {
+    void detects_the_kind_from_file_names_ignoring_case(String files, Kind kind) throws IOException {
         for (String file : files.split(" ")) {
             Files.createDirectories(directory.resolve(file).getParent());
             Files.writeString(directory.resolve(file), "---\nruntime: shiny\n---\n");
@@ -49,7 +49,7 @@ class ShinyFilesTest {
                 "---\nserver: shiny\n---\n",
                 "---\nserver:\n  type: shiny\n---\n"
             })
-    void a_document_is_an_app_whose_header_names_shiny(String text) throws IOException {
+    void a_document_is_an_app_if_its_header_specifies_shiny(String text) throws IOException {
         Files.writeString(directory.resolve("README.Rmd"), "---\ntitle: Notes\n---\n");
         Path document = Files.writeString(directory.resolve("lake.Rmd"), text);
         assertThat(ShinyFiles.in(directory)).isEqualTo(new ShinyFiles(Kind.DOCUMENT, List.of(document)));
@@ -65,14 +65,14 @@ class ShinyFilesTest {
                 "How to write one:\n\n---\nruntime: shiny\n---\n",
                 "---\nruntime: shiny\n"
             })
-    void other_documents_are_none(String text) throws IOException {
+    void other_documents_are_not_apps(String text) throws IOException {
         Files.writeString(directory.resolve("README.Rmd"), text);
         Files.writeString(directory.resolve("paper.qmd"), text);
         assertThat(ShinyFiles.in(directory).kind()).isEqualTo(Kind.NONE);
     }
 
     @Test
-    void any_number_of_files_may_lie_beside_an_app() throws IOException {
+    void finds_an_app_in_a_directory_with_very_many_files() throws IOException {
         for (int i = 0; i < 30_000; i++) Files.createFile(directory.resolve("data" + i));
         for (String name : List.of("app.R", "app.r")) {
             Path app = Files.createFile(directory.resolve(name));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What `carrel publish` makes of a directory.
+/// Tests how `carrel publish` creates a bundle from a directory.
 class BundleTest {
     private static final Bundle.Hints NONE = new Bundle.Hints(Optional.empty(), Optional.empty(), false);
 
@@ -38,7 +38,8 @@ class BundleTest {
         Files.writeString(app.resolve(path), text);
     }
 
-    /// @param files `path=text` or `path`, with `;` between them and `~` for the end of a line
+    /// @param files semicolon-separated entries of the form `path=text` or `path`, in which `~` stands for a line
+    ///     break
     private void writeAll(String files) throws IOException {
         for (String file : files.split(";"))
             write(
@@ -50,7 +51,7 @@ class BundleTest {
         return new Bundle.Hints(Optional.ofNullable(kind), Optional.ofNullable(entrypoint), false);
     }
 
-    private Map<String, String> sent(Bundle.Hints hints) throws Exception {
+    private Map<String, String> bundledFiles(Bundle.Hints hints) throws Exception {
         ByteArrayOutputStream archive = new ByteArrayOutputStream();
         Bundle.of(app, hints).writeTo(archive, _ -> {});
         Map<String, String> files = new TreeMap<>();
@@ -63,13 +64,13 @@ class BundleTest {
     }
 
     private JsonNode manifest(Bundle.Hints hints) throws Exception {
-        return Json.readTree(sent(hints).get("manifest.json").getBytes(StandardCharsets.UTF_8));
+        return Json.readTree(bundledFiles(hints).get("manifest.json").getBytes(StandardCharsets.UTF_8));
     }
 
-    private void isRefused(Bundle.Hints hints, String words) {
+    private void assertRejected(Bundle.Hints hints, String expectedMessage) {
         assertThatThrownBy(() -> Bundle.of(app, hints))
                 .isInstanceOf(UnpublishableException.class)
-                .hasMessageContaining(words);
+                .hasMessageContaining(expectedMessage);
     }
 
     @ParameterizedTest
@@ -100,7 +101,7 @@ class BundleTest {
             a.Rmd;b.Rmd                                                 |       | ./b.Rmd| rmd-static       | primary_rmd  | b.Rmd
             s/w.py=import flask                                         |       | s.w:go | python-api       | entrypoint   | s.w:go
             """)
-    void the_files_tell_what_the_app_is(
+    void detects_the_app_type_and_entrypoint_from_the_files(
             String files, String kind, String entrypoint, String mode, String field, String value) throws Exception {
         writeAll(files);
         JsonNode metadata = manifest(hints(kind, entrypoint)).path("metadata");
@@ -122,18 +123,18 @@ class BundleTest {
             index.html;manifest.json={"icons":[]}             |       |          | Rename the file
             app.R;manifest.json={"metadata":{"appmode":"api"}}| shiny |          | Omit --kind
             """)
-    void what_can_not_be_told_is_asked_for(String files, String kind, String entrypoint, String words)
+    void explains_why_an_app_cannot_be_detected(String files, String kind, String entrypoint, String expectedMessage)
             throws Exception {
         writeAll(files);
-        isRefused(hints(kind, entrypoint), words);
+        assertRejected(hints(kind, entrypoint), expectedMessage);
     }
 
     @Test
-    void secrets_libraries_and_what_tools_keep_stay_at_home() throws Exception {
+    void excludes_secrets_libraries_and_tool_files() throws Exception {
         writeAll(
                 "app.R;renv.lock={};www/Q3 Umsätze.csv;.git/HEAD;.Rproj.user/a;renv/library/a;rsconnect/a.dcf;.Rhistory;"
                         + ".RData;.Renviron;sub/.env;.env.local;py/pyvenv.cfg;__pycache__/a.pyc;r.Rmd;r_cache/a;tile_cache/a");
-        assertThat(sent(NONE))
+        assertThat(bundledFiles(NONE))
                 .containsOnlyKeys("manifest.json", "app.R", "renv.lock", "www/Q3 Umsätze.csv", "r.Rmd", "tile_cache/a");
         assertThat(Bundle.of(app, NONE).contents().leftOut())
                 .containsEntry("py/", "installed packages")
@@ -141,14 +142,14 @@ class BundleTest {
     }
 
     @Test
-    void an_ignore_file_names_paths_from_its_own_directory() throws Exception {
+    void ignore_patterns_are_relative_to_the_ignore_file() throws Exception {
         writeAll("app.R;.rscignore=raw/\r~*.log~www/big (1).bin;raw/a;a.log;www/a.log;www/big (1).bin;www/raw;"
                 + "www/.rscignore=x;www/x;x");
-        assertThat(sent(NONE)).containsOnlyKeys("manifest.json", "app.R", "www/a.log", "www/raw", "x");
+        assertThat(bundledFiles(NONE)).containsOnlyKeys("manifest.json", "app.R", "www/a.log", "www/raw", "x");
     }
 
     @Test
-    void lock_files_name_the_packages_and_else_the_machine_does() throws Exception {
+    void packages_come_from_lock_files_or_else_from_the_server() throws Exception {
         write("app.R", "");
         assertThat(Bundle.of(app, NONE).contents().packages())
                 .containsExactly("only the packages installed on the server, because the app has no renv.lock");
@@ -161,7 +162,7 @@ class BundleTest {
     }
 
     @Test
-    void the_code_in_quarto_documents_names_their_engines() throws Exception {
+    void detects_quarto_engines_from_the_code_chunks() throws Exception {
         writeAll("index.qmd=text;posts/a.qmd=```{python}~```~```{r}~```");
         assertThat(manifest(NONE).at("/quarto/engines")).hasToString("[\"knitr\"]");
         writeAll("index.qmd=```{python}~```");
@@ -169,36 +170,36 @@ class BundleTest {
     }
 
     @Test
-    void a_manifest_that_is_there_says_which_files_go() throws Exception {
+    void an_existing_manifest_determines_the_uploaded_files() throws Exception {
         String manifest = "{\"metadata\":{\"appmode\":\"nodejs\"},\"files\":{\"a.js\":{},\"www/b\":{}},\"new\":1}";
         writeAll("a.js;www/b;www/c;www-old/d;manifest.json=" + manifest);
-        assertThat(sent(NONE))
+        assertThat(bundledFiles(NONE))
                 .containsOnlyKeys("a.js", "www/b", "manifest.json")
                 .containsValue(manifest);
         Path outside = Files.writeString(elsewhere.resolve("key"), "");
         write("manifest.json", manifest.replace("a.js", app.relativize(outside).toString()));
-        isRefused(NONE, "/key\", which was not found in");
+        assertRejected(NONE, "/key\", which was not found in");
     }
 
     @Test
-    void a_link_is_sent_as_its_file_and_leads_outside_only_when_that_is_allowed() throws Exception {
+    void links_are_followed_but_only_within_the_app_unless_allowed() throws Exception {
         writeAll("app.R;data/a=inside");
         Files.createSymbolicLink(app.resolve("www"), Path.of("data"));
-        assertThat(sent(NONE)).containsEntry("www/a", "inside");
+        assertThat(bundledFiles(NONE)).containsEntry("www/a", "inside");
         Files.createSymbolicLink(app.resolve("key"), Files.writeString(elsewhere.resolve("key"), "outside"));
-        isRefused(NONE, "--follow-links");
-        assertThat(sent(new Bundle.Hints(Optional.empty(), Optional.empty(), true)))
+        assertRejected(NONE, "--follow-links");
+        assertThat(bundledFiles(new Bundle.Hints(Optional.empty(), Optional.empty(), true)))
                 .containsEntry("key", "outside");
         Files.delete(elsewhere.resolve("key"));
-        isRefused(NONE, "which does not exist");
+        assertRejected(NONE, "which does not exist");
         write(".rscignore", "key");
         Files.createSymbolicLink(app.resolve("data/up"), Path.of(".."));
-        isRefused(NONE, "data/up/ is a symbolic link to one of its own parent directories");
+        assertRejected(NONE, "data/up/ is a symbolic link to one of its own parent directories");
     }
 
     @ParameterizedTest
     @CsvSource({"1", "123"})
-    void a_file_that_changes_its_size_on_the_way_ends_the_upload(String then) throws Exception {
+    void the_upload_fails_if_a_file_changes_size(String then) throws Exception {
         write("app.R", "12");
         Bundle bundle = Bundle.of(app, NONE);
         write("app.R", then);

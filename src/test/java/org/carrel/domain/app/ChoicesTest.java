@@ -45,73 +45,77 @@ class ChoicesTest {
                     Audience.EVERYBODY,
                     IdlePolicy.DEFAULT,
                     App.DEFAULT_START_TIMEOUT)
-            .offering(CHOICES);
+            .withChoices(CHOICES);
 
     private static Option plain(String name) {
         return new Option(name, name, Audience.EVERYBODY, AppChanges.NONE);
     }
 
-    private static Principal in(String group) {
+    private static Principal memberOf(String group) {
         return new Principal(new UserId("ada"), Set.of(group), Set.of(Scope.USE));
     }
 
     @Test
-    void where_nobody_chooses_the_first_options_count_and_the_app_is_told() {
-        App begun = APP.chosen(Selection.NONE);
-        assertThat(begun.demand()).isEqualTo(APP.demand());
-        assertThat(begun.environment())
+    void the_first_options_are_the_default_and_are_passed_to_the_app() {
+        App chosen = APP.withSelection(Selection.NONE);
+        assertThat(chosen.demand()).isEqualTo(APP.demand());
+        assertThat(chosen.environment())
                 .containsEntry("CARREL_CHOICE_SIZE", "small")
                 .containsEntry("CARREL_CHOICE_DATA_SET", "iris")
                 .containsEntry("THREADS", "1");
-        assertThat(begun.choices().made()).hasToString("data-set=iris,size=small");
+        assertThat(chosen.choices().made()).hasToString("data-set=iris,size=small");
     }
 
     @Test
     void an_option_changes_what_a_session_has_and_needs() {
-        App begun = APP.chosen(Selection.parse("size=large"));
-        assertThat(begun.demand()).isEqualTo(new Resources(4000, 32L << 30, 1));
-        assertThat(begun.limits().memoryBytes()).isEqualTo(32L << 30);
-        assertThat(begun.needs()).containsEntry("gpu", "a100");
-        assertThat(begun.environment()).containsEntry("THREADS", "4").containsEntry("LANG", "C");
+        App chosen = APP.withSelection(Selection.parse("size=large"));
+        assertThat(chosen.demand()).isEqualTo(new Resources(4000, 32L << 30, 1));
+        assertThat(chosen.limits().memoryBytes()).isEqualTo(32L << 30);
+        assertThat(chosen.needs()).containsEntry("gpu", "a100");
+        assertThat(chosen.environment()).containsEntry("THREADS", "4").containsEntry("LANG", "C");
     }
 
     @Test
-    void a_limit_of_the_app_is_never_below_what_is_kept_free() {
-        App limited = APP.launched(APP.launching().withMemoryLimit(2L << 30));
-        assertThat(limited.chosen(Selection.NONE).limits().memoryBytes()).isEqualTo(2L << 30);
-        assertThat(limited.chosen(Selection.parse("size=large")).limits().memoryBytes())
+    void the_memory_limit_is_never_below_the_reservation() {
+        App limited = APP.withLaunching(APP.launching().withMemoryLimit(2L << 30));
+        assertThat(limited.withSelection(Selection.NONE).limits().memoryBytes()).isEqualTo(2L << 30);
+        assertThat(limited.withSelection(Selection.parse("size=large")).limits().memoryBytes())
                 .isEqualTo(32L << 30);
     }
 
     @Test
-    void who_may_not_take_an_option_hears_the_same_as_of_one_that_is_not_there() {
+    void a_forbidden_option_gets_the_same_error_as_an_unknown_option() {
         Selection large = Selection.parse("size=large");
-        assertThat(CHOICES.of(in("analysts")).objection(large)).isEmpty();
-        assertThat(CHOICES.of(in("students")).objection(large)).contains("size cannot be large; valid options: small");
-        assertThat(CHOICES.of(in("students")).objection(Selection.parse("size=huge")))
+        assertThat(CHOICES.availableTo(memberOf("analysts")).validationError(large))
+                .isEmpty();
+        assertThat(CHOICES.availableTo(memberOf("students")).validationError(large))
+                .contains("size cannot be large; valid options: small");
+        assertThat(CHOICES.availableTo(memberOf("students")).validationError(Selection.parse("size=huge")))
                 .contains("size cannot be huge; valid options: small");
-        assertThat(CHOICES.objection(Selection.parse("colour=red")))
+        assertThat(CHOICES.validationError(Selection.parse("colour=red")))
                 .contains("this app has no choice named colour; available choices: size, data-set");
-        assertThatThrownBy(() -> APP.chosen(Selection.parse("size=huge")))
+        assertThatThrownBy(() -> APP.withSelection(Selection.parse("size=huge")))
                 .hasMessage("size cannot be huge; valid options: small, large");
     }
 
     @Test
-    void of_an_earlier_choice_counts_what_is_still_offered_and_would_not_come_by_itself() {
-        assertThat(CHOICES.unusual(Selection.parse("data-set=iris,size=large,r=4.5")))
+    void an_earlier_selection_keeps_only_non_default_options_that_still_exist() {
+        assertThat(CHOICES.withoutDefaults(Selection.parse("data-set=iris,size=large,r=4.5")))
                 .isEqualTo(Selection.parse("size=large"));
-        assertThat(CHOICES.unusual(Selection.parse("data-set=gone,size=small"))).isEqualTo(Selection.NONE);
+        assertThat(CHOICES.withoutDefaults(Selection.parse("data-set=gone,size=small")))
+                .isEqualTo(Selection.NONE);
     }
 
     @Test
-    void of_a_link_only_what_the_app_lets_choose_is_meant() {
-        assertThat(CHOICES.named(Map.of("size", "large", "station", "7 north")))
+    void only_link_parameters_that_name_a_choice_are_selected() {
+        assertThat(CHOICES.selectionFrom(Map.of("size", "large", "station", "7 north")))
                 .isEqualTo(Selection.parse("size=large"));
-        assertThatThrownBy(() -> CHOICES.named(Map.of("size", "<b>"))).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> CHOICES.selectionFrom(Map.of("size", "<b>")))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void a_selection_is_read_as_it_is_shown() {
+    void a_selection_round_trips_through_text() {
         Selection selection = new Selection(Map.of("size", "large", "r", "4.5"));
         assertThat(selection).hasToString("r=4.5,size=large");
         assertThat(Selection.parse(selection.toString())).isEqualTo(selection);

@@ -23,7 +23,7 @@ class LineageTest {
     }
 
     @Test
-    void a_restored_home_diverges_however_high_it_counts() {
+    void a_restored_home_stays_diverged_after_any_number_of_changes() {
         Lineage restored = MONDAY;
         for (int i = 0; i < 10; i++) {
             restored = restored.next("c");

@@ -17,29 +17,31 @@ class IdleDecisionTest {
     private static final IdlePolicy TWO_HOURS = rule("PT2H", "PT5M", "");
 
     @Test
-    void a_visitor_has_left_a_minute_after_the_last_page() {
-        UseSignals computing = new UseSignals(Duration.ofHours(1), Duration.ofMinutes(2), 0, true, 99);
-        assertThat(IdleDecision.judgeLeft(true, Optional.of(Duration.ofSeconds(59)), TWO_HOURS, computing))
+    void a_visitor_counts_as_gone_a_minute_after_closing_the_last_page() {
+        ActivitySignals computing = new ActivitySignals(Duration.ofHours(1), Duration.ofMinutes(2), 0, true, 99);
+        assertThat(IdleDecision.decideForVisitor(true, Optional.of(Duration.ofSeconds(59)), TWO_HOURS, computing))
                 .isEmpty();
-        assertThat(IdleDecision.judgeLeft(true, Optional.of(Duration.ofMinutes(1)), TWO_HOURS, computing))
+        assertThat(IdleDecision.decideForVisitor(true, Optional.of(Duration.ofMinutes(1)), TWO_HOURS, computing))
                 .contains(new Stop("the visitor left"));
-        UseSignals open = new UseSignals(Duration.ofHours(1), Duration.ofMinutes(50), 1, false, 0);
-        assertThat(IdleDecision.judgeLeft(true, Optional.of(Duration.ZERO), TWO_HOURS, open))
+        ActivitySignals open = new ActivitySignals(Duration.ofHours(1), Duration.ofMinutes(50), 1, false, 0);
+        assertThat(IdleDecision.decideForVisitor(true, Optional.of(Duration.ZERO), TWO_HOURS, open))
                 .as("somebody reads")
                 .isEmpty();
     }
 
     @Test
-    void a_visitor_who_never_came_has_left_and_one_whose_pages_cannot_be_seen_has_not() {
+    void a_visitor_who_never_connected_is_gone_but_one_with_untracked_pages_is_not() {
         Duration age = Duration.ofMinutes(1);
-        assertThat(IdleDecision.judgeLeft(false, Optional.empty(), TWO_HOURS, new UseSignals(age, age, 0, false, 0)))
+        assertThat(IdleDecision.decideForVisitor(
+                        false, Optional.empty(), TWO_HOURS, new ActivitySignals(age, age, 0, false, 0)))
                 .contains(new Stop("the visitor never opened the session"));
-        UseSignals reads = new UseSignals(Duration.ofMinutes(9), Duration.ofMinutes(9), 0, false, 0);
-        assertThat(IdleDecision.judgeLeft(true, Optional.empty(), TWO_HOURS, reads))
+        ActivitySignals reads = new ActivitySignals(Duration.ofMinutes(9), Duration.ofMinutes(9), 0, false, 0);
+        assertThat(IdleDecision.decideForVisitor(true, Optional.empty(), TWO_HOURS, reads))
                 .isEmpty();
     }
 
-    /// All durations ISO 8601; `left`: until it would be stopped, empty: never.
+    /// All durations are in ISO 8601 format. The column `left` is the time until the session would be stopped, or
+    /// empty for never.
     @ParameterizedTest(name = "{0}: {10}")
     @CsvSource(delimiter = '|', textBlock = """
             # verdict | after | warning | max life | age | since input | since busy | pages | working | cpu | left | reason
@@ -79,7 +81,7 @@ class IdleDecisionTest {
             String left,
             String reason) {
         Instant stopsAt = left == null ? Instant.MAX : NOW.plus(Duration.parse(left));
-        // by its age, which no use makes less
+        // The stop is unavoidable if it is caused by the maximum lifetime, which activity does not extend.
         boolean anyway = left != null
                 && maxLife != null
                 && Duration.parse(maxLife).minus(age).equals(Duration.between(NOW, stopsAt));
@@ -88,13 +90,13 @@ class IdleDecisionTest {
             case "warn" -> new Warn(reason, stopsAt, anyway);
             default -> new Stop(reason);
         };
-        UseSignals useSignals = new UseSignals(age, sinceInput, pages, working, cpu, sinceBusy);
-        assertThat(IdleDecision.judge(rule(after, warning, maxLife), useSignals, NOW))
+        ActivitySignals useSignals = new ActivitySignals(age, sinceInput, pages, working, cpu, sinceBusy);
+        assertThat(IdleDecision.decide(rule(after, warning, maxLife), useSignals, NOW))
                 .isEqualTo(expected);
     }
 
     @Test
-    void a_session_is_warned_before_every_stop_if_it_is_looked_at_often_enough() {
+    void a_warning_precedes_every_stop_if_checks_are_frequent_enough() {
         for (int step = 0; step < 200; step++) {
             Duration unused = Duration.ofMinutes(step);
             IdleVerdict now = judgeUnused(unused);
@@ -109,7 +111,7 @@ class IdleDecisionTest {
     }
 
     private static IdleVerdict judgeUnused(Duration unused) {
-        return IdleDecision.judge(TWO_HOURS, new UseSignals(Duration.ofDays(1), unused, 1, false, 0), NOW);
+        return IdleDecision.decide(TWO_HOURS, new ActivitySignals(Duration.ofDays(1), unused, 1, false, 0), NOW);
     }
 
     private static IdlePolicy rule(String after, String warning, String maxLife) {

@@ -19,7 +19,7 @@ class CandidateTest {
         "[::1], ::1, 7443",
         "fe80::1%eth0, fe80::1%eth0, 7443"
     })
-    void a_host_stands_alone_or_with_the_port_of_its_door(String text, String host, int port) {
+    void parses_a_host_with_an_optional_peer_port(String text, String host, int port) {
         assertThat(Candidate.of(text)).isEqualTo(new Candidate(host, port));
     }
 
@@ -40,14 +40,14 @@ class CandidateTest {
                 "a/b",
                 "é"
             })
-    void anything_else_is_refused(String text) {
+    void rejects_invalid_addresses(String text) {
         assertThatThrownBy(() -> Candidate.of(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("must be a host");
     }
 
     @Test
-    void what_it_prints_reads_as_the_same() {
+    void to_string_round_trips() {
         for (String text : new String[] {"n2:1", "10.0.0.1:2", "[fe80::1]:3"})
             assertThat(Candidate.of(Candidate.of(text).toString())).isEqualTo(Candidate.of(text));
     }

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.domain.membership.JoinKnowledge.Asked;
-import org.carrel.domain.membership.JoinKnowledge.Heard;
+import org.carrel.domain.membership.JoinKnowledge.ProbeStatus;
+import org.carrel.domain.membership.JoinKnowledge.ReceivedClaim;
 import org.carrel.domain.membership.JoinPlan.Move;
 import org.junit.jupiter.api.Test;
 
@@ -18,198 +18,198 @@ class ClusterFormationTest {
     private static final Duration NOW = Duration.ZERO;
     private static final Duration LONG = Duration.ofSeconds(30);
 
-    private final Map<Candidate, Asked> candidates = new HashMap<>();
-    private final Map<String, Heard> heard = new HashMap<>();
+    private final Map<Candidate, ProbeStatus> candidates = new HashMap<>();
+    private final Map<String, ReceivedClaim> claims = new HashMap<>();
     private MembershipClaim self = claim(2, Optional.empty());
-    private Duration looking = LONG;
+    private Duration searchTime = LONG;
     private Duration quiet = LONG;
-    private Duration standing = NOW;
+    private Duration unchangedFor = NOW;
     private boolean echoAwaited;
     private Optional<String> remembered = Optional.empty();
 
     @Test
-    void who_finds_nobody_founds() {
-        assertThat(move()).isEqualTo(new Move.Found());
+    void a_node_that_finds_no_peers_creates_the_cluster() {
+        assertThat(move()).isEqualTo(new Move.CreateCluster());
     }
 
     @Test
-    void nobody_founds_before_its_own_announcement_came_back() {
+    void waits_for_its_own_announcement_before_creating_a_cluster() {
         echoAwaited = true;
-        looking = Duration.ofSeconds(14);
+        searchTime = Duration.ofSeconds(14);
         assertThat(move()).isInstanceOf(Move.Wait.class);
     }
 
     @Test
-    void where_multicast_does_not_work_nobody_waits_for_it_for_ever() {
+    void stops_waiting_for_its_announcement_if_multicast_does_not_work() {
         echoAwaited = true;
-        looking = Duration.ofSeconds(15);
-        assertThat(move()).isEqualTo(new Move.Found());
+        searchTime = Duration.ofSeconds(15);
+        assertThat(move()).isEqualTo(new Move.CreateCluster());
     }
 
     @Test
-    void nobody_founds_while_candidates_come_up() {
+    void waits_while_new_candidates_are_being_discovered() {
         quiet = Duration.ofSeconds(2);
         assertThat(move()).isEqualTo(new Move.Wait("more nodes to be discovered"));
     }
 
     @Test
-    void nobody_founds_before_all_candidates_were_asked() {
-        candidates.put(door(1), Asked.NEVER);
+    void waits_until_all_candidates_have_been_probed() {
+        candidates.put(peer(1), ProbeStatus.NEVER);
         assertThat(move()).isEqualTo(new Move.Wait("a response from n1:7443"));
-        candidates.put(door(1), new Asked(false, 0, Optional.of(NOW), true));
+        candidates.put(peer(1), new ProbeStatus(false, 0, Optional.of(NOW), true));
         assertThat(move()).isEqualTo(new Move.Wait("a response from n1:7443"));
     }
 
     @Test
-    void a_candidate_that_is_silent_holds_nobody_up() {
-        candidates.put(door(1), silent(false, 1));
-        assertThat(move()).isEqualTo(new Move.Found());
+    void does_not_wait_for_an_unresponsive_candidate() {
+        candidates.put(peer(1), unresponsive(false, 1));
+        assertThat(move()).isEqualTo(new Move.CreateCluster());
     }
 
     @Test
-    void one_it_was_with_before_has_more_time_to_answer() {
-        candidates.put(door(1), silent(true, 3));
-        looking = Duration.ofSeconds(7);
+    void a_former_member_gets_more_time_to_respond() {
+        candidates.put(peer(1), unresponsive(true, 3));
+        searchTime = Duration.ofSeconds(7);
         assertThat(move()).isEqualTo(new Move.Wait("a response from n1:7443"));
-        looking = Duration.ofSeconds(8);
-        assertThat(move()).isEqualTo(new Move.Found());
+        searchTime = Duration.ofSeconds(8);
+        assertThat(move()).isEqualTo(new Move.CreateCluster());
     }
 
     @Test
-    void of_those_that_look_only_the_first_founds() {
-        hear(claim(3, Optional.empty()), NOW);
-        assertThat(move()).isEqualTo(new Move.Found());
-        hear(claim(1, Optional.empty()), NOW);
+    void only_the_first_of_the_searching_nodes_creates_the_cluster() {
+        receive(claim(3, Optional.empty()), NOW);
+        assertThat(move()).isEqualTo(new Move.CreateCluster());
+        receive(claim(1, Optional.empty()), NOW);
         assertThat(move()).isEqualTo(new Move.Wait("n1:7444 to create the cluster"));
     }
 
     @Test
-    void what_was_said_long_ago_counts_no_more() {
-        hear(claim(1, Optional.empty()), Duration.ofSeconds(6));
-        hear(claim(3, Optional.of(island("a", 9, 3))), Duration.ofSeconds(6));
-        assertThat(move()).isEqualTo(new Move.Found());
+    void ignores_stale_claims() {
+        receive(claim(1, Optional.empty()), Duration.ofSeconds(6));
+        receive(claim(3, Optional.of(island("a", 9, 3))), Duration.ofSeconds(6));
+        assertThat(move()).isEqualTo(new Move.CreateCluster());
     }
 
     @Test
-    void a_member_that_answers_is_joined_at_once() {
+    void joins_a_responding_member_immediately() {
         echoAwaited = true;
         quiet = NOW;
         Island island = island("a", 1, 3);
-        hear(claim(3, Optional.of(island)), NOW);
+        receive(claim(3, Optional.of(island)), NOW);
         assertThat(move()).isEqualTo(new Move.Join("n3:7444", island));
     }
 
     @Test
-    void of_two_islands_that_from_before_is_joined_else_the_larger() {
+    void prefers_its_previous_island_and_then_the_larger_island() {
         Island small = island("a", 1, 1);
         Island large = island("b", 2, 3, 4);
-        hear(claim(1, Optional.of(small)), NOW);
-        hear(claim(3, Optional.of(large)), NOW);
+        receive(claim(1, Optional.of(small)), NOW);
+        receive(claim(3, Optional.of(large)), NOW);
         assertThat(move()).isEqualTo(new Move.Join("n3:7444", large));
         remembered = Optional.of("a");
         assertThat(move()).isEqualTo(new Move.Join("n1:7444", small));
     }
 
     @Test
-    void a_node_of_another_cluster_is_nobody() {
+    void ignores_a_node_of_another_cluster() {
         MembershipClaim foreign = new MembershipClaim(
                 new NodeId("000000000000000f"),
                 new NodeName("nf"),
                 "other",
                 "n0:7444",
                 "1",
-                door(9),
+                peer(9),
                 Optional.of(island("a", 9, 9)));
-        hear(foreign, NOW);
-        assertThat(move()).isEqualTo(new Move.Found());
+        receive(foreign, NOW);
+        assertThat(move()).isEqualTo(new Move.CreateCluster());
     }
 
     @Test
     void the_smaller_island_merges_into_the_larger() {
         Island large = island("b", 2, 3, 4);
         self = claim(2, Optional.of(island("a", 1, 2)));
-        hear(claim(3, Optional.of(large)), NOW);
+        receive(claim(3, Optional.of(large)), NOW);
         assertThat(move()).isEqualTo(new Move.Merge("n3:7444", large));
     }
 
     @Test
-    void who_was_taken_off_the_list_restarts_and_joins_those_who_go_on_without_it() {
+    void a_removed_node_rejoins_the_remaining_members() {
         Island without = island("a", 1, 1);
-        standing = LONG;
+        unchangedFor = LONG;
         self = claim(2, Optional.of(island("a", 1, 1, 2)));
-        hear(claim(1, Optional.of(without)), NOW);
+        receive(claim(1, Optional.of(without)), NOW);
         assertThat(move()).isEqualTo(new Move.Merge("n1:7444", without));
-        looking = Duration.ofSeconds(9);
+        searchTime = Duration.ofSeconds(9);
         assertThat(move()).as("it may be too new to be known to all").isEqualTo(new Move.Stay());
-        looking = LONG;
-        standing = Duration.ofSeconds(9);
-        hear(claim(1, Optional.of(without)), NOW);
+        searchTime = LONG;
+        unchangedFor = Duration.ofSeconds(9);
+        receive(claim(1, Optional.of(without)), NOW);
         assertThat(move()).as("they may not have heard of it yet").isEqualTo(new Move.Stay());
     }
 
     @Test
-    void the_many_do_not_follow_one_who_took_them_all_off_its_list() {
-        standing = LONG;
+    void the_majority_does_not_follow_a_node_that_removed_all_other_members() {
+        unchangedFor = LONG;
         self = claim(2, Optional.of(island("a", 3, 1, 2, 3)));
-        hear(claim(1, Optional.of(island("a", 1, 1))), NOW);
+        receive(claim(1, Optional.of(island("a", 1, 1))), NOW);
         assertThat(move()).isEqualTo(new Move.Stay());
     }
 
     @Test
-    void who_is_on_the_list_stays_however_few_it_can_reach() {
-        standing = LONG;
+    void a_listed_member_stays_however_few_nodes_it_can_reach() {
+        unchangedFor = LONG;
         self = claim(2, Optional.of(island("a", 1, 1, 2, 3)));
-        hear(claim(1, Optional.of(island("a", 2, 1, 2, 3))), NOW);
+        receive(claim(1, Optional.of(island("a", 2, 1, 2, 3))), NOW);
         assertThat(move()).isEqualTo(new Move.Stay());
     }
 
     @Test
     void the_larger_island_stays() {
         self = claim(2, Optional.of(island("a", 2, 1, 2)));
-        hear(claim(3, Optional.of(island("b", 1, 3))), NOW);
+        receive(claim(3, Optional.of(island("b", 1, 3))), NOW);
         assertThat(move()).isEqualTo(new Move.Stay());
     }
 
     @Test
-    void of_equal_islands_that_with_the_first_oldest_stays() {
+    void the_oldest_members_address_breaks_a_tie_between_islands() {
         self = claim(2, Optional.of(island("a", 1, 2)));
-        hear(claim(3, Optional.of(island("b", 1, 3))), NOW);
+        receive(claim(3, Optional.of(island("b", 1, 3))), NOW);
         assertThat(move()).isEqualTo(new Move.Stay());
-        hear(claim(1, Optional.of(island("c", 1, 1))), NOW);
+        receive(claim(1, Optional.of(island("c", 1, 1))), NOW);
         assertThat(move()).isInstanceOf(Move.Merge.class);
     }
 
     @Test
-    void the_same_island_seen_from_another_side_is_no_other() {
+    void does_not_merge_with_another_view_of_the_same_island() {
         self = claim(2, Optional.of(island("a", 2, 2, 3)));
-        hear(claim(5, Optional.of(island("a", 3, 3, 4, 5))), NOW);
+        receive(claim(5, Optional.of(island("a", 3, 3, 4, 5))), NOW);
         assertThat(move()).isEqualTo(new Move.Stay());
     }
 
     @Test
-    void an_island_that_counts_this_node_as_its_own_is_no_other() {
+    void does_not_merge_with_an_island_that_already_lists_this_node() {
         self = claim(2, Optional.of(island("a", 1, 2)));
         Island theirs = new Island("b", 5, "n1:7444#1", Set.of("n1:7444#1", self.self()));
-        hear(claim(1, Optional.of(theirs)), NOW);
+        receive(claim(1, Optional.of(theirs)), NOW);
         assertThat(move()).isEqualTo(new Move.Stay());
     }
 
     @Test
-    void no_more_than_sixteen_are_asked_at_once_those_never_asked_first() {
-        for (int i = 10; i < 40; i++) candidates.put(door(i), Asked.NEVER);
-        candidates.put(door(1), silent(false, 1));
-        for (int i = 2; i < 6; i++) candidates.put(door(i), new Asked(false, 0, Optional.of(NOW), true));
-        assertThat(ClusterFormation.decide(known()).ask())
-                .hasSize(ClusterFormation.ASKED_AT_ONCE - 4)
-                .doesNotContain(door(1));
+    void probes_up_to_sixteen_candidates_at_once_and_new_ones_first() {
+        for (int i = 10; i < 40; i++) candidates.put(peer(i), ProbeStatus.NEVER);
+        candidates.put(peer(1), unresponsive(false, 1));
+        for (int i = 2; i < 6; i++) candidates.put(peer(i), new ProbeStatus(false, 0, Optional.of(NOW), true));
+        assertThat(ClusterFormation.decide(known()).toProbe())
+                .hasSize(ClusterFormation.MAX_CONCURRENT_PROBES - 4)
+                .doesNotContain(peer(1));
     }
 
     @Test
-    void who_never_answers_is_asked_ever_more_seldom() {
-        candidates.put(door(1), silent(false, 20));
-        assertThat(ClusterFormation.decide(known()).ask()).isEmpty();
-        candidates.put(door(1), new Asked(false, 20, Optional.of(Duration.ofSeconds(60)), false));
-        assertThat(ClusterFormation.decide(known()).ask()).containsExactly(door(1));
+    void probes_an_unresponsive_candidate_with_backoff() {
+        candidates.put(peer(1), unresponsive(false, 20));
+        assertThat(ClusterFormation.decide(known()).toProbe()).isEmpty();
+        candidates.put(peer(1), new ProbeStatus(false, 20, Optional.of(Duration.ofSeconds(60)), false));
+        assertThat(ClusterFormation.decide(known()).toProbe()).containsExactly(peer(1));
     }
 
     private Move move() {
@@ -217,18 +217,18 @@ class ClusterFormationTest {
     }
 
     private JoinKnowledge known() {
-        return new JoinKnowledge(self, looking, echoAwaited, quiet, remembered, candidates, heard);
+        return new JoinKnowledge(self, searchTime, echoAwaited, quiet, remembered, candidates, claims);
     }
 
-    private void hear(MembershipClaim claim, Duration age) {
-        heard.put(claim.address(), new Heard(claim, age, standing));
+    private void receive(MembershipClaim claim, Duration age) {
+        claims.put(claim.address(), new ReceivedClaim(claim, age, unchangedFor));
     }
 
-    private static Asked silent(boolean known, int silences) {
-        return new Asked(known, silences, Optional.of(Duration.ofMillis(500)), false);
+    private static ProbeStatus unresponsive(boolean known, int failures) {
+        return new ProbeStatus(known, failures, Optional.of(Duration.ofMillis(500)), false);
     }
 
-    static Candidate door(int node) {
+    static Candidate peer(int node) {
         return new Candidate("n" + node, 7443);
     }
 
@@ -239,7 +239,7 @@ class ClusterFormationTest {
                 "lab",
                 "n" + node + ":7444",
                 "1",
-                door(node),
+                peer(node),
                 island);
     }
 

@@ -14,22 +14,23 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.domain.membership.JoinKnowledge.Asked;
-import org.carrel.domain.membership.JoinKnowledge.Heard;
+import org.carrel.domain.membership.JoinKnowledge.ProbeStatus;
+import org.carrel.domain.membership.JoinKnowledge.ReceivedClaim;
 import org.carrel.domain.membership.JoinPlan.Move;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Many cold starts under a simulated clock: nodes are switched on within some seconds of each other, hear of each
-/// other sooner or later, in one direction earlier than in the other or never, and answer slowly. The seed of a
-/// failure is in its message.
+/// Simulates many cold starts with a virtual clock. Nodes start within seconds of each other and respond slowly.
+/// Discovery is delayed at random, and may work in only one direction.
+///
+/// A failure message includes the random seed.
 class ColdStartModelTest {
     private static final int SEEDS = Integer.getInteger("carrel.rounds", 60);
     private static final int STEP_MILLIS = 250;
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 6})
-    void nodes_that_hear_of_each_other_in_time_never_become_two_islands(int nodes) {
+    void nodes_that_discover_each_other_in_time_never_form_two_islands(int nodes) {
         for (int seed = 0; seed < SEEDS; seed++) {
             World world = new World(nodes, seed, 2_500, false);
             world.run(60_000);
@@ -40,7 +41,7 @@ class ColdStartModelTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 6})
-    void nodes_that_hear_of_each_other_late_or_one_way_become_one_island_all_the_same(int nodes) {
+    void nodes_with_late_or_one_way_discovery_still_form_one_island(int nodes) {
         for (int seed = 0; seed < SEEDS; seed++) {
             World world = new World(nodes, seed, 30_000, true);
             world.run(180_000);
@@ -54,18 +55,19 @@ class ColdStartModelTest {
         int founded;
         int now;
 
-        World(int nodes, int seed, int hearsWithin, boolean oneWay) {
+        World(int nodes, int seed, int maxDiscoveryMillis, boolean oneWay) {
             random = new SplittableRandom(seed);
             for (int i = 0; i < nodes; i++) machines.add(new Machine(this, i, random.nextInt(8_000)));
             for (Machine one : machines)
                 for (Machine other : machines)
                     if (one != other && (!oneWay || one.number < other.number || random.nextInt(2) == 0))
-                        one.hearsOf.put(other, Math.max(one.on, other.on) + random.nextInt(hearsWithin));
+                        one.discoversAt.put(
+                                other, Math.max(one.startsAt, other.startsAt) + random.nextInt(maxDiscoveryMillis));
         }
 
         void run(int millis) {
             for (; now < millis; now += STEP_MILLIS)
-                for (Machine machine : machines) if (now >= machine.on) machine.step();
+                for (Machine machine : machines) if (now >= machine.startsAt) machine.step();
         }
 
         Set<String> islands() {
@@ -75,12 +77,12 @@ class ColdStartModelTest {
         }
     }
 
-    /// An island as the engine keeps it: one list that all its members agree on.
-    private static final class Shared {
+    /// An island as the membership engine represents it: a single member list on which all members agree.
+    private static final class SimulatedIsland {
         final String id;
         final List<Machine> members = new ArrayList<>();
 
-        Shared(String id) {
+        SimulatedIsland(String id) {
             this.id = id;
         }
     }
@@ -88,49 +90,49 @@ class ColdStartModelTest {
     private static final class Machine {
         final World world;
         final int number;
-        final int on;
-        final Map<Machine, Integer> hearsOf = new HashMap<>();
+        final int startsAt;
+        final Map<Machine, Integer> discoversAt = new HashMap<>();
         final Map<Machine, Integer> asked = new HashMap<>();
         final Map<Machine, Integer> answerAt = new HashMap<>();
-        final Map<Machine, Said> heard = new HashMap<>();
+        final Map<Machine, TimedClaim> received = new HashMap<>();
         int since;
         int run;
-        Shared island;
+        SimulatedIsland island;
         Machine joining;
         int joinedAt;
 
-        record Said(MembershipClaim claim, int at) {}
+        record TimedClaim(MembershipClaim claim, int at) {}
 
-        Machine(World world, int number, int on) {
+        Machine(World world, int number, int startsAt) {
             this.world = world;
             this.number = number;
-            this.on = on;
-            this.since = on;
+            this.startsAt = startsAt;
+            this.since = startsAt;
         }
 
         void step() {
             for (Machine other : List.copyOf(answerAt.keySet()))
                 if (answerAt.get(other) <= world.now) {
                     answerAt.remove(other);
-                    heard.put(other, new Said(other.claim(), world.now));
+                    received.put(other, new TimedClaim(other.claim(), world.now));
                 }
             if (joining != null && joinedAt <= world.now) {
                 if (joining.island != null) enter(joining.island);
                 joining = null;
             }
             JoinPlan joinPlan = ClusterFormation.decide(known());
-            for (Candidate door : joinPlan.ask()) {
-                Machine other = world.machines.get(Integer.parseInt(door.host().substring(1)));
+            for (Candidate peer : joinPlan.toProbe()) {
+                Machine other = world.machines.get(Integer.parseInt(peer.host().substring(1)));
                 asked.put(other, world.now);
-                if (other.on > world.now) continue;
-                other.heard.put(this, new Said(claim(), world.now));
+                if (other.startsAt > world.now) continue;
+                other.received.put(this, new TimedClaim(claim(), world.now));
                 answerAt.put(other, world.now + world.random.nextInt(800));
             }
             if (joining != null) return;
             switch (joinPlan.move()) {
-                case Move.Found() -> {
+                case Move.CreateCluster() -> {
                     world.founded++;
-                    enter(new Shared("i" + number + "-" + world.now));
+                    enter(new SimulatedIsland("i" + number + "-" + world.now));
                 }
                 case Move.Join(var address, var _) -> join(address);
                 case Move.Merge(var address, var _) -> {
@@ -150,7 +152,7 @@ class ColdStartModelTest {
             joinedAt = world.now + 500 + world.random.nextInt(3_000);
         }
 
-        private void enter(Shared shared) {
+        private void enter(SimulatedIsland shared) {
             island = shared;
             shared.members.add(this);
             since = world.now;
@@ -174,35 +176,35 @@ class ColdStartModelTest {
         }
 
         private JoinKnowledge known() {
-            Map<Candidate, Asked> candidates = new HashMap<>();
-            int newest = on;
-            for (Map.Entry<Machine, Integer> other : hearsOf.entrySet()) {
+            Map<Candidate, ProbeStatus> candidates = new HashMap<>();
+            int newest = startsAt;
+            for (Map.Entry<Machine, Integer> other : discoversAt.entrySet()) {
                 if (other.getValue() > world.now) continue;
                 newest = Math.max(newest, other.getValue());
                 Machine machine = other.getKey();
                 if (island != null && island.members.contains(machine)) continue;
                 Integer at = asked.get(machine);
-                Said said = heard.get(machine);
+                TimedClaim latest = received.get(machine);
                 candidates.put(
-                        machine.claim().door(),
+                        machine.claim().peer(),
                         at == null
-                                ? Asked.NEVER
-                                : new Asked(
+                                ? ProbeStatus.NEVER
+                                : new ProbeStatus(
                                         false,
-                                        said == null || said.at < at ? 1 : 0,
+                                        latest == null || latest.at < at ? 1 : 0,
                                         Optional.of(Duration.ofMillis(world.now - at)),
                                         answerAt.containsKey(machine)));
             }
-            Map<String, Heard> claims = new HashMap<>();
-            heard.values().stream()
-                    .sorted(Comparator.comparingInt(Said::at))
-                    .forEach(said -> claims.put(
-                            said.claim.address(),
-                            new Heard(said.claim, Duration.ofMillis(world.now - said.at), Duration.ZERO)));
+            Map<String, ReceivedClaim> claims = new HashMap<>();
+            received.values().stream()
+                    .sorted(Comparator.comparingInt(TimedClaim::at))
+                    .forEach(latest -> claims.put(
+                            latest.claim.address(),
+                            new ReceivedClaim(latest.claim, Duration.ofMillis(world.now - latest.at), Duration.ZERO)));
             return new JoinKnowledge(
                     claim(),
                     Duration.ofMillis(world.now - since),
-                    world.now - on < 4_000,
+                    world.now - startsAt < 4_000,
                     Duration.ofMillis(world.now - newest),
                     Optional.empty(),
                     candidates,

@@ -9,27 +9,29 @@ class ConnectionLimiterTest {
     private final ConnectionLimiter<String> connectionLimiter = new ConnectionLimiter<>();
 
     @Test
-    void there_are_no_more_connections_than_there_may_be() {
-        assertThat(connectionLimiter.enter(2)).isTrue();
-        assertThat(connectionLimiter.enter(2)).isTrue();
-        assertThat(connectionLimiter.enter(2)).isFalse();
-        connectionLimiter.leave();
-        assertThat(connectionLimiter.enter(2)).isTrue();
-        assertThat(connectionLimiter.enter(3)).as("the settings have changed").isTrue();
+    void enforces_the_connection_limit() {
+        assertThat(connectionLimiter.tryAcquire(2)).isTrue();
+        assertThat(connectionLimiter.tryAcquire(2)).isTrue();
+        assertThat(connectionLimiter.tryAcquire(2)).isFalse();
+        connectionLimiter.release();
+        assertThat(connectionLimiter.tryAcquire(2)).isTrue();
+        assertThat(connectionLimiter.tryAcquire(3))
+                .as("the settings have changed")
+                .isTrue();
     }
 
     @Test
-    void whose_client_has_waited_longest_is_told_of_room_first_and_each_once() {
-        connectionLimiter.enter(1);
-        connectionLimiter.leaveWord("b", Instant.ofEpochSecond(2), 1);
-        connectionLimiter.leaveWord("a", Instant.ofEpochSecond(1), 1);
-        connectionLimiter.leaveWord("c", Instant.ofEpochSecond(3), 1);
-        assertThat(connectionLimiter.next()).as("there is none").isEmpty();
-        connectionLimiter.leave();
-        assertThat(connectionLimiter.next()).contains("a");
-        connectionLimiter.takeWordBack("b");
-        assertThat(connectionLimiter.next()).contains("c");
-        assertThat(connectionLimiter.next()).isEmpty();
+    void notifies_each_waiter_once_starting_with_the_longest_waiting() {
+        connectionLimiter.tryAcquire(1);
+        connectionLimiter.subscribe("b", Instant.ofEpochSecond(2), 1);
+        connectionLimiter.subscribe("a", Instant.ofEpochSecond(1), 1);
+        connectionLimiter.subscribe("c", Instant.ofEpochSecond(3), 1);
+        assertThat(connectionLimiter.pollSubscriber()).as("there is none").isEmpty();
+        connectionLimiter.release();
+        assertThat(connectionLimiter.pollSubscriber()).contains("a");
+        connectionLimiter.unsubscribe("b");
+        assertThat(connectionLimiter.pollSubscriber()).contains("c");
+        assertThat(connectionLimiter.pollSubscriber()).isEmpty();
         assertThat(connectionLimiter.isIdle()).isTrue();
     }
 }

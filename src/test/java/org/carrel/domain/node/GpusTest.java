@@ -1,7 +1,7 @@
 package org.carrel.domain.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.carrel.domain.node.NodeDesk.GIB;
+import static org.carrel.domain.node.NodeStateFixture.GIB;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -36,14 +36,14 @@ class GpusTest {
             MINUTE,
             List.of("GPU-a", "GPU-b"));
 
-    private final NodeDesk node = new NodeDesk(64, 10, 10);
+    private final NodeStateFixture node = new NodeStateFixture(64, 10, 10);
 
     GpusTest() {
-        node.state = NodeState.empty(RULES, NodeDesk.EPOCH);
+        node.state = NodeState.empty(RULES, NodeStateFixture.EPOCH);
         node.demand = ONE_GPU;
     }
 
-    private Session of(String user) {
+    private Session sessionOf(String user) {
         return node.state.sessions().stream()
                 .filter(session ->
                         session.owner().value().equals(user) && session.state().isLive())
@@ -52,51 +52,52 @@ class GpusTest {
     }
 
     @Test
-    void each_session_has_gpus_of_its_own_and_gives_them_back() {
-        node.begin("ada", "desk");
-        node.begin("ben", "desk");
-        assertThat(of("ada").gpus()).containsExactly("GPU-a");
-        assertThat(of("ben").gpus()).containsExactly("GPU-b");
-        assertThat(node.begin("cy", "desk"))
+    void each_session_gets_exclusive_gpus_and_releases_them() {
+        node.start("ada", "desk");
+        node.start("ben", "desk");
+        assertThat(sessionOf("ada").gpus()).containsExactly("GPU-a");
+        assertThat(sessionOf("ben").gpus()).containsExactly("GPU-b");
+        assertThat(node.start("cy", "desk"))
                 .isInstanceOfSatisfying(
                         NodeAnswer.Full.class,
                         full -> assertThat(full.shortage()).contains("the session needs 1 GPU (available: 0 of 2)"));
-        SessionId ada = of("ada").id();
-        node.on(new NodeEvent.NotLaunched(ada, new End.Failed("broken", List.of())));
-        node.begin("cy", "desk");
-        assertThat(of("cy").gpus()).containsExactly("GPU-a");
+        SessionId ada = sessionOf("ada").id();
+        node.on(new NodeEvent.LaunchFailed(ada, new End.Failed("broken", List.of())));
+        node.start("cy", "desk");
+        assertThat(sessionOf("cy").gpus()).containsExactly("GPU-a");
     }
 
     @Test
-    void who_asks_for_none_gets_none_and_room_where_all_are_taken() {
+    void a_session_that_needs_no_gpu_starts_when_all_gpus_are_taken() {
         node.demand = new Resources(100, GIB, 2);
-        node.begin("ada", "desk");
+        node.start("ada", "desk");
         node.demand = new Resources(100, GIB);
-        assertThat(node.begin("ben", "desk")).isInstanceOf(NodeAnswer.Granted.class);
-        assertThat(of("ben").gpus()).isEmpty();
+        assertThat(node.start("ben", "desk")).isInstanceOf(NodeAnswer.Granted.class);
+        assertThat(sessionOf("ben").gpus()).isEmpty();
     }
 
     @Test
-    void more_than_there_are_is_refused_for_good() {
+    void requesting_more_gpus_than_the_node_has_is_impossible() {
         node.demand = new Resources(100, GIB, 3);
-        assertThat(node.begin("ada", "desk"))
+        assertThat(node.start("ada", "desk"))
                 .isInstanceOfSatisfying(
-                        NodeAnswer.Impossible.class, no -> assertThat(no.why()).contains("3 GPUs", "2 GPUs"));
+                        NodeAnswer.Impossible.class,
+                        no -> assertThat(no.reason()).contains("3 GPUs", "2 GPUs"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"GPU-a", "0"})
-    void a_session_that_is_found_at_the_start_keeps_its_own_also_by_number(String own) {
-        node.begin("ada", "desk");
-        Session before = of("ada");
+    void an_adopted_session_keeps_its_gpu_whether_named_by_uuid_or_index(String own) {
+        node.start("ada", "desk");
+        Session before = sessionOf("ada");
         Workload workload =
                 new Workload(new Handle("fake", 1, Map.of()), new Endpoint.Unix("/s"), OptionalLong.empty());
-        Session found = before.in(new Ready(workload)).with(List.of(own));
+        Session found = before.withState(new Ready(workload)).withGpus(List.of(own));
         Instant now = node.now;
         node.state = NodeState.adopting(RULES, 2, List.of(new NodeState.Adopted(found, MINUTE)), now)
                 .next();
-        node.begin("ben", "desk");
-        assertThat(of("ben").gpus()).containsExactly("GPU-b");
-        assertThat(of("ada").gpus()).containsExactly(own);
+        node.start("ben", "desk");
+        assertThat(sessionOf("ben").gpus()).containsExactly("GPU-b");
+        assertThat(sessionOf("ada").gpus()).containsExactly(own);
     }
 }

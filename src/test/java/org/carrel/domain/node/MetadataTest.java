@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class MetadataTest {
     @Test
-    void what_is_set_is_there_and_what_is_removed_is_not() {
+    void sets_and_removes_entries() {
         Metadata one = Metadata.NONE.with(new Metadata.Change(Map.of("rack", "b2", "owner", "lab 7"), Set.of()));
         assertThat(one.entries()).containsOnly(Map.entry("rack", "b2"), Map.entry("owner", "lab 7"));
         Metadata two = one.with(new Metadata.Change(Map.of("rack", "b3"), Set.of("owner", "unknown")));
@@ -28,7 +28,7 @@ class MetadataTest {
     }
 
     @Test
-    void there_are_at_most_64_entries_and_a_full_one_can_still_be_changed() {
+    void allows_up_to_64_entries_and_can_still_be_changed_when_full() {
         Map<String, String> many = new HashMap<>();
         for (int i = 0; i < 64; i++) many.put("k" + i, "v");
         Metadata full = new Metadata(many);

@@ -17,28 +17,28 @@ import org.carrel.domain.user.UserId;
 import org.junit.jupiter.api.Test;
 
 class NodeStateTest {
-    private final NodeDesk node = new NodeDesk(4, 10, 2);
+    private final NodeStateFixture node = new NodeStateFixture(4, 10, 2);
 
     @Test
-    void a_begun_session_starts_at_once_when_the_gate_is_open() {
+    void a_session_starts_immediately_if_a_start_slot_is_free() {
         SessionId id = node.granted("ada", "desk");
         assertThat(node.session(id).state()).isInstanceOf(Starting.class);
         assertThat(node.takeEffects())
-                .containsExactly(new NodeEffect.Launch(node.session(id), NodeDesk.app("desk", node.demand)));
+                .containsExactly(new NodeEffect.Launch(node.session(id), NodeStateFixture.app("desk", node.demand)));
     }
 
     @Test
     void a_launched_session_is_probed_and_is_ready_when_it_answers() {
         SessionId id = node.granted("ada", "desk");
         node.launched(id);
-        assertThat(node.takeEffects()).contains(new NodeEffect.Probe(node.session(id), NodeDesk.workload(id)));
-        node.on(new NodeEvent.Answered(id));
-        assertThat(node.session(id).state()).isEqualTo(new Ready(NodeDesk.workload(id)));
-        assertThat(node.takeEffects()).containsExactly(new NodeEffect.Keep(node.session(id)));
+        assertThat(node.takeEffects()).contains(new NodeEffect.Probe(node.session(id), NodeStateFixture.workload(id)));
+        node.on(new NodeEvent.ProbeSucceeded(id));
+        assertThat(node.session(id).state()).isEqualTo(new Ready(NodeStateFixture.workload(id)));
+        assertThat(node.takeEffects()).containsExactly(new NodeEffect.PersistReady(node.session(id)));
     }
 
     @Test
-    void an_image_on_its_way_holds_up_nobody_and_the_time_of_the_start_begins_when_it_is_there() {
+    void an_image_download_uses_no_start_slot_and_does_not_count_toward_the_timeout() {
         SessionId id = node.granted("ada", "desk");
         node.granted("ben", "desk");
         SessionId inLine = node.granted("cy", "desk");
@@ -46,18 +46,18 @@ class NodeStateTest {
         node.on(new NodeEvent.Fetching(id, OptionalInt.of(3)));
         assertThat(node.session(inLine).state()).isInstanceOf(Starting.class);
         for (int percent = 4; percent < 100; percent++) {
-            node.pass(Duration.ofMinutes(1));
+            node.advance(Duration.ofMinutes(1));
             node.on(new NodeEvent.Fetching(id, OptionalInt.of(percent)));
         }
         assertThat(((Starting) node.session(id).state()).fetched()).hasValue(99);
         node.on(new NodeEvent.Fetching(id, OptionalInt.empty()));
         node.launched(id);
-        node.on(new NodeEvent.Answered(id));
+        node.on(new NodeEvent.ProbeSucceeded(id));
         assertThat(node.session(id).state()).isInstanceOf(Ready.class);
     }
 
     @Test
-    void who_waits_for_files_holds_no_place_at_the_gate() {
+    void a_session_that_waits_for_files_uses_no_start_slot() {
         SessionId id = node.granted("hal", "desk");
         node.granted("ben", "desk");
         SessionId inLine = node.granted("cy", "desk");
@@ -67,39 +67,39 @@ class NodeStateTest {
         SessionId next = node.granted("di", "desk");
         node.on(new NodeEvent.AwaitsFiles(id, false));
         node.launched(inLine);
-        node.on(new NodeEvent.Answered(inLine));
+        node.on(new NodeEvent.ProbeSucceeded(inLine));
         assertThat(node.session(next).state()).as("his counts again").isInstanceOf(Reserved.class);
         node.launched(id);
-        node.on(new NodeEvent.Answered(id));
+        node.on(new NodeEvent.ProbeSucceeded(id));
         assertThat(node.session(next).state()).isInstanceOf(Starting.class);
     }
 
     @Test
     void a_key_has_one_live_session() {
         SessionId id = node.granted("ada", "desk");
-        assertThat(node.begin("ada", "desk")).isEqualTo(new NodeAnswer.Existing(node.session(id)));
-        assertThat(node.begin("ben", "desk")).isInstanceOf(NodeAnswer.Granted.class);
+        assertThat(node.start("ada", "desk")).isEqualTo(new NodeAnswer.Existing(node.session(id)));
+        assertThat(node.start("ben", "desk")).isInstanceOf(NodeAnswer.Granted.class);
     }
 
     @Test
     void a_key_is_free_again_after_the_end() {
         SessionId id = node.ready("ada", "desk");
         node.on(new NodeEvent.Gone(id, new End.Lost("test")));
-        assertThat(node.begin("ada", "desk")).isInstanceOf(NodeAnswer.Granted.class);
+        assertThat(node.start("ada", "desk")).isInstanceOf(NodeAnswer.Granted.class);
     }
 
     @Test
     void the_same_request_gets_the_same_session_even_after_its_end() {
-        NodeAnswer first = node.begin("ada", "desk", "click");
+        NodeAnswer first = node.start("ada", "desk", "click");
         SessionId id = ((NodeAnswer.Granted) first).session().id();
-        node.on(new NodeEvent.NotLaunched(id, NodeDesk.FAILED));
-        assertThat(node.begin("ada", "desk", "click")).isEqualTo(new NodeAnswer.Granted(node.session(id)));
+        node.on(new NodeEvent.LaunchFailed(id, NodeStateFixture.FAILED));
+        assertThat(node.start("ada", "desk", "click")).isEqualTo(new NodeAnswer.Granted(node.session(id)));
     }
 
     @Test
     void another_users_request_id_finds_nothing() {
-        node.begin("ada", "desk", "click");
-        assertThat(node.begin("ben", "desk", "click"))
+        node.start("ada", "desk", "click");
+        assertThat(node.start("ben", "desk", "click"))
                 .isInstanceOfSatisfying(
                         NodeAnswer.Granted.class,
                         granted -> assertThat(granted.session().owner()).isEqualTo(new UserId("ben")));
@@ -108,7 +108,7 @@ class NodeStateTest {
     @Test
     void a_full_node_says_what_is_missing_and_how_much_there_is() {
         for (String user : List.of("ada", "ben", "cy", "dee")) node.granted(user, "desk");
-        assertThat(node.begin("eve", "desk"))
+        assertThat(node.start("eve", "desk"))
                 .isInstanceOfSatisfying(
                         NodeAnswer.Full.class,
                         full -> assertThat(full.shortage())
@@ -117,46 +117,46 @@ class NodeStateTest {
     }
 
     @Test
-    void places_for_sessions_and_cores_run_out_too() {
-        NodeDesk two = new NodeDesk(8, 2, 2);
+    void enforces_the_session_and_cpu_capacity() {
+        NodeStateFixture two = new NodeStateFixture(8, 2, 2);
         two.granted("ada", "desk");
         two.granted("ben", "desk");
-        assertThat(((NodeAnswer.Full) two.begin("cy", "desk")).shortage()).contains("all 2 session slots");
-        NodeDesk cores = new NodeDesk(8, 20, 2);
-        cores.demand = new Resources(5000, NodeDesk.GIB);
+        assertThat(((NodeAnswer.Full) two.start("cy", "desk")).shortage()).contains("all 2 session slots");
+        NodeStateFixture cores = new NodeStateFixture(8, 20, 2);
+        cores.demand = new Resources(5000, NodeStateFixture.GIB);
         cores.granted("ada", "desk");
-        assertThat(((NodeAnswer.Full) cores.begin("ben", "desk")).shortage())
+        assertThat(((NodeAnswer.Full) cores.start("ben", "desk")).shortage())
                 .contains("needs 5 cores (available: 3 cores of 8 cores)");
     }
 
     @Test
-    void guests_take_room_and_are_told_of_when_there_is_none() {
-        node.on(new NodeEvent.Measured(new Guests(2, new Resources(300, 3 * NodeDesk.GIB + 1))));
-        assertThat(((NodeAnswer.Full) node.begin("ada", "desk")).shortage())
+    void guests_use_capacity_and_are_mentioned_when_the_node_is_full() {
+        node.on(new NodeEvent.GuestsMeasured(new Guests(2, new Resources(300, 3 * NodeStateFixture.GIB + 1))));
+        assertThat(((NodeAnswer.Full) node.start("ada", "desk")).shortage())
                 .contains(
                         "needs 1.0 GiB of memory (available: 1023 MiB of 4.0 GiB)",
                         "2 guests are also using this server");
-        node.on(new NodeEvent.Measured(Guests.NONE));
+        node.on(new NodeEvent.GuestsMeasured(Guests.NONE));
         SessionId id = node.ready("ada", "desk");
-        node.on(new NodeEvent.Measured(new Guests(20, new Resources(9000, 9 * NodeDesk.GIB))));
+        node.on(new NodeEvent.GuestsMeasured(new Guests(20, new Resources(9000, 9 * NodeStateFixture.GIB))));
         assertThat(node.session(id).state())
                 .as("no room is no reason to stop anybody")
                 .isInstanceOf(Ready.class);
-        node.on(new NodeEvent.Measured(new Guests(9, Resources.NONE)));
-        assertThat(((NodeAnswer.Full) node.begin("ben", "desk")).shortage()).contains("all 10 session slots");
+        node.on(new NodeEvent.GuestsMeasured(new Guests(9, Resources.NONE)));
+        assertThat(((NodeAnswer.Full) node.start("ben", "desk")).shortage()).contains("all 10 session slots");
     }
 
     @Test
-    void what_would_never_fit_is_impossible_rather_than_full() {
-        node.demand = new Resources(1000, 16 * NodeDesk.GIB);
-        assertThat(node.begin("ada", "desk"))
+    void a_session_that_could_never_fit_is_reported_as_impossible() {
+        node.demand = new Resources(1000, 16 * NodeStateFixture.GIB);
+        assertThat(node.start("ada", "desk"))
                 .isInstanceOfSatisfying(
                         NodeAnswer.Impossible.class,
-                        no -> assertThat(no.why()).contains("16.0 GiB", "4.0 GiB", "raise node.capacity"));
+                        no -> assertThat(no.reason()).contains("16.0 GiB", "4.0 GiB", "raise node.capacity"));
     }
 
     @Test
-    void only_so_many_start_at_once_and_the_others_see_their_place_in_line() {
+    void limits_concurrent_starts_and_reports_queue_positions() {
         node.granted("ada", "desk");
         node.granted("ben", "desk");
         SessionId third = node.granted("cy", "desk");
@@ -166,36 +166,36 @@ class NodeStateTest {
     }
 
     @Test
-    void the_line_moves_in_order_when_a_start_is_done() {
+    void the_queue_advances_in_order_when_a_start_completes() {
         SessionId first = node.granted("ada", "desk");
         node.granted("ben", "desk");
         SessionId third = node.granted("cy", "desk");
         SessionId fourth = node.granted("dee", "desk");
         node.launched(first);
-        node.on(new NodeEvent.Answered(first));
-        assertThat(node.word(third)).isEqualTo("starting");
+        node.on(new NodeEvent.ProbeSucceeded(first));
+        assertThat(node.stateName(third)).isEqualTo("starting");
         assertThat(((Reserved) node.session(fourth).state()).ahead()).isZero();
     }
 
     @Test
-    void a_reservation_that_never_gets_its_turn_expires_and_gives_its_memory_back() {
+    void a_reservation_that_times_out_in_the_queue_releases_its_memory() {
         node.granted("ada", "desk");
         node.granted("ben", "desk");
         SessionId third = node.granted("cy", "desk");
-        node.pass(Duration.ofSeconds(59));
-        assertThat(node.word(third)).isEqualTo("reserved");
-        // both starts would be overdue too: that is another test
-        node.pass(Duration.ofSeconds(1));
+        node.advance(Duration.ofSeconds(59));
+        assertThat(node.stateName(third)).isEqualTo("reserved");
+        // The two running starts also reach their timeout here. Another test covers that case.
+        node.advance(Duration.ofSeconds(1));
         assertThat(((Ended) node.session(third).state()).end().sentence())
                 .contains("timed out after 60 s in the start queue");
-        assertThat(node.state.committed()).isEqualTo(new Resources(2000, 2 * NodeDesk.GIB));
+        assertThat(node.state.committed()).isEqualTo(new Resources(2000, 2 * NodeStateFixture.GIB));
     }
 
     @Test
     void a_start_that_takes_too_long_is_stopped_and_counts_until_it_is_gone() {
         SessionId id = node.granted("ada", "desk");
         node.launched(id);
-        node.pass(Duration.ofSeconds(90));
+        node.advance(Duration.ofSeconds(90));
         assertThat(((Draining) node.session(id).state()).because().sentence())
                 .isEqualTo("the app was not ready within 60 s");
         assertThat(node.state.live()).isEqualTo(1);
@@ -205,22 +205,22 @@ class NodeStateTest {
     }
 
     @Test
-    void a_launcher_that_never_reports_is_given_up_and_its_late_workload_discarded() {
+    void a_launch_without_a_report_times_out_and_its_late_workload_is_discarded() {
         SessionId id = node.granted("ada", "desk");
-        node.pass(Duration.ofSeconds(60));
-        assertThat(node.word(id)).isEqualTo("starting");
-        node.pass(Duration.ofSeconds(30));
-        assertThat(node.word(id)).isEqualTo("ended");
+        node.advance(Duration.ofSeconds(60));
+        assertThat(node.stateName(id)).isEqualTo("starting");
+        node.advance(Duration.ofSeconds(30));
+        assertThat(node.stateName(id)).isEqualTo("ended");
         node.takeEffects();
         node.launched(id);
-        assertThat(node.takeEffects()).containsExactly(new NodeEffect.Discard(id, NodeDesk.workload(id)));
+        assertThat(node.takeEffects()).containsExactly(new NodeEffect.Discard(id, NodeStateFixture.workload(id)));
     }
 
     @Test
     void a_stop_while_it_is_being_launched_waits_for_the_launch() {
         SessionId id = node.granted("ada", "desk");
         node.stop(id);
-        assertThat(node.word(id)).isEqualTo("starting");
+        assertThat(node.stateName(id)).isEqualTo("starting");
         node.launched(id);
         assertThat(((Draining) node.session(id).state()).because()).isEqualTo(new End.Stopped("ada"));
     }
@@ -231,7 +231,7 @@ class NodeStateTest {
         node.granted("ben", "desk");
         SessionId waiting = node.granted("cy", "desk");
         node.stop(waiting);
-        assertThat(node.word(waiting)).isEqualTo("ended");
+        assertThat(node.stateName(waiting)).isEqualTo("ended");
     }
 
     @Test
@@ -246,14 +246,14 @@ class NodeStateTest {
     }
 
     @Test
-    void a_stop_without_an_end_is_asked_again_harder() {
+    void a_stop_that_does_not_complete_is_repeated_with_force() {
         SessionId id = node.ready("ada", "desk");
         node.stop(id);
         node.takeEffects();
-        node.pass(Duration.ofSeconds(60));
+        node.advance(Duration.ofSeconds(60));
         assertThat(node.takeEffects())
-                .containsExactly(new NodeEffect.Stop(node.session(id), NodeDesk.workload(id), true));
-        assertThat(node.word(id)).isEqualTo("draining");
+                .containsExactly(new NodeEffect.Stop(node.session(id), NodeStateFixture.workload(id), true));
+        assertThat(node.stateName(id)).isEqualTo("draining");
     }
 
     @Test
@@ -261,10 +261,10 @@ class NodeStateTest {
         SessionId id = node.ready("ada", "desk");
         node.on(new NodeEvent.Gone(id, new End.Exited(1, List.of())));
         var ended = node.session(id);
-        node.on(new NodeEvent.Answered(id));
+        node.on(new NodeEvent.ProbeSucceeded(id));
         node.stop(id);
         node.on(new NodeEvent.Gone(id, new End.Lost("again")));
-        node.on(new NodeEvent.NeverAnswered(id, NodeDesk.FAILED));
+        node.on(new NodeEvent.ProbeFailed(id, NodeStateFixture.FAILED));
         assertThat(node.session(id)).isEqualTo(ended);
     }
 
@@ -272,40 +272,41 @@ class NodeStateTest {
     void an_ended_session_is_forgotten_after_a_while() {
         SessionId id = node.ready("ada", "desk");
         node.on(new NodeEvent.Gone(id, new End.Exited(0, List.of())));
-        node.pass(Duration.ofMinutes(9));
+        node.advance(Duration.ofMinutes(9));
         assertThat(node.state.session(id)).isPresent();
         node.takeEffects();
-        node.pass(Duration.ofMinutes(1));
+        node.advance(Duration.ofMinutes(1));
         assertThat(node.state.session(id)).isEmpty();
         assertThat(node.takeEffects()).containsExactly(new NodeEffect.Forget(id));
     }
 
     @Test
-    void only_so_many_ended_sessions_are_kept() {
+    void limits_the_number_of_ended_sessions() {
         for (int i = 0; i < 8; i++) node.on(new NodeEvent.Gone(node.ready("ada", "desk"), new End.Lost("test")));
         assertThat(node.state.ended()).isEqualTo(5);
     }
 
     @Test
-    void a_draining_node_refuses_new_sessions_and_finds_the_old() {
+    void a_draining_node_rejects_new_sessions_but_returns_existing_ones() {
         SessionId id = node.ready("ada", "desk");
         node.on(new NodeEvent.Drain(true));
-        assertThat(node.begin("ada", "desk")).isEqualTo(new NodeAnswer.Existing(node.session(id)));
-        assertThat(node.begin("ben", "desk")).isEqualTo(new NodeAnswer.Draining());
+        assertThat(node.start("ada", "desk")).isEqualTo(new NodeAnswer.Existing(node.session(id)));
+        assertThat(node.start("ben", "desk")).isEqualTo(new NodeAnswer.Draining());
         node.on(new NodeEvent.Drain(false));
-        assertThat(node.begin("ben", "desk")).isInstanceOf(NodeAnswer.Granted.class);
+        assertThat(node.start("ben", "desk")).isInstanceOf(NodeAnswer.Granted.class);
     }
 
     @Test
-    void adoption_keeps_more_than_the_capacity_and_then_refuses() {
-        NodeDesk before = new NodeDesk(4, 10, 4);
+    void adoption_may_exceed_the_capacity_and_then_new_sessions_are_rejected() {
+        NodeStateFixture before = new NodeStateFixture(4, 10, 4);
         List<NodeState.Adopted> found = List.of("ada", "ben", "cy").stream()
                 .map(user -> new NodeState.Adopted(before.session(before.ready(user, "desk")), Duration.ofSeconds(60)))
                 .toList();
-        NodeState.Step step = NodeState.adopting(NodeDesk.rules(2, 10, 2), NodeDesk.EPOCH, found, before.now);
+        NodeState.Step step =
+                NodeState.adopting(NodeStateFixture.rules(2, 10, 2), NodeStateFixture.EPOCH, found, before.now);
         assertThat(step.next().live()).isEqualTo(3);
         assertThat(step.effects()).isEmpty();
         node.state = step.next();
-        assertThat(node.begin("dee", "desk", "r")).isInstanceOf(NodeAnswer.Full.class);
+        assertThat(node.start("dee", "desk", "r")).isInstanceOf(NodeAnswer.Full.class);
     }
 }

@@ -25,19 +25,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A seeded random walk: users who click at random, launchers and programs that behave at random, reports that come
-/// late, twice or never. The invariants are checked after every event.
+/// Applies a seeded random sequence of events to a node and checks the invariants after each event. Users, launchers
+/// and programs act at random. Reports may be late, duplicated or lost.
 class NodeStateWalkTest {
     private static final int STEPS = 3_000;
-    private static final NodeRules RULES = NodeDesk.rules(6, 5, 2);
+    private static final NodeRules RULES = NodeStateFixture.rules(6, 5, 2);
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-    void whatever_happens_the_node_keeps_its_promises(long seed) {
+    void random_events_preserve_the_invariants(long seed) {
         new Walk(seed, step -> step).run(STEPS);
     }
 
-    /// The checks have teeth: a node that lets one more in is caught.
+    /// Verifies that the invariant checks can fail, using a node that admits one session too many.
     @Test
     void a_node_that_over_commits_is_caught() {
         assertThatThrownBy(() -> new Walk(1, NodeStateWalkTest::withRoomForOneMore).run(STEPS))
@@ -46,13 +46,13 @@ class NodeStateWalkTest {
 
     private static NodeState withRoomForOneMore(NodeState state) {
         return new NodeState(
-                NodeDesk.rules(7, 6, 3),
-                NodeDesk.EPOCH,
+                NodeStateFixture.rules(7, 6, 3),
+                NodeStateFixture.EPOCH,
                 state.entries,
-                state.once,
+                state.grantedRequests,
                 state.withdrawn,
                 state.tokens,
-                state.line,
+                state.queue,
                 state.guests,
                 state.draining());
     }
@@ -60,7 +60,7 @@ class NodeStateWalkTest {
     private static final class Walk {
         private final SplittableRandom random;
         private final UnaryOperator<NodeState> flaw;
-        private final NodeDesk node = new NodeDesk(6, 5, 2);
+        private final NodeStateFixture node = new NodeStateFixture(6, 5, 2);
         private final Map<SessionId, Ended> ends = new HashMap<>();
         private final Set<SessionId> granted = new HashSet<>();
         private final Set<SessionId> settled = new HashSet<>();
@@ -84,12 +84,12 @@ class NodeStateWalkTest {
                     known.add(session.id());
                 check();
             }
-            // whoever was granted has its end in the end, even if nobody reports anything any more
+            // Every granted session must eventually become ready or end, even without further launch reports.
             for (int i = 0; i < 200; i++) {
                 for (Session session : node.state.sessions())
                     if (session.state().word().equals("draining"))
                         node.on(new NodeEvent.Gone(session.id(), new End.Lost("at last")));
-                node.pass(Duration.ofSeconds(10));
+                node.advance(Duration.ofSeconds(10));
                 check();
             }
             assertThat(settled).containsAll(granted);
@@ -97,29 +97,29 @@ class NodeStateWalkTest {
 
         private NodeEvent event() {
             SessionId id = known.isEmpty() || random.nextInt(50) == 0
-                    ? NodeDesk.id(1_000_000)
+                    ? NodeStateFixture.id(1_000_000)
                     : known.get(Math.max(0, known.size() - 1 - random.nextInt(12)));
             End end = new End.Lost("walk " + random.nextInt());
             return switch (random.nextInt(14)) {
-                case 0, 1, 2, 3 -> begin();
-                case 4, 5, 6 -> new NodeEvent.Launched(id, NodeDesk.workload(id));
-                case 7, 8 -> new NodeEvent.Answered(id);
+                case 0, 1, 2, 3 -> startEvent();
+                case 4, 5, 6 -> new NodeEvent.Launched(id, NodeStateFixture.workload(id));
+                case 7, 8 -> new NodeEvent.ProbeSucceeded(id);
                 case 9 -> new NodeEvent.Gone(id, end);
                 case 10 ->
-                    random.nextBoolean() ? new NodeEvent.NotLaunched(id, end) : new NodeEvent.NeverAnswered(id, end);
+                    random.nextBoolean() ? new NodeEvent.LaunchFailed(id, end) : new NodeEvent.ProbeFailed(id, end);
                 case 11 -> new NodeEvent.Stop(id, end);
                 case 12 -> new NodeEvent.Drain(random.nextInt(4) == 0);
                 default -> new NodeEvent.Tick();
             };
         }
 
-        private NodeEvent begin() {
-            Resources demand = new Resources(500, NodeDesk.GIB * (1 + random.nextInt(3)));
+        private NodeEvent startEvent() {
+            Resources demand = new Resources(500, NodeStateFixture.GIB * (1 + random.nextInt(3)));
             String app = "a" + random.nextInt(2);
-            return new NodeEvent.Begin(
-                    NodeDesk.key("u" + random.nextInt(8), app),
-                    NodeDesk.app(app, demand),
-                    NodeDesk.id(ids++),
+            return new NodeEvent.Start(
+                    NodeStateFixture.key("u" + random.nextInt(8), app),
+                    NodeStateFixture.app(app, demand),
+                    NodeStateFixture.id(ids++),
                     "r" + random.nextInt(400));
         }
 
@@ -134,8 +134,8 @@ class NodeStateWalkTest {
             assertThat(state.starting())
                     .as("starts at once")
                     .isLessThanOrEqualTo(RULES.capacity().starts());
-            assertThat(state.ended()).as("ended kept").isLessThanOrEqualTo(RULES.endedMost());
-            assertThat(state.once.size()).isLessThanOrEqualTo(NodeState.ONCE_MOST);
+            assertThat(state.ended()).as("ended kept").isLessThanOrEqualTo(RULES.maxEndedSessions());
+            assertThat(state.grantedRequests.size()).isLessThanOrEqualTo(NodeState.MAX_REQUEST_IDS);
             Set<SessionKey> keys = new HashSet<>();
             int ahead = 0;
             for (Session session : state.sessions()) {
@@ -152,7 +152,7 @@ class NodeStateWalkTest {
             }
         }
 
-        /// First come, first served: nobody starts while one who came before still waits.
+        /// Checks that no session starts while an earlier session is still queued.
         private void checkOrder(Session session) {
             if (session.state() instanceof Reserved && !line.contains(session.id())) line.add(session.id());
             if (session.state() instanceof Starting && everStarted.add(session.id()))

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 class RestartBackoffTest {
     @Test
     void pauses_double_up_to_a_minute() {
-        assertThat(IntStream.rangeClosed(1, 9).mapToObj(RestartBackoff::pause).map(Duration::toSeconds))
+        assertThat(IntStream.rangeClosed(1, 9).mapToObj(RestartBackoff::delay).map(Duration::toSeconds))
                 .containsExactly(1L, 2L, 4L, 8L, 16L, 32L, 60L, 60L, 60L);
-        assertThat(RestartBackoff.pause(Integer.MAX_VALUE)).isEqualTo(RestartBackoff.MOST);
+        assertThat(RestartBackoff.delay(Integer.MAX_VALUE)).isEqualTo(RestartBackoff.MAX_DELAY);
     }
 }

@@ -18,7 +18,7 @@ import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.NodeState.Adopted;
 import org.carrel.domain.node.NodeState.Entry;
 import org.carrel.domain.session.End;
-import org.carrel.domain.session.LoadedKeys;
+import org.carrel.domain.session.PreloadedSessionKeys;
 import org.carrel.domain.session.Seats;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -31,34 +31,35 @@ import org.carrel.domain.session.Workload;
 import org.carrel.domain.user.Owner.Role;
 import org.junit.jupiter.api.Test;
 
-/// Random histories of a node whose users share sessions, with warm ones, new files, deaths and restarts. After every
-/// step whoever sits, sits in something that lives, and nothing lives on for nobody.
+/// Applies random events to a node with shared sessions, including warm sessions, app changes, crashes and restarts.
+/// After each step, every seat must belong to a live shared session, and every shared session without users must be
+/// stopping.
 class SeatWalkTest {
     private static final int WALKS = 150;
     private static final int STEPS = 250;
     private static final int SEATS = 3;
 
     @Test
-    void who_sits_sits_in_what_lives_and_nothing_lives_for_nobody() {
-        int sat = 0;
+    void every_seat_has_a_live_process_and_unused_processes_stop() {
+        int readySeats = 0;
         int together = 0;
         int restarts = 0;
         for (int seed = 0; seed < WALKS; seed++) {
             Walk walk = new Walk(seed);
             walk.run();
-            sat += walk.sat.size();
+            readySeats += walk.readySeats.size();
             together += walk.together;
             restarts += walk.restarts;
         }
-        assertThat(sat).as("else nothing was shown").isGreaterThan(10 * WALKS);
+        assertThat(readySeats).as("else nothing was shown").isGreaterThan(10 * WALKS);
         assertThat(together).isGreaterThan(WALKS);
         assertThat(restarts).isGreaterThan(WALKS);
     }
 
     private static final class Walk {
         private final SplittableRandom random;
-        private final NodeDesk node = new NodeDesk(4, 4, 2);
-        private final Set<SessionId> sat = new HashSet<>();
+        private final NodeStateFixture node = new NodeStateFixture(4, 4, 2);
+        private final Set<SessionId> readySeats = new HashSet<>();
         private int together;
         private int restarts;
         private int ids;
@@ -78,7 +79,7 @@ class SeatWalkTest {
             }
         }
 
-        /// What stands on the disk is what the workloads of live sessions are known by.
+        /// Simulates a restart. Only sessions whose workloads would have been recorded on disk are adopted.
         private void restart() {
             restarts++;
             List<Adopted> found = new ArrayList<>();
@@ -95,13 +96,13 @@ class SeatWalkTest {
                 if (stillWarm) found.add(new Adopted(unclaimed(session), Duration.ofSeconds(60)));
                 else if (written) found.add(new Adopted(session, Duration.ofSeconds(60)));
             }
-            NodeState.Step step = NodeState.adopting(NodeDesk.rules(4, 4, 2), 2 + restarts, found, node.now);
+            NodeState.Step step = NodeState.adopting(NodeStateFixture.rules(4, 4, 2), 2 + restarts, found, node.now);
             node.state = step.next();
             node.effects.addAll(step.effects());
         }
 
         private Session unclaimed(Session shared) {
-            SessionKey key = LoadedKeys.of(Role.WARM, shared.app(), "ab", 10 + ids++ % 900);
+            SessionKey key = PreloadedSessionKeys.of(Role.WARM, shared.app(), "ab", 10 + ids++ % 900);
             Workload workload = SessionTransitions.workload(shared).orElseThrow();
             return new Session(
                     shared.id(),
@@ -115,50 +116,51 @@ class SeatWalkTest {
 
         private NodeEvent event() {
             return switch (random.nextInt(12)) {
-                case 0, 1, 2, 3 -> begin(NodeDesk.key("u" + random.nextInt(9), "a0"), true);
-                case 4 -> begin(LoadedKeys.of(Role.WARM, new AppId("a0"), loaded, random.nextInt(4)), false);
-                case 5 -> new NodeEvent.Stop(any(), new End.Stopped("its user"));
+                case 0, 1, 2, 3 -> startEvent(NodeStateFixture.key("u" + random.nextInt(9), "a0"), true);
+                case 4 ->
+                    startEvent(PreloadedSessionKeys.of(Role.WARM, new AppId("a0"), loaded, random.nextInt(4)), false);
+                case 5 -> new NodeEvent.Stop(randomSessionId(), new End.Stopped("its user"));
                 case 6 ->
                     random.nextInt(4) == 0
-                            ? new NodeEvent.Gone(any(), new End.Exited(139, List.of("ada was here")))
-                            : new NodeEvent.Retire(any(), new End.Stopped("its time"));
+                            ? new NodeEvent.Gone(randomSessionId(), new End.Exited(139, List.of("ada was here")))
+                            : new NodeEvent.Retire(randomSessionId(), new End.Stopped("its time"));
                 case 7 -> new NodeEvent.Tick();
-                default -> goOn();
+                default -> progressEvent();
             };
         }
 
-        private SessionId any() {
+        private SessionId randomSessionId() {
             List<Session> all = node.state.sessions();
             return all.isEmpty()
-                    ? NodeDesk.id(1_000_000)
+                    ? NodeStateFixture.id(1_000_000)
                     : all.get(random.nextInt(all.size())).id();
         }
 
-        private NodeEvent goOn() {
+        private NodeEvent progressEvent() {
             for (Session session : node.state.sessions()) {
                 boolean seat = node.state.entries.get(session.id()).isSeat();
                 if (random.nextInt(4) == 0) continue;
                 if (session.state() instanceof Draining)
                     return new NodeEvent.Gone(session.id(), new End.Lost("at last"));
                 if (session.state() instanceof Starting starting) {
-                    if (starting.workload().isPresent()) return new NodeEvent.Answered(session.id());
-                    if (!seat) return new NodeEvent.Launched(session.id(), NodeDesk.workload(session.id()));
+                    if (starting.workload().isPresent()) return new NodeEvent.ProbeSucceeded(session.id());
+                    if (!seat) return new NodeEvent.Launched(session.id(), NodeStateFixture.workload(session.id()));
                 }
             }
             return new NodeEvent.Tick();
         }
 
-        private NodeEvent begin(SessionKey key, boolean user) {
-            App app =
-                    NodeDesk.app("a0", new Resources(1000, NodeDesk.GIB)).launched(Launching.ORDINARY.withSeats(SEATS));
-            SessionId id = NodeDesk.id(ids++);
-            return new NodeEvent.Begin(
+        private NodeEvent startEvent(SessionKey key, boolean user) {
+            App app = NodeStateFixture.app("a0", new Resources(1000, NodeStateFixture.GIB))
+                    .withLaunching(Launching.ORDINARY.withSeats(SEATS));
+            SessionId id = NodeStateFixture.id(ids++);
+            return new NodeEvent.Start(
                     key,
                     app,
                     id,
                     "r" + ids,
                     user ? Optional.of(loaded) : Optional.empty(),
-                    user ? Optional.of(NodeDesk.id(ids++)) : Optional.empty());
+                    user ? Optional.of(NodeStateFixture.id(ids++)) : Optional.empty());
         }
 
         private void check() {
@@ -172,7 +174,7 @@ class SeatWalkTest {
                 if (!(session.state() instanceof Reserved)) running = running.plus(session.demand());
                 if (entry.isSeat()) checkSeat(entry, taken);
             }
-            assertThat(running.fitsIn(new Resources(8000, 4 * NodeDesk.GIB)))
+            assertThat(running.fitsIn(new Resources(8000, 4 * NodeStateFixture.GIB)))
                     .as("what runs: %s", running)
                     .isTrue();
             for (Entry entry : node.state.entries.values()) {
@@ -181,23 +183,23 @@ class SeatWalkTest {
                 assertThat(users).isLessThanOrEqualTo(SEATS);
                 if (users > 1) together++;
                 boolean goes =
-                        entry.state() instanceof Draining || entry.doomed().isPresent();
+                        entry.state() instanceof Draining || entry.pendingEnd().isPresent();
                 assertThat(users == 0).as("users %s in %s", users, entry).isEqualTo(goes);
             }
             for (NodeEffect effect : node.takeEffects())
                 if (effect instanceof NodeEffect.Stop(var session, var workload, var hard))
-                    assertThat(Seats.sharedBy(workload))
+                    assertThat(Seats.sharedSessionOf(workload))
                             .as("nobody stops a process by a seat in it")
                             .isEmpty();
         }
 
         private void checkSeat(Entry seat, Map<SessionId, Integer> taken) {
-            Entry shared = node.state.entries.get(seat.seat().orElseThrow().in());
+            Entry shared = node.state.entries.get(seat.seat().orElseThrow().sharedSession());
             taken.merge(shared.session().id(), 1, Integer::sum);
             assertThat(shared.state().isLive()).isTrue();
             assertThat(shared.session().owner().is(Role.SHARED)).isTrue();
             if (!(seat.state() instanceof Ready(var workload))) return;
-            sat.add(seat.session().id());
+            readySeats.add(seat.session().id());
             Workload at = shared.state() instanceof Ready(var its)
                     ? its
                     : ((Starting) shared.state()).workload().orElseThrow();

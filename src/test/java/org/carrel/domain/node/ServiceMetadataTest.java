@@ -14,24 +14,24 @@ class ServiceMetadataTest {
     private static final AppId SITE = new AppId("site");
 
     @Test
-    void what_is_to_run_is_read_from_the_metadata() {
+    void reads_the_enabled_services_from_the_metadata() {
         Metadata metadata =
                 new Metadata(Map.of("service.site", "on", "service.other", "off", "service.-", "on", "services", "on"));
-        assertThat(ServiceMetadata.wanted(metadata)).containsExactly(SITE);
+        assertThat(ServiceMetadata.enabledApps(metadata)).containsExactly(SITE);
     }
 
     @Test
-    void wanting_and_installing_are_told_apart() {
-        Metadata wanted = Metadata.NONE.with(ServiceMetadata.want(SITE)).with(ServiceMetadata.installed(SITE, "abc"));
-        assertThat(ServiceMetadata.wanted(wanted)).containsExactly(SITE);
+    void enabled_and_installed_are_independent() {
+        Metadata wanted = Metadata.NONE.with(ServiceMetadata.enable(SITE)).with(ServiceMetadata.installed(SITE, "abc"));
+        assertThat(ServiceMetadata.enabledApps(wanted)).containsExactly(SITE);
         assertThat(ServiceMetadata.installed(wanted, SITE)).contains("abc");
-        Metadata off = wanted.with(ServiceMetadata.wantNoMore(SITE));
-        assertThat(ServiceMetadata.wanted(off)).isEmpty();
+        Metadata off = wanted.with(ServiceMetadata.unset(SITE));
+        assertThat(ServiceMetadata.enabledApps(off)).isEmpty();
         assertThat(ServiceMetadata.installed(off, SITE)).contains("abc");
     }
 
     @Test
-    void copies_on_different_nodes_have_different_keys_however_long_the_names() {
+    void replicas_on_different_nodes_have_different_keys_even_with_long_names() {
         String longName = "a".repeat(62);
         Set<String> names = Set.of(
                 ServiceKeys.of(SITE, new NodeName("n1")).name(),

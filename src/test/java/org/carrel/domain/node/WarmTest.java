@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.End;
-import org.carrel.domain.session.LoadedKeys;
+import org.carrel.domain.session.PreloadedSessionKeys;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
@@ -19,67 +19,67 @@ import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.domain.user.Owner.Role;
 import org.junit.jupiter.api.Test;
 
-/// Sessions that wait for a user, and get one.
+/// Tests how a node assigns warm sessions to users.
 class WarmTest {
     private static final String LOADED = "abc";
 
-    private final NodeDesk node = new NodeDesk(4, 10, 2);
+    private final NodeStateFixture node = new NodeStateFixture(4, 10, 2);
     private int ids = 1000;
 
-    private NodeAnswer begin(SessionKey key, Optional<String> loaded) {
+    private NodeAnswer start(SessionKey key, Optional<String> loaded) {
         int id = ids++;
-        return node.on(new NodeEvent.Begin(
-                key, NodeDesk.app(key.app().value(), node.demand), NodeDesk.id(id), "w" + id, loaded));
+        return node.on(new NodeEvent.Start(
+                key, NodeStateFixture.app(key.app().value(), node.demand), NodeStateFixture.id(id), "w" + id, loaded));
     }
 
-    private NodeAnswer keep(String app, int number) {
-        return begin(LoadedKeys.of(Role.WARM, new AppId(app), LOADED, number), Optional.empty());
+    private NodeAnswer startWarm(String app, int number) {
+        return start(PreloadedSessionKeys.of(Role.WARM, new AppId(app), LOADED, number), Optional.empty());
     }
 
     private SessionId warm(String app, int number) {
-        Session session = ((NodeAnswer.Granted) keep(app, number)).session();
+        Session session = ((NodeAnswer.Granted) startWarm(app, number)).session();
         node.launched(session.id());
-        node.on(new NodeEvent.Answered(session.id()));
+        node.on(new NodeEvent.ProbeSucceeded(session.id()));
         return session.id();
     }
 
-    private Session claimed(String user, String app) {
-        return ((NodeAnswer.Granted) begin(NodeDesk.key(user, app), Optional.of(LOADED))).session();
+    private Session claim(String user, String app) {
+        return ((NodeAnswer.Granted) start(NodeStateFixture.key(user, app), Optional.of(LOADED))).session();
     }
 
     @Test
-    void a_user_gets_the_one_that_waits_and_enters_when_it_is_written_down() {
+    void a_claimed_warm_session_is_ready_once_the_claim_is_recorded() {
         SessionId id = warm("desk", 0);
         node.takeEffects();
-        Session session = claimed("ada", "desk");
+        Session session = claim("ada", "desk");
         assertThat(session.id()).isEqualTo(id);
-        assertThat(session.key()).isEqualTo(NodeDesk.key("ada", "desk"));
+        assertThat(session.key()).isEqualTo(NodeStateFixture.key("ada", "desk"));
         assertThat(session.state())
                 .isInstanceOfSatisfying(
                         Starting.class,
-                        starting -> assertThat(starting.workload()).contains(NodeDesk.workload(id)));
-        assertThat(node.takeEffects()).containsExactly(new NodeEffect.Claim(session, NodeDesk.workload(id)));
-        node.on(new NodeEvent.Answered(id));
+                        starting -> assertThat(starting.workload()).contains(NodeStateFixture.workload(id)));
+        assertThat(node.takeEffects()).containsExactly(new NodeEffect.Claim(session, NodeStateFixture.workload(id)));
+        node.on(new NodeEvent.ProbeSucceeded(id));
         assertThat(node.session(id).state()).isInstanceOf(Ready.class);
     }
 
     @Test
-    void no_two_users_get_the_same_one_and_none_a_used_one() {
+    void a_warm_session_is_assigned_only_once() {
         SessionId id = warm("desk", 0);
-        Session ada = claimed("ada", "desk");
+        Session ada = claim("ada", "desk");
         assertThat(ada.id()).isEqualTo(id);
-        assertThat(claimed("ben", "desk").id()).isNotEqualTo(id);
-        node.on(new NodeEvent.Answered(id));
-        assertThat(claimed("cy", "desk").id()).isNotEqualTo(id);
-        assertThat(begin(NodeDesk.key("ada", "desk"), Optional.of(LOADED)))
+        assertThat(claim("ben", "desk").id()).isNotEqualTo(id);
+        node.on(new NodeEvent.ProbeSucceeded(id));
+        assertThat(claim("cy", "desk").id()).isNotEqualTo(id);
+        assertThat(start(NodeStateFixture.key("ada", "desk"), Optional.of(LOADED)))
                 .isEqualTo(new NodeAnswer.Existing(node.session(id)));
     }
 
     @Test
-    void one_of_another_app_or_of_older_files_is_left() {
+    void does_not_assign_a_warm_session_of_another_app_or_with_outdated_files() {
         SessionId id = warm("desk", 0);
-        assertThat(claimed("ada", "other").id()).isNotEqualTo(id);
-        assertThat(((NodeAnswer.Granted) begin(NodeDesk.key("ben", "desk"), Optional.of("abd")))
+        assertThat(claim("ada", "other").id()).isNotEqualTo(id);
+        assertThat(((NodeAnswer.Granted) start(NodeStateFixture.key("ben", "desk"), Optional.of("abd")))
                         .session()
                         .id())
                 .isNotEqualTo(id);
@@ -89,7 +89,7 @@ class WarmTest {
     }
 
     @Test
-    void on_a_full_node_they_give_way_and_the_start_waits_until_their_room_is_free() {
+    void a_full_node_evicts_a_warm_session_and_the_start_waits_for_its_capacity() {
         SessionId old = warm("desk", 0);
         SessionId young = warm("desk", 1);
         node.ready("ada", "other");
@@ -104,18 +104,18 @@ class WarmTest {
     }
 
     @Test
-    void they_take_no_room_from_anybody() {
+    void warm_sessions_never_evict_other_sessions() {
         for (String user : List.of("ada", "ben", "cy")) node.ready(user, "desk");
         warm("desk", 0);
-        assertThat(keep("desk", 1)).isInstanceOf(NodeAnswer.Full.class);
+        assertThat(startWarm("desk", 1)).isInstanceOf(NodeAnswer.Full.class);
         assertThat(node.state.sessions())
                 .noneMatch(session -> session.state() instanceof Ended || session.state() instanceof Draining);
     }
 
     @Test
-    void who_was_to_be_retired_stays_when_a_user_has_come() {
+    void a_claimed_session_is_not_retired() {
         SessionId id = warm("desk", 0);
-        claimed("ada", "desk");
+        claim("ada", "desk");
         node.on(new NodeEvent.Retire(id, new End.Stopped("its time")));
         assertThat(node.session(id).state()).isInstanceOf(Starting.class);
         SessionId other = warm("desk", 1);
@@ -124,10 +124,10 @@ class WarmTest {
     }
 
     @Test
-    void one_that_does_not_answer_its_user_is_ended() {
+    void a_claimed_session_that_does_not_respond_is_stopped() {
         SessionId id = warm("desk", 0);
-        claimed("ada", "desk");
-        node.pass(Duration.ofSeconds(45));
+        claim("ada", "desk");
+        node.advance(Duration.ofSeconds(45));
         assertThat(node.session(id).state()).isInstanceOf(Draining.class);
     }
 }

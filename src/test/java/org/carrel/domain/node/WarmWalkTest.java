@@ -14,7 +14,7 @@ import java.util.SplittableRandom;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.End;
-import org.carrel.domain.session.LoadedKeys;
+import org.carrel.domain.session.PreloadedSessionKeys;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
@@ -25,32 +25,32 @@ import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.domain.user.Owner.Role;
 import org.junit.jupiter.api.Test;
 
-/// Random histories of a node with warm sessions, which are begun, claimed, retired, and give way. After every step no
-/// session that somebody entered is somebody else's, and what runs fits.
+/// Applies random events to a node whose warm sessions are started, claimed, retired and evicted. After each step, no
+/// used session may have changed its owner, and the running sessions must fit the capacity.
 class WarmWalkTest {
     private static final int WALKS = 400;
     private static final int STEPS = 250;
 
     @Test
-    void nobody_gets_what_another_had_and_what_runs_fits() {
+    void used_sessions_are_never_reassigned_and_capacity_is_never_exceeded() {
         int claimed = 0;
-        int gaveWay = 0;
+        int evicted = 0;
         for (int seed = 0; seed < WALKS; seed++) {
             Walk walk = new Walk(seed);
             walk.run();
             claimed += walk.claimed;
-            gaveWay += walk.gaveWay.size();
+            evicted += walk.evicted.size();
         }
         assertThat(claimed).as("else nothing was shown").isGreaterThan(WALKS);
-        assertThat(gaveWay).isGreaterThan(WALKS);
+        assertThat(evicted).isGreaterThan(WALKS);
     }
 
     private static final class Walk {
         private final SplittableRandom random;
-        private final NodeDesk node = new NodeDesk(6, 5, 2);
+        private final NodeStateFixture node = new NodeStateFixture(6, 5, 2);
         private final Map<SessionId, SessionKey> entered = new HashMap<>();
         private final List<SessionId> known = new ArrayList<>();
-        private final Set<SessionId> gaveWay = new HashSet<>();
+        private final Set<SessionId> evicted = new HashSet<>();
         private int claimed;
         private int ids;
 
@@ -68,12 +68,12 @@ class WarmWalkTest {
                 }
                 check();
             }
-            // whoever waits for room that something gives back gets it
+            // Once the stopping sessions have released their capacity, no session may remain queued.
             for (int i = 0; i < 20; i++) {
                 for (Session session : node.state.sessions())
                     if (session.state() instanceof Draining)
                         node.on(new NodeEvent.Gone(session.id(), new End.Lost("at last")));
-                node.pass(Duration.ofSeconds(10));
+                node.advance(Duration.ofSeconds(10));
                 check();
             }
             assertThat(node.state.queued()).isZero();
@@ -81,35 +81,39 @@ class WarmWalkTest {
 
         private NodeEvent event() {
             SessionId id = known.isEmpty()
-                    ? NodeDesk.id(1_000_000)
+                    ? NodeStateFixture.id(1_000_000)
                     : known.get(Math.max(0, known.size() - 1 - random.nextInt(8)));
             return switch (random.nextInt(12)) {
                 case 0, 1 ->
-                    begin(LoadedKeys.of(Role.WARM, new AppId("a0"), "ab", random.nextInt(4)), "a0", Optional.empty());
+                    startEvent(
+                            PreloadedSessionKeys.of(Role.WARM, new AppId("a0"), "ab", random.nextInt(4)),
+                            "a0",
+                            Optional.empty());
                 case 2, 3 -> {
                     String app = "a" + random.nextInt(2);
-                    yield begin(NodeDesk.key("u" + random.nextInt(6), app), app, Optional.of("ab"));
+                    yield startEvent(NodeStateFixture.key("u" + random.nextInt(6), app), app, Optional.of("ab"));
                 }
-                case 4, 5, 6, 7, 8 -> goOn(id);
+                case 4, 5, 6, 7, 8 -> progressEvent(id);
                 case 9 -> new NodeEvent.Gone(id, new End.Lost("walk"));
                 case 10 -> new NodeEvent.Retire(id, new End.Stopped("its time"));
                 default -> new NodeEvent.Tick();
             };
         }
 
-        /// What a start waits for, or a report that nobody waits for.
-        private NodeEvent goOn(SessionId otherwise) {
+        /// Returns the event that a starting session is waiting for, or else an unsolicited report.
+        private NodeEvent progressEvent(SessionId otherwise) {
             for (Session session : node.state.sessions())
                 if (session.state() instanceof Starting starting && random.nextInt(4) > 0)
                     return starting.workload().isPresent()
-                            ? new NodeEvent.Answered(session.id())
-                            : new NodeEvent.Launched(session.id(), NodeDesk.workload(session.id()));
-            return new NodeEvent.Answered(otherwise);
+                            ? new NodeEvent.ProbeSucceeded(session.id())
+                            : new NodeEvent.Launched(session.id(), NodeStateFixture.workload(session.id()));
+            return new NodeEvent.ProbeSucceeded(otherwise);
         }
 
-        private NodeEvent begin(SessionKey key, String app, Optional<String> loaded) {
-            Resources demand = new Resources(500, NodeDesk.GIB * (app.equals("a0") ? 1 : 2));
-            return new NodeEvent.Begin(key, NodeDesk.app(app, demand), NodeDesk.id(ids++), "r" + ids, loaded);
+        private NodeEvent startEvent(SessionKey key, String app, Optional<String> loaded) {
+            Resources demand = new Resources(500, NodeStateFixture.GIB * (app.equals("a0") ? 1 : 2));
+            return new NodeEvent.Start(
+                    key, NodeStateFixture.app(app, demand), NodeStateFixture.id(ids++), "r" + ids, loaded);
         }
 
         private void check() {
@@ -127,9 +131,9 @@ class WarmWalkTest {
                 assertThat(keys.add(session.key())).as("one live of a key").isTrue();
                 if (!(session.state() instanceof Reserved)) running = running.plus(session.demand());
                 if (NodeState.stays(node.state.entries.get(session.id()))) promised = promised.plus(session.demand());
-                else gaveWay.add(session.id());
+                else evicted.add(session.id());
             }
-            Resources all = new Resources(8000, 6 * NodeDesk.GIB);
+            Resources all = new Resources(8000, 6 * NodeStateFixture.GIB);
             assertThat(running.fitsIn(all)).as("what runs: " + running).isTrue();
             assertThat(promised.fitsIn(all))
                     .as("what was promised: " + promised)

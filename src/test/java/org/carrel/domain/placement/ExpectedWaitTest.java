@@ -19,16 +19,16 @@ class ExpectedWaitTest {
     }
 
     @Test
-    void with_few_or_old_ends_nobody_knows() {
+    void gives_no_estimate_without_enough_recent_session_ends() {
         assertThat(ExpectedWait.of(1, every(Duration.ofMinutes(5), 3), NOW)).isEmpty();
         assertThat(ExpectedWait.of(1, every(Duration.ofHours(2), 10), NOW)).isEmpty();
         assertThat(ExpectedWait.of(1, List.of(), NOW)).isEmpty();
-        // a line so long that it would be tomorrow
+        // There is also no estimate if the wait would last until the next day.
         assertThat(ExpectedWait.of(500, every(Duration.ofMinutes(5), 10), NOW)).isEmpty();
     }
 
     @Test
-    void further_behind_is_longer_and_surer_in_proportion() {
+    void a_later_position_has_a_longer_but_relatively_more_precise_estimate() {
         ExpectedWait next =
                 ExpectedWait.of(1, every(Duration.ofMinutes(6), 12), NOW).orElseThrow();
         ExpectedWait tenth =
@@ -37,11 +37,11 @@ class ExpectedWaitTest {
         assertThat(tenth.likely()).isBetween(Duration.ofMinutes(55), Duration.ofMinutes(70));
         assertThat(next.late().dividedBy(next.soon()))
                 .isGreaterThan(tenth.late().dividedBy(tenth.soon()));
-        assertThat(next.words()).isEqualTo("probably about 5 min, and unlikely to be more than 17 min");
+        assertThat(next.describe()).isEqualTo("probably about 5 min, and unlikely to be more than 17 min");
     }
 
     @Test
-    void silence_since_the_last_end_makes_it_longer() {
+    void the_estimate_grows_with_the_time_since_the_last_session_ended() {
         List<Instant> before = every(Duration.ofMinutes(6), 12);
         Duration soon = ExpectedWait.of(1, before, NOW).orElseThrow().likely();
         Duration later = ExpectedWait.of(1, before, NOW.plus(Duration.ofHours(2)))
@@ -50,9 +50,9 @@ class ExpectedWaitTest {
         assertThat(later).isGreaterThan(soon.multipliedBy(2));
     }
 
-    /// The error that is stated is the error there is, where places become free by chance.
+    /// Checks that the stated uncertainty is accurate when sessions end at random times.
     @Test
-    void of_ten_waits_one_is_over_before_soon_five_before_likely_and_nine_before_late() {
+    void the_estimates_match_the_10th_50th_and_90th_percentiles() {
         Random random = new Random(7);
         for (int place : List.of(1, 3, 12)) {
             int rounds = 20_000;
@@ -68,10 +68,10 @@ class ExpectedWaitTest {
                 Instant now = ends.getLast().plusMillis(1);
                 Duration waited = Duration.ZERO;
                 for (int i = 0; i < place; i++) waited = waited.plus(gap(random, minutes));
-                ExpectedWait said = ExpectedWait.of(place, ends, now).orElseThrow();
-                if (waited.compareTo(said.soon()) < 0) over[0]++;
-                if (waited.compareTo(said.likely()) < 0) over[1]++;
-                if (waited.compareTo(said.late()) < 0) over[2]++;
+                ExpectedWait estimate = ExpectedWait.of(place, ends, now).orElseThrow();
+                if (waited.compareTo(estimate.soon()) < 0) over[0]++;
+                if (waited.compareTo(estimate.likely()) < 0) over[1]++;
+                if (waited.compareTo(estimate.late()) < 0) over[2]++;
             }
             assertThat(over[0] / (double) rounds).as("soon, place " + place).isBetween(0.08, 0.12);
             assertThat(over[1] / (double) rounds).as("likely, place " + place).isBetween(0.47, 0.53);

@@ -22,9 +22,9 @@ class HomeLocationsTest {
         assertThat(first.merge(moved)).isEqualTo(moved.merge(first)).isEqualTo(moved);
     }
 
-    /// Earlier versions choose in the same way.
+    /// Earlier versions of Carrel break the tie in the same way.
     @Test
-    void of_two_first_homes_the_one_on_the_first_node_by_name_wins() {
+    void the_node_name_breaks_a_tie_between_two_initial_homes() {
         Entry here = new Entry(N1, 1);
         Entry there = new Entry(N2, 1);
         assertThat(here.merge(there)).isEqualTo(there.merge(here)).isEqualTo(here);

@@ -13,122 +13,122 @@ import org.junit.jupiter.api.Test;
 class KeyLockTest {
     private static final NodeName N1 = new NodeName("n1");
     private static final NodeName N2 = new NodeName("n2");
-    private static final SessionKey ADA = Machines.key("ada");
+    private static final SessionKey ADA = KnownNodeFixtures.key("ada");
     private KeyLock keyLock = KeyLock.of(N1, 7);
-    private Instant now = Machines.NOW;
+    private Instant now = KnownNodeFixtures.NOW;
 
     @Test
-    void the_first_asker_of_a_key_has_the_turn_and_the_second_is_told_when_to_ask_again() {
-        assertThat(take(ADA, "g1", 0)).isEqualTo(yours(1, KeyLock.TOKEN_LIFE));
-        assertThat(take(ADA, "g2", 0)).isEqualTo(new KeyLockAnswer.Others(KeyLock.AGAIN));
-        assertThat(take(Machines.key("ben"), "g2", 0)).isEqualTo(yours(2, KeyLock.TOKEN_LIFE));
+    void the_first_caller_gets_the_lock_and_the_second_gets_a_retry_delay() {
+        assertThat(take(ADA, "g1", 0)).isEqualTo(yours(1, KeyLock.TOKEN_TTL));
+        assertThat(take(ADA, "g2", 0)).isEqualTo(new KeyLockAnswer.HeldByOther(KeyLock.RETRY_INTERVAL));
+        assertThat(take(KnownNodeFixtures.key("ben"), "g2", 0)).isEqualTo(yours(2, KeyLock.TOKEN_TTL));
     }
 
     @Test
-    void asking_again_gives_the_same_turn_and_no_more_time() {
+    void a_repeated_call_returns_the_same_token_without_extending_it() {
         take(ADA, "g1", 0);
-        pass(Duration.ofSeconds(1));
+        advance(Duration.ofSeconds(1));
         assertThat(take(ADA, "g1", 0)).isEqualTo(yours(1, Duration.ofSeconds(2)));
     }
 
     @Test
-    void an_asker_that_needs_a_new_turn_gets_one_above_its_last() {
+    void a_new_token_is_higher_than_the_callers_last_token() {
         take(ADA, "g1", 0);
         assertThat(take(ADA, "g1", 40))
                 .isInstanceOfSatisfying(
-                        KeyLockAnswer.Yours.class,
+                        KeyLockAnswer.Acquired.class,
                         yours -> assertThat(yours.token().number()).isEqualTo(41));
     }
 
     @Test
-    void the_next_one_learns_where_the_session_is() {
-        FencingToken token = given(ADA, "g1");
-        end(ADA, token, Optional.of(N2));
+    void the_next_caller_learns_where_the_session_is() {
+        FencingToken token = acquire(ADA, "g1");
+        release(ADA, token, Optional.of(N2));
         assertThat(take(ADA, "g2", 0))
-                .isEqualTo(new KeyLockAnswer.Yours(
-                        new FencingToken(2, N1, 7), KeyLock.TOKEN_LIFE, Optional.of(N2), false));
+                .isEqualTo(new KeyLockAnswer.Acquired(
+                        new FencingToken(2, N1, 7), KeyLock.TOKEN_TTL, Optional.of(N2), false));
     }
 
     @Test
-    void a_turn_of_which_nothing_came_leaves_no_trace() {
-        end(ADA, given(ADA, "g1"), Optional.empty());
-        assertThat(take(ADA, "g2", 0)).isEqualTo(yours(2, KeyLock.TOKEN_LIFE));
+    void a_lock_released_without_a_session_leaves_no_state() {
+        release(ADA, acquire(ADA, "g1"), Optional.empty());
+        assertThat(take(ADA, "g2", 0)).isEqualTo(yours(2, KeyLock.TOKEN_TTL));
     }
 
     @Test
-    void a_turn_that_ran_out_without_a_word_makes_the_next_asker_careful() {
-        given(ADA, "g1");
-        pass(KeyLock.TOKEN_LIFE.minusMillis(1));
-        assertThat(take(ADA, "g2", 0)).isInstanceOf(KeyLockAnswer.Others.class);
-        pass(Duration.ofMillis(1));
+    void an_expired_lock_marks_the_key_as_unsettled() {
+        acquire(ADA, "g1");
+        advance(KeyLock.TOKEN_TTL.minusMillis(1));
+        assertThat(take(ADA, "g2", 0)).isInstanceOf(KeyLockAnswer.HeldByOther.class);
+        advance(Duration.ofMillis(1));
         assertThat(unsettled(take(ADA, "g2", 0))).isTrue();
     }
 
     @Test
-    void carefulness_lasts_until_the_session_is_known() {
-        given(ADA, "g1");
-        pass(KeyLock.TOKEN_LIFE);
-        end(ADA, given(ADA, "g2"), Optional.empty());
+    void a_key_stays_unsettled_until_its_session_is_known() {
+        acquire(ADA, "g1");
+        advance(KeyLock.TOKEN_TTL);
+        release(ADA, acquire(ADA, "g2"), Optional.empty());
         assertThat(unsettled(take(ADA, "g3", 0))).isTrue();
-        end(ADA, given(ADA, "g3"), Optional.of(N2));
+        release(ADA, acquire(ADA, "g3"), Optional.of(N2));
         assertThat(unsettled(take(ADA, "g4", 0))).isFalse();
     }
 
     @Test
-    void a_late_end_of_an_earlier_turn_changes_nothing() {
-        FencingToken early = given(ADA, "g1");
-        pass(KeyLock.TOKEN_LIFE);
-        given(ADA, "g2");
-        end(ADA, early, Optional.of(N2));
-        assertThat(take(ADA, "g3", 0)).isInstanceOf(KeyLockAnswer.Others.class);
+    void ignores_a_late_release_of_an_earlier_token() {
+        FencingToken early = acquire(ADA, "g1");
+        advance(KeyLock.TOKEN_TTL);
+        acquire(ADA, "g2");
+        release(ADA, early, Optional.of(N2));
+        assertThat(take(ADA, "g3", 0)).isInstanceOf(KeyLockAnswer.HeldByOther.class);
     }
 
     @Test
-    void a_late_copy_of_a_call_whose_turn_is_ended_gets_no_other_turn() {
-        end(ADA, given(ADA, "g1"), Optional.empty());
-        assertThat(take(ADA, "g1", 0)).isEqualTo(new KeyLockAnswer.Noted());
-        assertThat(take(ADA, "g2", 0)).as("nobody has the turn").isInstanceOf(KeyLockAnswer.Yours.class);
-        end(ADA, new FencingToken(2, N1, 7), Optional.empty());
-        assertThat(take(ADA, "g1", 1)).as("who knows its last turn").isInstanceOf(KeyLockAnswer.Yours.class);
+    void a_duplicate_call_after_the_release_gets_no_new_token() {
+        release(ADA, acquire(ADA, "g1"), Optional.empty());
+        assertThat(take(ADA, "g1", 0)).isEqualTo(new KeyLockAnswer.Acknowledged());
+        assertThat(take(ADA, "g2", 0)).as("nobody has the turn").isInstanceOf(KeyLockAnswer.Acquired.class);
+        release(ADA, new FencingToken(2, N1, 7), Optional.empty());
+        assertThat(take(ADA, "g1", 1)).as("who knows its last turn").isInstanceOf(KeyLockAnswer.Acquired.class);
     }
 
     @Test
-    void what_came_of_a_turn_is_forgotten_after_a_while() {
-        end(ADA, given(ADA, "g1"), Optional.of(N2));
-        pass(KeyLock.REMEMBERED);
-        assertThat(((KeyLockAnswer.Yours) take(ADA, "g2", 0)).holder()).isEmpty();
+    void the_outcome_of_a_lock_expires() {
+        release(ADA, acquire(ADA, "g1"), Optional.of(N2));
+        advance(KeyLock.OUTCOME_RETENTION);
+        assertThat(((KeyLockAnswer.Acquired) take(ADA, "g2", 0)).holder()).isEmpty();
         assertThat(keyLock.size()).isEqualTo(1);
     }
 
     @Test
-    void outcomes_make_room_for_turns_and_turns_for_nothing() {
-        end(ADA, given(ADA, "g"), Optional.of(N2));
-        for (int i = 1; i < KeyLock.KEYS_MOST; i++) given(Machines.key("u" + i), "g");
-        given(Machines.key("one-more"), "g");
-        assertThat(keyLock.size()).isEqualTo(KeyLock.KEYS_MOST);
-        assertThat(take(Machines.key("too-much"), "g", 0)).isInstanceOf(KeyLockAnswer.Crowded.class);
-        pass(KeyLock.TOKEN_LIFE.plus(KeyLock.REMEMBERED));
-        assertThat(take(Machines.key("too-much"), "g", 0)).isInstanceOf(KeyLockAnswer.Yours.class);
+    void a_full_table_evicts_outcomes_but_never_active_locks() {
+        release(ADA, acquire(ADA, "g"), Optional.of(N2));
+        for (int i = 1; i < KeyLock.MAX_KEYS; i++) acquire(KnownNodeFixtures.key("u" + i), "g");
+        acquire(KnownNodeFixtures.key("one-more"), "g");
+        assertThat(keyLock.size()).isEqualTo(KeyLock.MAX_KEYS);
+        assertThat(take(KnownNodeFixtures.key("too-much"), "g", 0)).isInstanceOf(KeyLockAnswer.Overloaded.class);
+        advance(KeyLock.TOKEN_TTL.plus(KeyLock.OUTCOME_RETENTION));
+        assertThat(take(KnownNodeFixtures.key("too-much"), "g", 0)).isInstanceOf(KeyLockAnswer.Acquired.class);
     }
 
     private static boolean unsettled(KeyLockAnswer answer) {
-        return ((KeyLockAnswer.Yours) answer).unsettled();
+        return ((KeyLockAnswer.Acquired) answer).unsettled();
     }
 
     private static KeyLockAnswer yours(long number, Duration left) {
-        return new KeyLockAnswer.Yours(new FencingToken(number, N1, 7), left, Optional.empty(), false);
+        return new KeyLockAnswer.Acquired(new FencingToken(number, N1, 7), left, Optional.empty(), false);
     }
 
-    private FencingToken given(SessionKey key, String asker) {
-        return ((KeyLockAnswer.Yours) take(key, asker, 0)).token();
+    private FencingToken acquire(SessionKey key, String caller) {
+        return ((KeyLockAnswer.Acquired) take(key, caller, 0)).token();
     }
 
-    private KeyLockAnswer take(SessionKey key, String asker, long after) {
-        return on(new KeyLockCall.Take(key, asker, after));
+    private KeyLockAnswer take(SessionKey key, String caller, long after) {
+        return on(new KeyLockCall.Acquire(key, caller, after));
     }
 
-    private void end(SessionKey key, FencingToken token, Optional<NodeName> at) {
-        assertThat(on(new KeyLockCall.End(key, token, at))).isEqualTo(new KeyLockAnswer.Noted());
+    private void release(SessionKey key, FencingToken token, Optional<NodeName> at) {
+        assertThat(on(new KeyLockCall.Release(key, token, at))).isEqualTo(new KeyLockAnswer.Acknowledged());
     }
 
     private KeyLockAnswer on(KeyLockCall call) {
@@ -137,7 +137,7 @@ class KeyLockTest {
         return step.answer();
     }
 
-    private void pass(Duration time) {
+    private void advance(Duration time) {
         now = now.plus(time);
     }
 }

@@ -9,26 +9,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.domain.placement.RendezvousHash.Entrant;
+import org.carrel.domain.placement.RendezvousHash.WeightedNode;
 import org.junit.jupiter.api.Test;
 
 class RendezvousHashTest {
     private static final int KEYS = 20_000;
 
     @Test
-    void the_hash_is_the_same_for_ever() {
+    void the_hash_never_changes() {
         assertThat(StableHash.of(List.of())).isEqualTo(0xf52a15e9a9b5e89bL);
         assertThat(StableHash.of(List.of("ada", "desk", "default"))).isEqualTo(8428657765790732979L);
     }
 
     @Test
-    void texts_that_join_alike_hash_differently() {
+    void lists_with_the_same_concatenation_hash_differently() {
         assertThat(StableHash.of(List.of("ab", "c"))).isNotEqualTo(StableHash.of(List.of("a", "bc")));
         assertThat(StableHash.of(List.of("ab", ""))).isNotEqualTo(StableHash.of(List.of("ab")));
     }
 
     @Test
-    void the_logarithm_in_whole_numbers_is_the_logarithm() {
+    void the_fixed_point_logarithm_is_accurate() {
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 10_000; i++) {
             long hash = random.nextLong() >>> random.nextInt(40);
@@ -48,12 +48,12 @@ class RendezvousHashTest {
     }
 
     @Test
-    void a_node_that_goes_moves_only_its_own_keys_and_keeps_the_order_of_the_others() {
-        List<Entrant> all = nodes(4, 8, 16, 8, 4);
+    void removing_a_node_keeps_the_order_of_the_others() {
+        List<WeightedNode> all = nodes(4, 8, 16, 8, 4);
         for (int i = 0; i < 2_000; i++) {
             List<NodeName> before = new ArrayList<>(order(i, all));
             before.remove(name(2));
-            List<Entrant> rest = new ArrayList<>(all);
+            List<WeightedNode> rest = new ArrayList<>(all);
             rest.remove(2);
             assertThat(order(i, rest)).isEqualTo(before);
         }
@@ -66,22 +66,22 @@ class RendezvousHashTest {
     }
 
     @Test
-    void weights_as_large_as_machines_get_stay_in_order() {
-        Entrant huge = new Entrant(name(0), Long.MAX_VALUE);
-        Entrant small = new Entrant(name(1), 1);
+    void extreme_weights_do_not_overflow() {
+        WeightedNode huge = new WeightedNode(name(0), Long.MAX_VALUE);
+        WeightedNode small = new WeightedNode(name(1), 1);
         int firsts = 0;
         for (int i = 0; i < 1_000; i++)
             if (order(i, List.of(huge, small)).getFirst().equals(name(0))) firsts++;
         assertThat(firsts).isGreaterThanOrEqualTo(999);
     }
 
-    private static List<NodeName> order(int key, List<Entrant> entrants) {
+    private static List<NodeName> order(int key, List<WeightedNode> entrants) {
         return RendezvousHash.order(List.of("k" + key), entrants);
     }
 
-    private static List<Entrant> nodes(int... weights) {
-        List<Entrant> entrants = new ArrayList<>();
-        for (int weight : weights) entrants.add(new Entrant(name(entrants.size()), weight));
+    private static List<WeightedNode> nodes(int... weights) {
+        List<WeightedNode> entrants = new ArrayList<>();
+        for (int weight : weights) entrants.add(new WeightedNode(name(entrants.size()), weight));
         return entrants;
     }
 

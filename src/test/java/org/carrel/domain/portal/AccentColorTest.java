@@ -15,7 +15,7 @@ class AccentColorTest {
     }
 
     @Test
-    void words_in_any_houses_colour_are_read_with_ease_by_day_and_by_night() {
+    void any_accent_color_gives_readable_text_in_light_and_dark_mode() {
         Random some = new Random(7);
         for (int i = 0; i < 2000; i++) {
             AccentColor wanted = new AccentColor(some.nextInt(0x1000000));
@@ -33,20 +33,20 @@ class AccentColorTest {
                         .as("%s", color)
                         .isGreaterThanOrEqualTo(4.5);
             }
-            assertThat(AccentColor.contrast(color.onDark().accent().rgb(), AccentColor.DARK_GROUND))
+            assertThat(AccentColor.contrast(color.onDark().accent().rgb(), AccentColor.DARK_BACKGROUND))
                     .isGreaterThanOrEqualTo(4.5);
         }
     }
 
     @Test
-    void the_grounds_are_those_of_the_pages() throws IOException {
+    void the_background_colors_match_the_style_sheet() throws IOException {
         assertThat(Files.readString(Path.of("src/main/resources/web/tokens.css")))
-                .contains("--sunk: light-dark(" + new AccentColor(AccentColor.LIGHT_GROUND) + ",")
-                .containsPattern("--sheet: light-dark\\(#[0-9a-f]{6}, " + new AccentColor(AccentColor.DARK_GROUND));
+                .contains("--sunk: light-dark(" + new AccentColor(AccentColor.LIGHT_BACKGROUND) + ",")
+                .containsPattern("--sheet: light-dark\\(#[0-9a-f]{6}, " + new AccentColor(AccentColor.DARK_BACKGROUND));
     }
 
     @Test
-    void a_colour_is_written_as_in_a_style_sheet() {
+    void colors_use_css_hex_notation() {
         assertThat(AccentColor.of("#14634A")).hasToString("Optional[#14634a]");
         assertThat(AccentColor.of("green")).isEmpty();
     }

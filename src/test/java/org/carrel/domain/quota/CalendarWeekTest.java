@@ -12,14 +12,14 @@ class CalendarWeekTest {
     private static final ZoneId BERLIN = ZoneId.of("Europe/Berlin");
 
     @Test
-    void begins_on_monday_at_midnight_of_its_people() {
+    void starts_on_monday_at_local_midnight() {
         CalendarWeek week = CalendarWeek.of(Instant.parse("2026-12-18T06:00:00Z"), BERLIN);
         assertThat(week.from()).isEqualTo("2026-12-13T23:00:00Z");
         assertThat(week.until()).isEqualTo("2026-12-20T23:00:00Z");
     }
 
     @Test
-    void its_first_moment_is_in_it_and_its_last_is_in_the_next() {
+    void the_start_is_inclusive_and_the_end_is_exclusive() {
         Instant monday = Instant.parse("2026-12-14T00:00:00Z");
         assertThat(CalendarWeek.of(monday, ZoneOffset.UTC).from()).isEqualTo(monday);
         assertThat(CalendarWeek.of(monday.minusNanos(1), ZoneOffset.UTC).until())

@@ -17,7 +17,8 @@ import org.carrel.domain.machine.Resources;
 import org.carrel.domain.user.UserId;
 import org.junit.jupiter.api.Test;
 
-/// Which rule wins: of a user's groups the most generous, and beside it the app's own.
+/// Tests the precedence of limits. The most generous rule among a user's groups applies, and the app's own limits apply
+/// in addition.
 class GroupRulesTest {
     private static final UserId ADA = new UserId("ada");
     private static final AppId TOOL = new AppId("tool");
@@ -25,7 +26,13 @@ class GroupRulesTest {
     private static final GroupRules RULES = new GroupRules(Map.of(
             "students", rule(HOUR.dividedBy(2), HOUR.multipliedBy(4), 1, 60, HOUR.multipliedBy(10)),
             "tutors", rule(HOUR.multipliedBy(3), HOUR.multipliedBy(8), 3, 10, HOUR.multipliedBy(30)),
-            "staff", rule(Quota.ALWAYS, Quota.ALWAYS, Quota.ANY_NUMBER, Quota.ANY_NUMBER, Quota.ALWAYS)));
+            "staff",
+                    rule(
+                            Quota.UNLIMITED_TIME,
+                            Quota.UNLIMITED_TIME,
+                            Quota.UNLIMITED_SESSIONS,
+                            Quota.UNLIMITED_SESSIONS,
+                            Quota.UNLIMITED_TIME)));
 
     private static GroupRule rule(Duration idle, Duration life, int perUser, int sessions, Duration weekly) {
         return new GroupRule(
@@ -47,10 +54,10 @@ class GroupRulesTest {
                         Audience.EVERYBODY,
                         idle,
                         App.DEFAULT_START_TIMEOUT)
-                .limitedTo(quota);
+                .withQuota(quota);
     }
 
-    private static IdlePolicy said(Optional<Duration> after, Optional<Duration> life) {
+    private static IdlePolicy policy(Optional<Duration> after, Optional<Duration> life) {
         return new IdlePolicy(after, Duration.ofMinutes(5), life);
     }
 
@@ -59,32 +66,33 @@ class GroupRulesTest {
     }
 
     @Test
-    void a_group_that_says_nothing_changes_nothing() {
+    void a_group_without_rules_changes_nothing() {
         assertThat(idleOf(IdlePolicy.DEFAULT, "choir")).isEqualTo(IdlePolicy.DEFAULT);
         assertThat(RULES.of(app(IdlePolicy.DEFAULT, Quota.NONE), ADA, Set.of("choir")))
                 .isEqualTo(new Allowance(IdlePolicy.DEFAULT, List.of(), List.of()));
     }
 
     @Test
-    void the_default_gives_way_to_the_group_in_both_directions() {
+    void a_group_rule_can_raise_or_lower_the_default() {
         assertThat(idleOf(IdlePolicy.DEFAULT, "students").after()).contains(HOUR.dividedBy(2));
         assertThat(idleOf(IdlePolicy.DEFAULT, "tutors").after()).contains(HOUR.multipliedBy(3));
         assertThat(idleOf(IdlePolicy.DEFAULT, "staff").after()).isEmpty();
     }
 
     @Test
-    void what_the_app_says_holds_beside_the_group() {
-        IdlePolicy dear = said(Optional.of(HOUR), Optional.of(HOUR.multipliedBy(6)));
+    void the_stricter_of_the_app_and_group_rules_applies() {
+        IdlePolicy dear = policy(Optional.of(HOUR), Optional.of(HOUR.multipliedBy(6)));
         assertThat(idleOf(dear, "students"))
-                .isEqualTo(said(Optional.of(HOUR.dividedBy(2)), Optional.of(HOUR.multipliedBy(4))));
+                .isEqualTo(policy(Optional.of(HOUR.dividedBy(2)), Optional.of(HOUR.multipliedBy(4))));
         assertThat(idleOf(dear, "tutors")).isEqualTo(dear);
         assertThat(idleOf(dear, "staff")).isEqualTo(dear);
-        assertThat(idleOf(said(Optional.empty(), Optional.empty()), "students").after())
+        assertThat(idleOf(policy(Optional.empty(), Optional.empty()), "students")
+                        .after())
                 .contains(HOUR.dividedBy(2));
     }
 
     @Test
-    void of_several_groups_the_most_generous_counts() {
+    void the_highest_limit_among_several_groups_applies() {
         assertThat(idleOf(IdlePolicy.DEFAULT, "students", "tutors", "choir").after())
                 .contains(HOUR.multipliedBy(3));
         Allowance both = RULES.of(app(IdlePolicy.DEFAULT, Quota.NONE), ADA, Set.of("students", "tutors"));
@@ -93,11 +101,11 @@ class GroupRulesTest {
                         new Limit(new LimitScope.OfUser(ADA), 3), new Limit(new LimitScope.OfGroup("students"), 60));
         assertThat(both.budgets()).containsExactly(new Budget(Optional.empty(), HOUR.multipliedBy(30)));
         assertThat(RULES.of(app(IdlePolicy.DEFAULT, Quota.NONE), ADA, Set.of("students", "staff")))
-                .isEqualTo(new Allowance(said(Optional.empty(), Optional.empty()), List.of(), List.of()));
+                .isEqualTo(new Allowance(policy(Optional.empty(), Optional.empty()), List.of(), List.of()));
     }
 
     @Test
-    void limits_of_app_and_group_hold_together() {
+    void app_and_group_limits_both_apply() {
         Quota own = new Quota(Optional.of(2), Optional.of(5), Optional.of(HOUR));
         Allowance allowance = RULES.of(app(IdlePolicy.DEFAULT, own), ADA, Set.of("students"));
         assertThat(allowance.limits())

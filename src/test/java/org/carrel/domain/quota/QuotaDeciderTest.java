@@ -11,18 +11,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.quota.QuotaAnswer.LimitReached;
 import org.carrel.domain.quota.QuotaAnswer.Permitted;
-import org.carrel.domain.quota.QuotaAnswer.Reached;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.UserId;
 import org.junit.jupiter.api.Test;
 
-/// What the bursar permits, by what it knows and what it has promised.
+/// Tests quota decisions, which depend on the known sessions and the outstanding permits.
 class QuotaDeciderTest {
     private static final AppId APP = new AppId("desk");
-    private static final Limit ADAS = new Limit(new LimitScope.OfUser(new UserId("ada")), 1);
-    private static final Limit OF_APP = new Limit(new LimitScope.OfApp(APP), 2);
+    private static final Limit USER_LIMIT = new Limit(new LimitScope.OfUser(new UserId("ada")), 1);
+    private static final Limit APP_LIMIT = new Limit(new LimitScope.OfApp(APP), 2);
 
     private Instant now = Instant.EPOCH;
     private QuotaDecider quotaDecider = QuotaDecider.NEW;
@@ -39,8 +39,8 @@ class QuotaDeciderTest {
         return step.answer();
     }
 
-    private QuotaAnswer ask(SessionKey key, String once, Limit... limits) {
-        return on(new QuotaCall.Ask(key, once, List.of(limits), true, Duration.ZERO, Duration.ofSeconds(2)));
+    private QuotaAnswer ask(SessionKey key, String requestId, Limit... limits) {
+        return on(new QuotaCall.Acquire(key, requestId, List.of(limits), true, Duration.ZERO, Duration.ofSeconds(2)));
     }
 
     private SessionCount.Known session(SessionKey key) {
@@ -54,99 +54,106 @@ class QuotaDeciderTest {
         return new SessionCount.Known(session.id(), session.key(), false, false);
     }
 
-    private void pass(Duration time) {
+    private void advance(Duration time) {
         now = now.plus(time);
     }
 
     @Test
-    void what_was_permitted_counts_before_anybody_hears_of_its_session() {
-        assertThat(ask(key("ada", "a"), "1", ADAS)).isEqualTo(new Permitted());
-        assertThat(ask(key("ada", "b"), "2", ADAS)).isEqualTo(new Reached(ADAS, 1, false, 0));
-        assertThat(ask(key("ada", "a"), "3", ADAS)).as("a second click").isEqualTo(new Permitted());
+    void a_permit_counts_before_its_session_is_reported() {
+        assertThat(ask(key("ada", "a"), "1", USER_LIMIT)).isEqualTo(new Permitted());
+        assertThat(ask(key("ada", "b"), "2", USER_LIMIT)).isEqualTo(new LimitReached(USER_LIMIT, 1, false, 0));
+        assertThat(ask(key("ada", "a"), "3", USER_LIMIT)).as("a second click").isEqualTo(new Permitted());
     }
 
     @Test
-    void from_when_its_session_is_heard_of_only_that_counts() {
-        ask(key("ada", "a"), "1", ADAS);
+    void a_reported_session_replaces_its_permit() {
+        ask(key("ada", "a"), "1", USER_LIMIT);
         SessionCount.Known session = session(key("ada", "a"));
-        on(new QuotaCall.Begun(key("ada", "a"), "1", session.id()));
-        assertThat(ask(key("ada", "b"), "2", ADAS)).isInstanceOf(Reached.class);
+        on(new QuotaCall.Started(key("ada", "a"), "1", session.id()));
+        assertThat(ask(key("ada", "b"), "2", USER_LIMIT)).isInstanceOf(LimitReached.class);
         sessions.add(session);
-        assertThat(ask(key("ada", "b"), "2", ADAS)).isInstanceOf(Reached.class);
+        assertThat(ask(key("ada", "b"), "2", USER_LIMIT)).isInstanceOf(LimitReached.class);
         sessions.set(0, new SessionCount.Known(session.id(), session.key(), true, true));
-        assertThat(ask(key("ada", "b"), "2", ADAS)).isEqualTo(new Reached(ADAS, 1, true, 0));
+        assertThat(ask(key("ada", "b"), "2", USER_LIMIT)).isEqualTo(new LimitReached(USER_LIMIT, 1, true, 0));
         sessions.set(0, ended(session));
-        assertThat(ask(key("ada", "b"), "2", ADAS)).isEqualTo(new Permitted());
+        assertThat(ask(key("ada", "b"), "2", USER_LIMIT)).isEqualTo(new Permitted());
     }
 
     @Test
-    void whoever_returns_to_a_session_is_never_refused() {
+    void returning_to_an_existing_session_is_always_permitted() {
         sessions.add(session(key("ada", "a")));
-        assertThat(ask(key("ada", "a"), "1", ADAS)).isEqualTo(new Permitted());
-        on(new QuotaCall.GiveBack(key("ada", "a"), "1"));
+        assertThat(ask(key("ada", "a"), "1", USER_LIMIT)).isEqualTo(new Permitted());
+        on(new QuotaCall.Release(key("ada", "a"), "1"));
         sessions.set(0, ended(sessions.getFirst()));
-        assertThat(ask(key("ada", "b"), "2", ADAS)).as("nothing is left of it").isEqualTo(new Permitted());
+        assertThat(ask(key("ada", "b"), "2", USER_LIMIT))
+                .as("nothing is left of it")
+                .isEqualTo(new Permitted());
     }
 
     @Test
-    void a_permit_ends_when_it_is_given_back_or_nobody_asks_any_more() {
-        ask(key("ada", "a"), "1", ADAS);
-        ask(key("ada", "a"), "2", ADAS);
-        on(new QuotaCall.GiveBack(key("ada", "a"), "1"));
-        assertThat(ask(key("ada", "b"), "3", ADAS))
+    void a_permit_ends_when_it_is_released_or_expires() {
+        ask(key("ada", "a"), "1", USER_LIMIT);
+        ask(key("ada", "a"), "2", USER_LIMIT);
+        on(new QuotaCall.Release(key("ada", "a"), "1"));
+        assertThat(ask(key("ada", "b"), "3", USER_LIMIT))
                 .as("the second click goes on")
-                .isInstanceOf(Reached.class);
-        on(new QuotaCall.GiveBack(key("ada", "a"), "2"));
-        assertThat(ask(key("ada", "b"), "3", ADAS)).isEqualTo(new Permitted());
-        pass(QuotaDecider.PERMIT_LIFE.minusSeconds(1));
-        assertThat(ask(key("ada", "c"), "4", ADAS)).isInstanceOf(Reached.class);
-        pass(Duration.ofSeconds(1));
-        assertThat(ask(key("ada", "c"), "4", ADAS)).isEqualTo(new Permitted());
+                .isInstanceOf(LimitReached.class);
+        on(new QuotaCall.Release(key("ada", "a"), "2"));
+        assertThat(ask(key("ada", "b"), "3", USER_LIMIT)).isEqualTo(new Permitted());
+        advance(QuotaDecider.PERMIT_TTL.minusSeconds(1));
+        assertThat(ask(key("ada", "c"), "4", USER_LIMIT)).isInstanceOf(LimitReached.class);
+        advance(Duration.ofSeconds(1));
+        assertThat(ask(key("ada", "c"), "4", USER_LIMIT)).isEqualTo(new Permitted());
     }
 
     @Test
-    void a_place_goes_to_who_has_waited_longest_and_still_does() {
+    void a_free_slot_goes_to_the_longest_waiting_active_user() {
         sessions.add(session(key("x", "a")));
         sessions.add(session(key("y", "a")));
-        assertThat(ask(key("ada", "a"), "1", OF_APP)).isEqualTo(new Reached(OF_APP, 2, false, 0));
-        pass(Duration.ofSeconds(1));
-        assertThat(ask(key("ben", "a"), "2", OF_APP)).isEqualTo(new Reached(OF_APP, 2, false, 1));
+        assertThat(ask(key("ada", "a"), "1", APP_LIMIT)).isEqualTo(new LimitReached(APP_LIMIT, 2, false, 0));
+        advance(Duration.ofSeconds(1));
+        assertThat(ask(key("ben", "a"), "2", APP_LIMIT)).isEqualTo(new LimitReached(APP_LIMIT, 2, false, 1));
         sessions.set(0, ended(sessions.getFirst()));
-        assertThat(ask(key("ben", "a"), "2", OF_APP)).as("ada's place").isEqualTo(new Reached(OF_APP, 1, false, 1));
-        pass(Duration.ofSeconds(1));
-        assertThat(ask(key("ada", "a"), "1", OF_APP)).isEqualTo(new Permitted());
+        assertThat(ask(key("ben", "a"), "2", APP_LIMIT))
+                .as("ada's place")
+                .isEqualTo(new LimitReached(APP_LIMIT, 1, false, 1));
+        advance(Duration.ofSeconds(1));
+        assertThat(ask(key("ada", "a"), "1", APP_LIMIT)).isEqualTo(new Permitted());
         sessions.set(1, ended(sessions.get(1)));
-        assertThat(ask(key("ben", "a"), "2", OF_APP)).isEqualTo(new Permitted());
+        assertThat(ask(key("ben", "a"), "2", APP_LIMIT)).isEqualTo(new Permitted());
     }
 
     @Test
-    void who_leaves_stands_in_nobodys_way_and_who_comes_back_soon_has_the_old_place() {
+    void an_absent_waiter_blocks_no_one_and_regains_its_position_on_return() {
         sessions.add(session(key("x", "a")));
         sessions.add(session(key("y", "a")));
-        ask(key("ada", "a"), "1", OF_APP);
-        pass(Duration.ofSeconds(5));
-        ask(key("ben", "a"), "2", OF_APP);
-        pass(Duration.ofSeconds(1));
-        assertThat(((Reached) ask(key("cleo", "a"), "3", OF_APP)).before())
+        ask(key("ada", "a"), "1", APP_LIMIT);
+        advance(Duration.ofSeconds(5));
+        ask(key("ben", "a"), "2", APP_LIMIT);
+        advance(Duration.ofSeconds(1));
+        assertThat(((LimitReached) ask(key("cleo", "a"), "3", APP_LIMIT)).waitersAhead())
                 .as("ada is away")
                 .isEqualTo(1);
-        assertThat(((Reached) ask(key("ada", "a"), "1", OF_APP)).before()).isZero();
-        on(new QuotaCall.GiveBack(key("ada", "a"), "1"));
-        assertThat(((Reached) ask(key("ben", "a"), "2", OF_APP)).before()).isZero();
+        assertThat(((LimitReached) ask(key("ada", "a"), "1", APP_LIMIT)).waitersAhead())
+                .isZero();
+        on(new QuotaCall.Release(key("ada", "a"), "1"));
+        assertThat(((LimitReached) ask(key("ben", "a"), "2", APP_LIMIT)).waitersAhead())
+                .isZero();
     }
 
     @Test
-    void nobody_waits_behind_one_who_could_not_use_the_place() {
+    void a_user_at_their_own_limit_does_not_block_the_queue() {
         sessions.add(session(key("ada", "a")));
-        assertThat(ask(key("ada", "b"), "1", ADAS, OF_APP)).isEqualTo(new Reached(ADAS, 1, false, 0));
-        pass(Duration.ofSeconds(1));
-        assertThat(ask(key("ben", "a"), "2", OF_APP)).isEqualTo(new Permitted());
+        assertThat(ask(key("ada", "b"), "1", USER_LIMIT, APP_LIMIT))
+                .isEqualTo(new LimitReached(USER_LIMIT, 1, false, 0));
+        advance(Duration.ofSeconds(1));
+        assertThat(ask(key("ben", "a"), "2", APP_LIMIT)).isEqualTo(new Permitted());
     }
 
-    /// Sessions begin up to some seconds after their permit, and are heard of later still; users end them, give up, and
-    /// vanish.
+    /// Sessions start up to several seconds after their permit, and are reported even later. Users stop sessions,
+    /// cancel requests or disappear.
     @Test
-    void there_are_never_more_than_the_limits_say_whatever_the_order() {
+    void limits_are_never_exceeded_in_any_order_of_events() {
         for (int seed = 0; seed < 300; seed++) {
             Random random = new Random(seed);
             quotaDecider = QuotaDecider.NEW;
@@ -154,22 +161,23 @@ class QuotaDeciderTest {
             Map<SessionKey, SessionCount.Known> truth = new HashMap<>();
             List<Runnable> later = new ArrayList<>();
             for (int step = 0; step < 200; step++) {
-                pass(Duration.ofMillis(random.nextInt(1500)));
+                advance(Duration.ofMillis(random.nextInt(1500)));
                 SessionKey key = key(random.nextBoolean() ? "ada" : "u" + random.nextInt(4), "n" + random.nextInt(3));
                 switch (random.nextInt(4)) {
                     case 0, 1 -> {
                         Limit own = new Limit(new LimitScope.OfUser(key.owner()), 1);
                         boolean waits = random.nextBoolean();
-                        QuotaAnswer answer = on(new QuotaCall.Ask(
-                                key, "r" + step, List.of(own, OF_APP), waits, Duration.ZERO, Duration.ofSeconds(2)));
+                        QuotaAnswer answer = on(new QuotaCall.Acquire(
+                                key, "r" + step, List.of(own, APP_LIMIT), waits, Duration.ZERO, Duration.ofSeconds(2)));
                         if (answer instanceof Permitted && truth.containsKey(key))
-                            on(new QuotaCall.GiveBack(key, "r" + step));
+                            on(new QuotaCall.Release(key, "r" + step));
                         else if (answer instanceof Permitted) {
-                            SessionCount.Known begun = session(key);
-                            truth.put(key, begun);
-                            String once = "r" + step;
-                            if (random.nextInt(4) > 0) later.add(() -> on(new QuotaCall.Begun(key, once, begun.id())));
-                            later.add(() -> sessions.add(begun));
+                            SessionCount.Known started = session(key);
+                            truth.put(key, started);
+                            String requestId = "r" + step;
+                            if (random.nextInt(4) > 0)
+                                later.add(() -> on(new QuotaCall.Started(key, requestId, started.id())));
+                            later.add(() -> sessions.add(started));
                         }
                     }
                     case 2 -> {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class RightsTest {
     @Test
-    void a_revocation_wins_over_a_concurrent_grant_however_many_changes_the_other_node_made() {
+    void a_revocation_wins_over_any_number_of_concurrent_grants() {
         Right revoked = Right.GIVEN.revoke("a");
         Right toggled = Right.GIVEN.revoke("b").grant().revoke("b").grant();
         assertThat(revoked.merged(toggled).inForce()).isFalse();

@@ -25,57 +25,57 @@ class AddressesTest {
     private final Addresses paths = new Addresses(Set.of("r.lab.example"), Optional.empty());
 
     @Test
-    void everything_on_a_session_s_own_origin_is_the_session_s() {
+    void paths_on_a_session_origin_go_to_the_session() {
         assertThat(at(own, ID + ".localhost", "/api/v1/sessions")).isEqualTo(new Destination.InSession(ID, "", true));
     }
 
     @Test
-    void but_our_own_corner_beside_it() {
+    void the_dot_carrel_path_on_a_session_origin_goes_to_carrel() {
         assertThat(at(own, ID + ".localhost", "/.carrel/bar.js"))
-                .isEqualTo(new Destination.Beside(ID, "", true, "/bar.js"));
+                .isEqualTo(new Destination.SessionResource(ID, "", true, "/bar.js"));
         assertThat(at(own, ID + ".localhost", "/.carrelx")).isEqualTo(new Destination.InSession(ID, "", true));
     }
 
     @Test
-    void a_service_lies_below_its_name_on_the_portal_s_host_alone() {
+    void service_paths_exist_only_on_the_portal_host() {
         Destination.OfService site = new Destination.OfService(new AppId("site"), "/service/site", false, true);
         assertThat(at(own, "localhost", "/service/site/a/b")).isEqualTo(site);
         assertThat(at(paths, "r.lab.example", "/service/site/")).isEqualTo(site);
         assertThat(at(own, ID + ".localhost", "/service/site/")).isEqualTo(new Destination.InSession(ID, "", true));
         assertThat(paths.locate("r.lab.example", "r.lab.example", "/service/site", "a=1"))
-                .isEqualTo(new Destination.Elsewhere(308, "/service/site/?a=1"));
+                .isEqualTo(new Destination.Redirect(308, "/service/site/?a=1"));
         for (String none : new String[] {"/service/", "/service//x", "/service/No/", "/service/%2e%2e/"})
-            assertThat(at(own, "localhost", none)).isInstanceOf(Destination.Nowhere.class);
+            assertThat(at(own, "localhost", none)).isInstanceOf(Destination.Unroutable.class);
         assertThat(at(own, "localhost", "/services")).isEqualTo(new Destination.Portal());
     }
 
     @Test
-    void a_user_s_machine_is_a_session_to_older_clients() {
+    void a_legacy_machine_path_is_routed_as_a_session() {
         SessionId machine = new MachinePath("i-0abc", "1234-abcd").session();
         assertThat(machine)
                 .isEqualTo(MachinePath.of("i-0abc", new UserId("_1234-abcd")).session());
         assertThat(at(paths, "r.lab.example", "/i-0abc_1234-abcd/files/a_b"))
                 .isEqualTo(new Destination.InSession(machine, "/i-0abc_1234-abcd", false));
         assertThat(paths.locate("r.lab.example", "r.lab.example", "/i-0abc_1234-abcd", "a=1"))
-                .isEqualTo(new Destination.Elsewhere(308, "/i-0abc_1234-abcd/?a=1"));
+                .isEqualTo(new Destination.Redirect(308, "/i-0abc_1234-abcd/?a=1"));
         assertThat(own.locate("localhost", "localhost:8080", "/i-0abc_1234-abcd/x", "a=1"))
-                .isEqualTo(new Destination.Elsewhere(307, "//" + machine + ".localhost:8080/x?a=1"));
+                .isEqualTo(new Destination.Redirect(307, "//" + machine + ".localhost:8080/x?a=1"));
         for (String other : List.of(
                 "/app/my_app", "/_ada/", "/i-0abc_/", "/i-0abc_Ada/", "/i%2D0abc_ada/", "/i-0abc", "/app_direct/x/"))
             assertThat(at(paths, "r.lab.example", other)).as(other).isEqualTo(new Destination.Portal());
     }
 
     @Test
-    void a_front_has_one_address_on_the_portal_s_host_and_nothing_below_it() {
+    void a_front_has_one_path_on_the_portal_host_without_subpaths() {
         assertThat(at(own, "localhost", "/rserve/engine")).isEqualTo(new Destination.AtFront("engine"));
         for (String wrong :
                 new String[] {"/rserve/", "/rserve/engine/", "/rserve/engine/x", "/rserve/E", "/rserve/%65"})
-            assertThat(at(own, "localhost", wrong)).isInstanceOf(Destination.Nowhere.class);
+            assertThat(at(own, "localhost", wrong)).isInstanceOf(Destination.Unroutable.class);
         assertThat(at(own, "localhost", "/rserve")).isEqualTo(new Destination.Portal());
     }
 
     @Test
-    void a_service_with_a_host_is_there_and_nowhere_else() {
+    void a_service_with_a_host_is_served_only_on_that_host() {
         AppId site = new AppId("site");
         Addresses hosted = with(new Service(List.of(), true, List.of("www.example.org", "example.org"), false));
         Destination there = new Destination.OfService(site, "", true, false);
@@ -84,15 +84,15 @@ class AddressesTest {
         assertThat(at(hosted, "www.example.org", "/api/v1/sessions")).isEqualTo(there);
         assertThat(at(hosted, "www.example.org", "/s/" + ID + "/")).isEqualTo(there);
         assertThat(at(hosted, "www.example.org", "/.carrel/enter"))
-                .isEqualTo(new Destination.BesideService(site, "/enter"));
+                .isEqualTo(new Destination.ServiceResource(site, "/enter"));
         assertThat(hosted.locate("localhost", "localhost:8080", "/service/site/a", "b=1"))
-                .isEqualTo(new Destination.Elsewhere(307, "//www.example.org:8080/a?b=1"));
+                .isEqualTo(new Destination.Redirect(307, "//www.example.org:8080/a?b=1"));
         for (String other : new String[] {"a.www.example.org", "www.example.org.", "ww.example.org", "www.example.or"})
-            assertThat(at(hosted, other, "/")).isInstanceOf(Destination.Nowhere.class);
+            assertThat(at(hosted, other, "/")).isInstanceOf(Destination.Unroutable.class);
     }
 
     @Test
-    void no_claim_hides_the_portal_or_a_session() {
+    void a_service_host_cannot_shadow_the_portal_or_a_session() {
         Addresses greedy =
                 with(new Service(List.of(), true, List.of("localhost", "127.0.0.1", ID + ".localhost"), false));
         assertThat(at(greedy, "localhost", "/")).isEqualTo(new Destination.Portal());
@@ -101,7 +101,7 @@ class AddressesTest {
     }
 
     @Test
-    void only_a_trusted_service_is_not_sandboxed_on_the_portal_s_host() {
+    void services_on_the_portal_host_are_sandboxed_unless_trusted() {
         Addresses trusting = with(new Service(List.of(), true, List.of(), true));
         assertThat(at(trusting, "localhost", "/service/site/"))
                 .isEqualTo(new Destination.OfService(new AppId("site"), "/service/site", false, false));
@@ -110,24 +110,24 @@ class AddressesTest {
     }
 
     private Addresses with(Service site) {
-        App app = FakeAgent.app("site", "Site", Audience.EVERYBODY).as(site);
+        App app = FakeAgent.app("site", "Site", Audience.EVERYBODY).asService(site);
         return own.with(ServiceAddresses.of(List.of(app)));
     }
 
     @Test
-    void a_kept_prefix_is_found_on_the_own_origin_too() {
+    void a_path_prefix_also_works_on_the_session_origin() {
         assertThat(at(own, ID + ".localhost", "/s/" + ID + "/tree"))
                 .isEqualTo(new Destination.InSession(ID, "/s/" + ID, true));
     }
 
     @Test
-    void where_sessions_have_own_origins_the_portal_s_host_serves_none_of_their_bytes() {
+    void the_portal_host_redirects_session_paths_to_the_session_origin() {
         assertThat(own.locate("localhost", "localhost:8080", "/s/" + ID + "/x", "a=1"))
-                .isEqualTo(new Destination.Elsewhere(307, "//" + ID + ".localhost:8080/x?a=1"));
+                .isEqualTo(new Destination.Redirect(307, "//" + ID + ".localhost:8080/x?a=1"));
     }
 
     @Test
-    void a_bare_address_gets_path_mode() {
+    void an_ip_address_uses_path_mode() {
         assertThat(at(own, "127.0.0.1", "/s/" + ID + "/x")).isEqualTo(new Destination.InSession(ID, "/s/" + ID, false));
         assertThat(own.addressOf(ID, ProxyRules.PLAIN, "http", "[::1]:8080")).isEqualTo("/s/" + ID + "/");
     }
@@ -135,7 +135,7 @@ class AddressesTest {
     @Test
     void a_missing_slash_is_added_once() {
         assertThat(paths.locate("r.lab.example", "r.lab.example", "/s/" + ID, "q"))
-                .isEqualTo(new Destination.Elsewhere(308, "/s/" + ID + "/?q"));
+                .isEqualTo(new Destination.Redirect(308, "/s/" + ID + "/?q"));
     }
 
     @ParameterizedTest
@@ -148,21 +148,21 @@ class AddressesTest {
                 "localhost.",
                 "0x7f000001"
             })
-    void other_hosts_are_nobody_s(String host) {
+    void unknown_hosts_get_421(String host) {
         assertThat(at(own, host, "/"))
                 .isInstanceOfSatisfying(
-                        Destination.Nowhere.class,
+                        Destination.Unroutable.class,
                         nowhere -> assertThat(nowhere.status()).isEqualTo(421));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"/s/ABCDEFGH234567AB/", "/s/abc/", "/s//", "/s/abcdefgh234567abc/"})
-    void what_is_no_session_id_leads_nowhere(String path) {
-        assertThat(at(paths, "r.lab.example", path)).isInstanceOf(Destination.Nowhere.class);
+    void an_invalid_session_id_has_no_destination(String path) {
+        assertThat(at(paths, "r.lab.example", path)).isInstanceOf(Destination.Unroutable.class);
     }
 
     @Test
-    void tells_the_address_of_a_session() {
+    void returns_the_address_of_a_session() {
         assertThat(own.addressOf(ID, ProxyRules.PLAIN, "http", "localhost:8080"))
                 .isEqualTo("http://" + ID + ".localhost:8080/");
         assertThat(own.addressOf(ID, KEPT, "https", "localhost"))

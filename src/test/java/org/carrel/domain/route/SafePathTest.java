@@ -32,12 +32,12 @@ class SafePathTest {
                 "/é",
                 "evil"
             })
-    void what_could_lead_elsewhere_lands_on_the_front_page(String next) {
+    void an_unsafe_target_is_replaced_by_the_root_path(String next) {
         assertThat(SafePath.orRoot(next)).isEqualTo("/");
     }
 
     @Test
-    void a_path_without_end_lands_on_the_front_page() {
+    void an_overlong_path_is_replaced_by_the_root_path() {
         assertThat(SafePath.orRoot("/" + "a".repeat(SafePath.MAX_LENGTH))).isEqualTo("/");
     }
 }

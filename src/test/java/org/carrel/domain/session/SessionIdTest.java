@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class SessionIdTest {
     @Test
-    void what_is_made_of_random_bytes_is_well_formed() {
+    void an_id_from_random_bytes_is_well_formed() {
         Random random = new Random(7);
         for (int i = 0; i < 1000; i++) {
             byte[] bytes = new byte[10];
@@ -19,7 +19,7 @@ class SessionIdTest {
     }
 
     @Test
-    void anything_but_sixteen_of_a_to_z_and_2_to_7_is_refused() {
+    void accepts_only_sixteen_lowercase_base32_characters() {
         for (String wrong : List.of(
                 "",
                 "abcdefghijklmno",

@@ -21,9 +21,9 @@ class SharingTest {
     private Instant now = NOW;
 
     @Test
-    void who_has_the_link_comes_in_until_it_ends() {
-        changed(ADA, offer(1));
-        changed(BEN, new SharingChange.Join(CODE));
+    void a_link_grants_access_until_it_expires() {
+        apply(ADA, offer(1));
+        apply(BEN, new SharingChange.Join(CODE));
         assertThat(sharing.participant(BEN))
                 .contains(new Participant(
                         BEN,
@@ -33,126 +33,133 @@ class SharingTest {
                         Optional.of(CODE.substring(0, 12)),
                         Optional.empty()));
         assertThat(sharing.participant(ADA)).isEmpty();
-        assertThat(sharing.at(NOW.plus(Duration.ofMinutes(59)))).isSameAs(sharing);
-        assertThat(sharing.at(NOW.plus(Duration.ofHours(1)))).isEqualTo(Sharing.NONE);
+        assertThat(sharing.withoutExpired(NOW.plus(Duration.ofMinutes(59)))).isSameAs(sharing);
+        assertThat(sharing.withoutExpired(NOW.plus(Duration.ofHours(1)))).isEqualTo(Sharing.NONE);
     }
 
     @Test
-    void a_link_is_for_so_many_and_nobody_takes_two_places() {
-        changed(ADA, offer(1));
-        changed(BEN, new SharingChange.Join(CODE));
-        changed(BEN, new SharingChange.Join(CODE));
+    void a_link_has_a_participant_limit_and_each_user_counts_once() {
+        apply(ADA, offer(1));
+        apply(BEN, new SharingChange.Join(CODE));
+        apply(BEN, new SharingChange.Join(CODE));
         assertThat(sharing.participants()).hasSize(1);
-        assertThat(refused(CAROL, new SharingChange.Join(CODE))).contains("limit of participants; ask for a new link");
-        assertThat(refused(CAROL, new SharingChange.Join("b".repeat(64)))).contains("has expired or was revoked");
+        assertThat(rejectionReason(CAROL, new SharingChange.Join(CODE)))
+                .contains("limit of participants; ask for a new link");
+        assertThat(rejectionReason(CAROL, new SharingChange.Join("b".repeat(64))))
+                .contains("has expired or was revoked");
     }
 
     @Test
-    void whom_the_owner_sends_away_doesnt_come_again_and_who_goes_may() {
-        changed(ADA, offer(2));
-        changed(BEN, new SharingChange.Join(CODE));
-        changed(CAROL, new SharingChange.Join(CODE));
-        changed(CAROL, new SharingChange.Dismiss(CAROL));
-        changed(ADA, new SharingChange.Dismiss(BEN));
+    void a_removed_participant_cannot_rejoin_but_one_who_left_can() {
+        apply(ADA, offer(2));
+        apply(BEN, new SharingChange.Join(CODE));
+        apply(CAROL, new SharingChange.Join(CODE));
+        apply(CAROL, new SharingChange.Dismiss(CAROL));
+        apply(ADA, new SharingChange.Dismiss(BEN));
         assertThat(sharing.participants()).isEmpty();
-        changed(BEN, new SharingChange.Dismiss(BEN));
-        assertThat(refused(BEN, new SharingChange.Join(CODE))).contains("your access to this session has ended");
-        changed(CAROL, new SharingChange.Join(CODE));
+        apply(BEN, new SharingChange.Dismiss(BEN));
+        assertThat(rejectionReason(BEN, new SharingChange.Join(CODE)))
+                .contains("your access to this session has ended");
+        apply(CAROL, new SharingChange.Join(CODE));
         assertThat(sharing.participant(CAROL)).isPresent();
     }
 
     @Test
     void a_removed_guest_does_not_get_the_old_link_back_by_leaving_after_a_new_invitation() {
         String viewLink = "b".repeat(64);
-        changed(ADA, offer(1));
-        changed(BEN, new SharingChange.Join(CODE));
-        changed(ADA, new SharingChange.Dismiss(BEN));
-        changed(ADA, new SharingChange.Offer(viewLink, ShareRole.VIEW, Duration.ofHours(1), 1));
-        changed(BEN, new SharingChange.Join(viewLink));
-        changed(BEN, new SharingChange.Dismiss(BEN));
-        assertThat(refused(BEN, new SharingChange.Join(CODE))).contains("your access to this session has ended");
-        changed(BEN, new SharingChange.Join(viewLink));
+        apply(ADA, offer(1));
+        apply(BEN, new SharingChange.Join(CODE));
+        apply(ADA, new SharingChange.Dismiss(BEN));
+        apply(ADA, new SharingChange.Offer(viewLink, ShareRole.VIEW, Duration.ofHours(1), 1));
+        apply(BEN, new SharingChange.Join(viewLink));
+        apply(BEN, new SharingChange.Dismiss(BEN));
+        assertThat(rejectionReason(BEN, new SharingChange.Join(CODE)))
+                .contains("your access to this session has ended");
+        apply(BEN, new SharingChange.Join(viewLink));
         assertThat(sharing.participant(BEN)).map(Participant::role).contains(ShareRole.VIEW);
     }
 
     @Test
-    void a_removed_administrator_does_not_get_the_old_link_back_by_leaving_after_a_granted_request() {
-        changed(ADA, offer(1));
-        changed(BEN, new SharingChange.Join(CODE));
-        changed(ADA, new SharingChange.Dismiss(BEN));
-        changed(BEN, new SharingChange.Ask(ShareRole.VIEW, true));
-        changed(BEN, new SharingChange.Dismiss(BEN));
-        assertThat(refused(BEN, new SharingChange.Join(CODE))).contains("your access to this session has ended");
+    void a_removed_administrator_cannot_regain_the_old_link_by_requesting_and_leaving() {
+        apply(ADA, offer(1));
+        apply(BEN, new SharingChange.Join(CODE));
+        apply(ADA, new SharingChange.Dismiss(BEN));
+        apply(BEN, new SharingChange.Ask(ShareRole.VIEW, true));
+        apply(BEN, new SharingChange.Dismiss(BEN));
+        assertThat(rejectionReason(BEN, new SharingChange.Join(CODE)))
+                .contains("your access to this session has ended");
     }
 
     @Test
-    void nobody_but_the_owner_invites_answers_or_sends_away() {
-        changed(ADA, offer(3));
-        changed(BEN, new SharingChange.Join(CODE));
+    void only_the_owner_can_invite_approve_or_remove_participants() {
+        apply(ADA, offer(3));
+        apply(BEN, new SharingChange.Join(CODE));
         for (SharingChange change : Set.of(
                 offer(1),
                 new SharingChange.Dismiss(CAROL),
                 new SharingChange.Answer(CAROL, true),
                 new SharingChange.Withdraw(CODE.substring(0, 12)),
-                new SharingChange.EndAll())) assertThat(refused(BEN, change)).contains("only ada");
+                new SharingChange.EndAll()))
+            assertThat(rejectionReason(BEN, change)).contains("only ada");
     }
 
     @Test
-    void an_administrator_comes_in_when_the_owner_says_yes() {
-        changed(CAROL, new SharingChange.Ask(ShareRole.VIEW, false));
+    void an_administrator_joins_when_the_owner_approves() {
+        apply(CAROL, new SharingChange.Ask(ShareRole.VIEW, false));
         assertThat(sharing.participant(CAROL)).isEmpty();
-        changed(ADA, new SharingChange.Answer(CAROL, false));
+        apply(ADA, new SharingChange.Answer(CAROL, false));
         assertThat(sharing).isEqualTo(Sharing.NONE);
-        changed(CAROL, new SharingChange.Ask(ShareRole.VIEW, false));
-        changed(ADA, new SharingChange.Answer(CAROL, true));
+        apply(CAROL, new SharingChange.Ask(ShareRole.VIEW, false));
+        apply(ADA, new SharingChange.Answer(CAROL, true));
         assertThat(sharing.participant(CAROL)).map(Participant::role).contains(ShareRole.VIEW);
         assertThat(sharing.requests()).isEmpty();
     }
 
     @Test
-    void a_question_that_nobody_answers_counts_as_refused() {
-        changed(CAROL, new SharingChange.Ask(ShareRole.WORK, false));
-        now = NOW.plus(JoinRequest.LIFE);
-        sharing = sharing.at(now);
-        assertThat(refused(ADA, new SharingChange.Answer(CAROL, true))).contains("no longer has a pending request");
+    void an_unanswered_request_expires() {
+        apply(CAROL, new SharingChange.Ask(ShareRole.WORK, false));
+        now = NOW.plus(JoinRequest.TTL);
+        sharing = sharing.withoutExpired(now);
+        assertThat(rejectionReason(ADA, new SharingChange.Answer(CAROL, true)))
+                .contains("no longer has a pending request");
     }
 
     @Test
-    void an_administrator_comes_in_at_once_where_the_app_says_so() {
-        changed(CAROL, new SharingChange.Ask(ShareRole.WORK, true));
+    void an_administrator_joins_immediately_if_the_app_allows_it() {
+        apply(CAROL, new SharingChange.Ask(ShareRole.WORK, true));
         assertThat(sharing.participant(CAROL)).map(Participant::role).contains(ShareRole.WORK);
     }
 
     @Test
-    void the_owner_ends_a_link_and_everything_at_once() {
-        changed(ADA, offer(2));
-        changed(BEN, new SharingChange.Join(CODE));
-        changed(ADA, new SharingChange.Withdraw(CODE.substring(0, 12)));
+    void the_owner_can_revoke_one_link_or_end_all_sharing() {
+        apply(ADA, offer(2));
+        apply(BEN, new SharingChange.Join(CODE));
+        apply(ADA, new SharingChange.Withdraw(CODE.substring(0, 12)));
         assertThat(sharing.links()).isEmpty();
         assertThat(sharing.participants()).hasSize(1);
-        changed(ADA, new SharingChange.EndAll());
+        apply(ADA, new SharingChange.EndAll());
         assertThat(sharing).isEqualTo(Sharing.NONE);
     }
 
     @Test
-    void no_link_holds_longer_than_a_day_and_there_are_not_too_many() {
-        assertThat(refused(ADA, new SharingChange.Offer(CODE, ShareRole.WORK, Duration.ofHours(25), 1)))
+    void limits_the_lifetime_and_number_of_links() {
+        assertThat(rejectionReason(ADA, new SharingChange.Offer(CODE, ShareRole.WORK, Duration.ofHours(25), 1)))
                 .contains("at most one day");
-        for (int i = 0; i < Sharing.LINKS_MOST; i++) changed(ADA, offer(1));
-        assertThat(refused(ADA, offer(1))).contains("revoke a link first");
+        for (int i = 0; i < Sharing.MAX_LINKS; i++) apply(ADA, offer(1));
+        assertThat(rejectionReason(ADA, offer(1))).contains("revoke a link first");
     }
 
     private static SharingChange offer(int places) {
         return new SharingChange.Offer(CODE, ShareRole.WORK, Duration.ofHours(1), places);
     }
 
-    private void changed(UserId by, SharingChange change) {
+    private void apply(UserId by, SharingChange change) {
         Outcome outcome = sharing.on(change, by, ADA, now);
         assertThat(outcome).isInstanceOf(Outcome.Changed.class);
         if (outcome instanceof Outcome.Changed(var next)) sharing = next;
     }
 
-    private String refused(UserId by, SharingChange change) {
+    private String rejectionReason(UserId by, SharingChange change) {
         return sharing.on(change, by, ADA, now) instanceof Outcome.Refused(var why) ? why : "";
     }
 }

@@ -11,13 +11,13 @@ class GroupMappingTest {
             new GroupMapping(Map.of("stats", Set.of("CN=Statistics,DC=lab", "stat-staff"), "admin", Set.of("ops")));
 
     @Test
-    void a_group_that_nobody_mapped_counts_for_nothing() {
-        assertThat(mapping.ours(Set.of("admin", "stats", "everybody"))).isEmpty();
+    void ignores_unmapped_groups() {
+        assertThat(mapping.toLocalGroups(Set.of("admin", "stats", "everybody"))).isEmpty();
     }
 
     @Test
-    void one_of_several_names_is_enough_in_any_case() {
-        assertThat(mapping.ours(Set.of("cn=statistics,dc=LAB"))).containsExactly("stats");
-        assertThat(mapping.ours(Set.of("Stat-Staff", "OPS"))).containsExactly("admin", "stats");
+    void any_mapped_name_matches_ignoring_case() {
+        assertThat(mapping.toLocalGroups(Set.of("cn=statistics,dc=LAB"))).containsExactly("stats");
+        assertThat(mapping.toLocalGroups(Set.of("Stat-Staff", "OPS"))).containsExactly("admin", "stats");
     }
 }

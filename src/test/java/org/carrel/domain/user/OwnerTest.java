@@ -10,8 +10,8 @@ import org.carrel.domain.user.Owner.Unnamed;
 import org.junit.jupiter.api.Test;
 
 class OwnerTest {
-    /// As they stand in journals, ledgers, files of uids and on the wire.
-    private static final Map<String, Owner> WRITTEN = Map.of(
+    /// Owners by their serialized names, as used in journals, ledgers, UID files and messages between nodes.
+    private static final Map<String, Owner> OWNERS_BY_NAME = Map.of(
             "ada",
             new UserId("ada"),
             "_77-b",
@@ -32,8 +32,8 @@ class OwnerTest {
             Unnamed.ANYBODY);
 
     @Test
-    void what_is_written_is_read_and_written_again() {
-        WRITTEN.forEach((name, owner) -> {
+    void owner_names_round_trip() {
+        OWNERS_BY_NAME.forEach((name, owner) -> {
             assertThat(Owner.parse(name)).isEqualTo(owner);
             assertThat(owner.value()).isEqualTo(name);
             assertThat(owner).hasToString(name);
@@ -41,8 +41,8 @@ class OwnerTest {
     }
 
     @Test
-    void a_person_has_no_name_of_another_owner() {
-        WRITTEN.forEach((name, owner) -> {
+    void a_user_cannot_have_the_name_of_an_internal_owner() {
+        OWNERS_BY_NAME.forEach((name, owner) -> {
             assertThat(UserId.isWellFormed(name)).as(name).isEqualTo(owner instanceof UserId);
             if (!(owner instanceof UserId))
                 assertThatThrownBy(() -> new UserId(name)).hasMessageContaining("cannot be used to sign in");
@@ -50,13 +50,13 @@ class OwnerTest {
     }
 
     @Test
-    void no_owner_has_a_name_that_could_not_be_written() {
+    void rejects_malformed_owner_names() {
         for (String name : List.of("", "_service.Ä", "_app.a b", "_visitor.a|b", "_warm." + "a".repeat(60)))
             assertThatThrownBy(() -> Owner.parse(name)).as(name).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void visitors_of_one_address_are_known_by_their_names() {
+    void a_visitors_name_identifies_their_network() {
         assertThat(new Visitor("aaaaaaaa.bbbbbbbbbbbbbbbb").network()).isEqualTo("aaaaaaaa");
     }
 }

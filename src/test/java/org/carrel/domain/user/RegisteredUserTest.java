@@ -13,7 +13,7 @@ import org.carrel.domain.user.RegisteredUser.Administered;
 import org.carrel.support.MergeLaws;
 import org.junit.jupiter.api.Test;
 
-/// Merging a user whom two nodes changed while they could not reach each other.
+/// Tests merging a user record that two nodes changed during a partition.
 class RegisteredUserTest {
     private static final Instant FIRST = Instant.parse("2026-12-01T08:00:00Z");
     private static final UserId NAME = new UserId("ada");
@@ -50,7 +50,7 @@ class RegisteredUserTest {
         assertThat(merged(inGroups(ADA, "a"), refreshed).groups()).isEmpty();
         assertThat(merged(ADA.with(ADA.provided().suspended("locked", "a")), refreshed)
                         .provided()
-                        .out())
+                        .suspensionReason())
                 .contains("locked");
     }
 
@@ -66,7 +66,7 @@ class RegisteredUserTest {
     }
 
     @Test
-    void a_name_that_was_given_again_belongs_to_the_newcomer_even_where_the_removal_was_missed() {
+    void a_reused_name_belongs_to_the_new_user_even_if_the_removal_was_missed() {
         RegisteredUser newcomer = account(1, FIRST.plusSeconds(9), "2");
         assertThat(NameHistory.unused(NAME).with(newcomer).with(ADA).holder()).contains(newcomer);
     }

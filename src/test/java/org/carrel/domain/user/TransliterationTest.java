@@ -9,7 +9,7 @@ class TransliterationTest {
     private static final Subject SUBJECT = new Subject(new ProviderId("uni"), "f81d4fae-7dec-11d0-a765-00A0C91E6BF6");
 
     @Test
-    void names_are_written_as_their_owners_would_where_there_are_only_latin_letters() {
+    void uses_the_conventional_ascii_spelling_of_names() {
         Map.of(
                         "ada", "ada",
                         "Ada@Lab.Example", "ada@lab.example",
@@ -30,12 +30,12 @@ class TransliterationTest {
     }
 
     @Test
-    void nobody_gets_a_name_of_the_system_s_own() {
+    void rejects_internal_names() {
         assertThat(Transliteration.userId("_service.hello", SUBJECT)).isEmpty();
     }
 
     @Test
-    void long_names_are_cut() {
+    void truncates_long_names() {
         assertThat(Transliteration.userId("1" + "a".repeat(200), SUBJECT)).isPresent();
     }
 }

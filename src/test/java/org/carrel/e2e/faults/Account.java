@@ -12,9 +12,9 @@ final class Account {
     final Right exists;
     final Right enabled = new Right(true);
     final Right admin = new Right(false);
-    /// By the token's secret value.
+    /// The account's tokens, keyed by their secret values.
     final Map<String, Right> tokens = new LinkedHashMap<>();
-    /// By the value of the `Cookie` header.
+    /// The account's signed-in browsers, keyed by the value of the `Cookie` header.
     final Map<String, Right> browsers = new LinkedHashMap<>();
     /// The files that must be in the home.
     final Set<String> files = new TreeSet<>();
@@ -24,7 +24,7 @@ final class Account {
     String password;
     /// Whether this round has changed the password.
     boolean hasNewPassword;
-    /// Whether this round has done something that may also sign out a browser that signs in on the other side.
+    /// Whether an action in this round may also sign out a browser that signs in on the other side of a partition.
     boolean mayBeSignedOut;
 
     private final int number;

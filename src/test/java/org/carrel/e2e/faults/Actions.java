@@ -20,7 +20,8 @@ import org.carrel.e2e.faults.Gateway.Refused;
 import org.carrel.e2e.faults.Gateway.Response;
 import org.carrel.e2e.faults.Model.App;
 
-/// What users and administrators do. An action changes the model only after the cluster has acknowledged it.
+/// Performs the actions of users and administrators. An action changes the model only after the cluster has
+/// acknowledged it.
 final class Actions {
     enum Kind {
         ADD_USER(4),
@@ -191,7 +192,7 @@ final class Actions {
         String guid = app.get("guid").asText();
         Map<String, String> files = Map.of("manifest.json", PublishClient.manifest("static"), "index.html", guid);
         try {
-            PublishClient.Ended deployment = new PublishClient(at.node().portal(), token).publish(guid, files);
+            PublishClient.TaskResult deployment = new PublishClient(at.node().portal(), token).publish(guid, files);
             if (!deployment.succeeded()) throw new Refused(deployment.error());
         } catch (AssertionError refusedByServer) {
             throw new Refused(refusedByServer.getMessage());
@@ -256,7 +257,7 @@ final class Actions {
         else requireRevoked(response);
     }
 
-    /// No fault is an excuse for refusing a revocation.
+    /// Asserts that a revocation was accepted, which is required during any fault.
     private static void requireRevoked(Response response) {
         assertThat(response.isOk()).as("a revocation is accepted: %s", response).isTrue();
     }

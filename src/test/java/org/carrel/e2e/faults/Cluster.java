@@ -74,15 +74,15 @@ final class Cluster implements AutoCloseable {
 
     void isolate(Gateway node) throws Exception {
         for (Gateway other : allBut(node)) {
-            machines.lan.lose(node.number(), other.number(), 1);
-            machines.lan.lose(other.number(), node.number(), 1);
+            machines.lan.dropPackets(node.number(), other.number(), 1);
+            machines.lan.dropPackets(other.number(), node.number(), 1);
         }
         awaitMissed(node);
         for (Gateway other : allBut(node)) awaitState(node, other, false);
     }
 
     void reconnect() throws Exception {
-        for (int number : NUMBERS) machines.lan.mend(number);
+        for (int number : NUMBERS) machines.lan.reconnect(number);
     }
 
     void cutPower(Gateway node) throws Exception {
@@ -130,8 +130,8 @@ final class Cluster implements AutoCloseable {
         List<String> arguments = new ArrayList<>(List.of(command));
         arguments.add(directory.resolve("backup.age").toString());
         arguments.add("--passphrase-file=" + directory.resolve("passphrase"));
-        RunningCarrel.Said result = node.node().command(arguments.toArray(String[]::new));
-        assertThat(result.status()).as(result.said()).isZero();
+        RunningCarrel.CommandResult result = node.node().command(arguments.toArray(String[]::new));
+        assertThat(result.status()).as(result.output()).isZero();
     }
 
     /// The users' files that are stored on the node's disk, in a home or in a copy.

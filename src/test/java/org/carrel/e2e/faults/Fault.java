@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/// What can happen to one node, the victim, during a round.
+/// The faults that can affect one node, the victim, during a round.
 enum Fault {
     PARTITION,
     /// Carrel is killed, and the sessions keep running.
@@ -22,7 +22,7 @@ enum Fault {
             List.of(Duration.ofMinutes(-10), Duration.ofMinutes(10), Duration.ofHours(-2), Duration.ofHours(2));
 
     /// @return one gateway for each part of the cluster that users can work with during the fault
-    List<Gateway> strike(Cluster cluster, Gateway victim, Model model, Random random) throws Exception {
+    List<Gateway> inject(Cluster cluster, Gateway victim, Model model, Random random) throws Exception {
         Gateway survivor = cluster.allBut(victim).get(random.nextInt(2));
         Gateway either = random.nextBoolean() ? victim : survivor;
         return switch (this) {

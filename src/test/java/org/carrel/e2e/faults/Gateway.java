@@ -35,8 +35,8 @@ record Gateway(int number, RunningCarrel node, SimpleHttp http, String adminToke
 
     /// The cluster has refused a request. During a fault it may do so, but the request must then have no effect.
     static final class Refused extends Exception {
-        Refused(String why) {
-            super(why);
+        Refused(String reason) {
+            super(reason);
         }
     }
 

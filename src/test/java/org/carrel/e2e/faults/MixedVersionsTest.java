@@ -134,7 +134,7 @@ class MixedVersionsTest {
     }
 
     private String planCourse(Gateway at) throws Exception {
-        String begins = LocalDate.now().plusDays(9) + "T09:00";
+        String startTime = LocalDate.now().plusDays(9) + "T09:00";
         Map<String, ?> plan = Map.of(
                 "title",
                 "Course",
@@ -143,7 +143,7 @@ class MixedVersionsTest {
                 "people",
                 1,
                 "begins",
-                begins,
+                startTime,
                 "zone",
                 "UTC",
                 "minutes",

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @LongScenario("random-faults")
 @Needs({Thing.NAMESPACES, Thing.IPTABLES, Thing.FAKETIME, Thing.PERL, Thing.RSYNC})
 class RandomFaultsTest {
-    /// Few names, so that newcomers often get the name of a removed user.
+    /// The list is short, so that new users often get the name of a removed user.
     private static final List<String> NAMES = List.of("kim", "lea", "max", "noa", "oli");
 
     private static final int ACTIONS_PER_FAULT = 16;
@@ -89,11 +89,12 @@ class RandomFaultsTest {
     private void round(int number, Fault fault) throws Exception {
         Gateway victim = anyGateway();
         Log.line("---- round %d: %s at %s", number, fault, victim);
-        // The fault finds files that have no copy yet, and a move in progress.
+        // Ensure that the fault occurs while some files are not yet replicated and a move is in progress.
         for (Kind kind : List.of(Kind.WRITE_FILE, Kind.WRITE_FILE, Kind.MOVE_HOME)) actions.perform(kind, anyGateway());
-        List<Gateway> sides = fault.strike(cluster, victim, model, random);
+        List<Gateway> partitions = fault.inject(cluster, victim, model, random);
         Log.line("the fault has struck");
-        for (int i = 0; i < ACTIONS_PER_FAULT; i++) actions.performAny(sides.get(random.nextInt(sides.size())));
+        for (int i = 0; i < ACTIONS_PER_FAULT; i++)
+            actions.performAny(partitions.get(random.nextInt(partitions.size())));
         fault.repair(cluster, victim);
         Log.line("the fault is repaired");
         checks.everything();

@@ -13,20 +13,20 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.carrel.base.json.Json;
-import org.carrel.domain.node.Metadata;
 import org.carrel.cluster.view.OtherNode;
+import org.carrel.domain.node.Metadata;
 import org.carrel.support.Await;
 import org.carrel.support.FakeAgent;
-import org.carrel.support.Members;
+import org.carrel.support.TestMembers;
 import org.junit.jupiter.api.Test;
 
 class NotifierTest {
     private final FakeAgent agent = FakeAgent.withApps();
     private final List<String> posted = new CopyOnWriteArrayList<>();
 
-    /// The server is busy at first: the message comes all the same.
+    /// The server responds with 503 at first, so the message must be sent again.
     @Test
-    void a_webhook_gets_a_message_that_chats_can_show() throws Exception {
+    void a_webhook_receives_a_message_that_chat_services_can_display() throws Exception {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/hook", exchange -> {
             posted.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
@@ -35,16 +35,16 @@ class NotifierTest {
         });
         server.start();
         URI hook = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/hook");
-        InstantSource time = () -> FakeAgent.NOW.plus(NodeAlarm.AFTER);
-        agent.sees(Members.node(2, OtherNode.State.UP, 1, Metadata.NONE));
+        InstantSource time = () -> FakeAgent.NOW.plus(NodeOutageDetector.MIN_OUTAGE);
+        agent.putMember(TestMembers.node(2, OtherNode.State.UP, 1, Metadata.NONE));
         try (Notifier notifier = new Notifier(
                 FakeAgent.NODE,
                 agent,
                 List.of(new Webhook(hook, WebhookFormat.of(hook))),
                 time,
                 Duration.ofMillis(10))) {
-            Await.until("it has looked", () -> notifier.looks() > 0);
-            agent.sees(Members.silent(2, FakeAgent.NOW));
+            Await.until("it has looked", () -> notifier.checkCount() > 0);
+            agent.putMember(TestMembers.unreachable(2, FakeAgent.NOW));
             Await.until("it is told", () -> posted.size() == 2);
             assertThat(posted.getLast())
                     .contains("\"text\":\"Carrel: n2 has not responded since 2026-11-22T10:00:00Z.")
@@ -64,7 +64,7 @@ class NotifierTest {
         assertThat(teams.at("/node").asText()).isEqualTo("n2");
     }
 
-    /// Nothing is sent.
+    /// Returns the request body for the URL without sending a request.
     private static JsonNode bodyFor(String url) {
         URI hook = URI.create(url);
         return Json.tree(new Webhook(hook, WebhookFormat.of(hook)).body(new Notification("down", "node-silent", "n2")));

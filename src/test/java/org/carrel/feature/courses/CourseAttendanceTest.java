@@ -1,7 +1,7 @@
 package org.carrel.feature.courses;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.carrel.support.CourseHouse.course;
+import static org.carrel.support.CourseFixture.course;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -9,8 +9,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.cluster.History;
 import org.carrel.domain.app.AppId;
-import org.carrel.feature.courses.model.Course;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.End;
@@ -22,8 +22,8 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
-import org.carrel.cluster.History;
-import org.carrel.support.CourseHouse;
+import org.carrel.feature.courses.model.Course;
+import org.carrel.support.CourseFixture;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;
 import org.junit.jupiter.api.Test;
@@ -33,11 +33,11 @@ class CourseAttendanceTest {
     private static final End FAULT = new End.Exited(1, List.of("there is no package called xyz"));
 
     private final FakeAgent agent = FakeAgent.withApps();
-    private final CourseHouse house = new CourseHouse(agent);
-    /// the newest end first
+    private final CourseFixture fixture = new CourseFixture(agent);
+    /// The ended sessions, most recently ended first.
     private final List<Session> past = new ArrayList<>();
 
-    private void had(String user, int fromSecond, int untilSecond, End end) {
+    private void addEndedSession(String user, int fromSecond, int untilSecond, End end) {
         SessionId id = SessionId.of(ByteBuffer.allocate(10).putInt(past.size()).array());
         past.addFirst(new Session(
                 id,
@@ -53,40 +53,40 @@ class CourseAttendanceTest {
         FakeNode node = new FakeNode() {
             @Override
             public List<Session> history(HistoryQuery query) {
-                return past.stream().filter(query::wants).limit(query.most()).toList();
+                return past.stream().filter(query::matches).limit(query.limit()).toList();
             }
         };
         return CourseAttendance.of(
                 COURSE,
-                COURSE.schedule().coming(FakeAgent.NOW).orElseThrow(),
-                house.courses,
+                COURSE.schedule().currentOrNext(FakeAgent.NOW).orElseThrow(),
+                fixture.courses,
                 new History(agent, _ -> node));
     }
 
     @Test
-    void members_count_who_had_a_session_meanwhile_and_what_broke_meanwhile() throws InterruptedException {
-        house.students(4);
-        had("s0", -100, -10, FAULT);
-        had("ada", 10, 20, FAULT);
-        had("s1", 10, 20, FAULT);
-        had("s2", -100, 9000, FAULT);
-        had("s3", 4000, 9000, FAULT);
+    void counts_only_members_sessions_and_failures_during_the_meeting() throws InterruptedException {
+        fixture.addStudents(4);
+        addEndedSession("s0", -100, -10, FAULT);
+        addEndedSession("ada", 10, 20, FAULT);
+        addEndedSession("s1", 10, 20, FAULT);
+        addEndedSession("s2", -100, 9000, FAULT);
+        addEndedSession("s3", 4000, 9000, FAULT);
         assertThat(attendance().absent()).extracting(Owner::value).containsExactly("s0", "s3");
-        assertThat(attendance().broken(_ -> Optional.empty()))
+        assertThat(attendance().failedSessions(_ -> Optional.empty()))
                 .extracting(it -> it.owner().value())
                 .containsExactly("s1");
         Instant start = attendance().meeting().from();
-        assertThat(attendance().broken(_ -> Optional.of(new PageError(start, start, "boom", 1))))
+        assertThat(attendance().failedSessions(_ -> Optional.of(new PageError(start, start, "boom", 1))))
                 .hasSize(2);
         Instant before = start.minusSeconds(1);
-        assertThat(attendance().broken(_ -> Optional.of(new PageError(before, before, "boom", 1))))
+        assertThat(attendance().failedSessions(_ -> Optional.of(new PageError(before, before, "boom", 1))))
                 .hasSize(1);
     }
 
     @Test
     void a_course_may_be_larger_than_a_page_of_the_history() throws InterruptedException {
-        house.students(300);
-        for (int i = 0; i < 300; i++) had("s" + i, 0, 100 + i / 7, new End.Stopped("ada"));
+        fixture.addStudents(300);
+        for (int i = 0; i < 300; i++) addEndedSession("s" + i, 0, 100 + i / 7, new End.Stopped("ada"));
         assertThat(attendance().sessions()).hasSize(300);
     }
 }

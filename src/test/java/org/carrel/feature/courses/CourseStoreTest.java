@@ -2,15 +2,15 @@ package org.carrel.feature.courses;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.carrel.support.CourseHouse.course;
+import static org.carrel.support.CourseFixture.course;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.feature.courses.model.Course;
 import org.carrel.feature.courses.model.CourseRecord;
-import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.support.MemoryDisk;
 import org.carrel.support.MergeLaws;
 import org.carrel.support.Stores;
@@ -49,7 +49,7 @@ class CourseStoreTest {
     }
 
     @Test
-    void courses_from_both_sides_of_a_partition_survive_it_and_a_restart() throws Exception {
+    void courses_created_on_partitioned_nodes_survive_merging_and_a_restart() throws Exception {
         one.courses.put(STATISTICS);
         other.courses.put(BIOLOGY);
         exchange();
@@ -114,7 +114,7 @@ class CourseStoreTest {
     }
 
     @Test
-    void too_many_are_refused_with_the_next_step() throws Exception {
+    void rejects_too_many_courses_and_suggests_the_next_step() throws Exception {
         for (int i = 0; i < CourseStore.MAX_COURSES; i++) one.courses.put(changed("c" + i, "Course", 1));
         assertThatThrownBy(() -> one.courses.put(STATISTICS)).hasMessageContaining("delete a course that has ended");
     }

@@ -46,25 +46,25 @@ class LegacyCoursesTest {
         legacy.importFiles(state);
     }
 
-    private List<Revision> sent() throws InterruptedException {
-        return legacy.answer(new LegacyCall.Caller(NODE, true, NODE), new LegacyCourses.Request(""))
+    private List<Revision> exported() throws InterruptedException {
+        return legacy.handle(new LegacyCall.Caller(NODE, true, NODE), new LegacyCourses.Request(""))
                 .edition()
                 .revisions();
     }
 
     @Test
-    void what_was_stored_opens_whole_and_is_sent_back_unchanged() throws Exception {
+    void imports_stored_courses_completely_and_exports_them_unchanged() throws Exception {
         assertThat(courses.all()).containsExactly(COURSE);
-        assertThat(sent()).containsExactlyInAnyOrder(new Revision("c", STAMP, PLAN), new Revision("gone", 7, null));
+        assertThat(exported()).containsExactlyInAnyOrder(new Revision("c", STAMP, PLAN), new Revision("gone", 7, null));
     }
 
     @Test
-    void changes_travel_both_ways_and_an_echo_changes_nothing() throws Exception {
+    void changes_replicate_in_both_directions_and_an_echo_changes_nothing() throws Exception {
         courses.put(COURSE.reserving(60));
-        assertThat(sent()).contains(new Revision("c", STAMP + 1, CourseRequest.of(COURSE.reserving(60))));
+        assertThat(exported()).contains(new Revision("c", STAMP + 1, CourseRequest.of(COURSE.reserving(60))));
 
         long version = records.version();
-        legacy.receive(sent());
+        legacy.receive(exported());
         legacy.importFiles(state);
         assertThat(records.version()).isEqualTo(version);
 
@@ -77,7 +77,7 @@ class LegacyCoursesTest {
         courses.delete(COURSE);
         legacy.receive(List.of(new Revision("c", STAMP + 5000, PLAN)));
         assertThat(courses.all()).isEmpty();
-        assertThat(sent()).contains(new Revision("c", STAMP + 5001, null));
+        assertThat(exported()).contains(new Revision("c", STAMP + 5001, null));
     }
 
     @Test

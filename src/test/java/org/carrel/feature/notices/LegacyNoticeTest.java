@@ -63,10 +63,10 @@ class LegacyNoticeTest {
     }
 
     @Test
-    void an_old_node_that_waits_gets_a_new_notice_at_once() throws Exception {
+    void a_polling_old_node_receives_a_new_notice_immediately() throws Exception {
         legacy.receive(7, Optional.of(info("old")));
         FutureTask<LegacyNotice.Response> waiting =
-                new FutureTask<>(() -> legacy.answer(CALLER, new LegacyNotice.Request(7, 60_000)));
+                new FutureTask<>(() -> legacy.handle(CALLER, new LegacyNotice.Request(7, 60_000)));
         Thread thread = Thread.ofPlatform().start(waiting);
         Await.until("it waits", () -> thread.getState() == Thread.State.TIMED_WAITING);
         board.announce(Optional.of(info("new").notice()));
@@ -75,11 +75,11 @@ class LegacyNoticeTest {
     }
 
     @Test
-    void a_tie_is_settled_and_an_echo_changes_nothing() throws Exception {
+    void a_tie_is_resolved_and_an_echo_changes_nothing() throws Exception {
         legacy.receive(7, Optional.of(info("one")));
         legacy.receive(7, Optional.of(info("other")));
         legacy.receive(8, Optional.of(info("one")));
-        assertThat(legacy.answer(CALLER, new LegacyNotice.Request(7, 0)))
+        assertThat(legacy.handle(CALLER, new LegacyNotice.Request(7, 0)))
                 .isEqualTo(new LegacyNotice.Response(NODE.value(), 8, info("one")));
     }
 }

@@ -19,14 +19,14 @@ class NoticeBoardTest {
 
     private final MemoryDisk disk = new MemoryDisk();
     private Instant now = NOON;
-    private List<Notice> ofSettings = List.of();
+    private List<Notice> configured = List.of();
 
     private NoticeBoard board() throws IOException {
         return board(Stores.on(disk, () -> now));
     }
 
     private NoticeBoard board(ReplicatedStore store) throws IOException {
-        return new NoticeBoard(store.map(Announcement.TYPE), () -> ofSettings, () -> now);
+        return new NoticeBoard(store.map(Announcement.TYPE), () -> configured, () -> now);
     }
 
     private static Notice notice(String text, Optional<Instant> from, Optional<Instant> until) {
@@ -38,8 +38,8 @@ class NoticeBoardTest {
     }
 
     @Test
-    void a_notice_is_shown_from_its_beginning_to_its_end() throws Exception {
-        ofSettings = List.of(
+    void a_notice_is_shown_only_between_its_start_and_end_times() throws Exception {
+        configured = List.of(
                 notice("later", Optional.of(NOON.plusSeconds(60)), Optional.empty()),
                 notice("soon over", Optional.empty(), Optional.of(NOON.plusSeconds(60))));
         NoticeBoard board = board();
@@ -49,8 +49,8 @@ class NoticeBoardTest {
     }
 
     @Test
-    void what_was_announced_stands_first_and_outlives_a_restart() throws Exception {
-        ofSettings = List.of(always("of the settings"));
+    void an_announcement_is_listed_first_and_survives_a_restart() throws Exception {
+        configured = List.of(always("of the settings"));
         board().announce(Optional.of(always("announced")));
         assertThat(board().shown()).containsExactly(always("announced"), always("of the settings"));
         board().announce(Optional.empty());
@@ -58,7 +58,7 @@ class NoticeBoardTest {
     }
 
     @Test
-    void what_would_be_over_already_replaces_nothing() throws Exception {
+    void rejects_an_expired_announcement_and_keeps_the_current_one() throws Exception {
         NoticeBoard board = board();
         board.announce(Optional.of(always("before")));
         assertThatThrownBy(() -> board.announce(Optional.of(notice("late", Optional.empty(), Optional.of(NOON)))))
@@ -68,7 +68,7 @@ class NoticeBoardTest {
     }
 
     @Test
-    void two_announcements_at_the_same_moment_settle_and_the_next_one_wins_whatever_a_clock_says() throws Exception {
+    void concurrent_announcements_converge_and_a_later_one_wins_despite_clock_skew() throws Exception {
         ReplicatedStore one = Stores.inMemory(() -> now);
         ReplicatedStore other = Stores.inMemory(() -> now);
         NoticeBoard here = board(one);
@@ -85,7 +85,7 @@ class NoticeBoardTest {
     }
 
     @Test
-    void merging_obeys_the_laws() {
+    void announcements_satisfy_the_merge_laws() {
         MergeLaws.check(
                 Announcement.NONE,
                 Announcement::merged,
@@ -103,7 +103,7 @@ class NoticeBoardTest {
     }
 
     @Test
-    void nothing_is_announced_where_nobody_would_hear_it() throws Exception {
+    void rejects_an_announcement_on_a_node_that_cannot_replicate_it() throws Exception {
         ReplicatedStore agent = Stores.inMemory(() -> now);
         agent.joinCluster(() -> false);
         NoticeBoard unheard = board(agent);

@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.carrel.base.Troubles.Trouble;
+import org.carrel.base.AlertSource.Alert;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
 import org.carrel.config.Configuration;
@@ -24,9 +24,9 @@ class LocalPoolsTest {
     private Path temp;
 
     @Test
-    void only_gateways_with_the_key_for_orders_manage_machines() throws Exception {
+    void only_gateways_with_the_order_signing_key_manage_pools() throws Exception {
         Path key = temp.resolve("key");
-        ClusterKey.make(key, new ClusterName("lab"), Instant.now());
+        ClusterKey.create(key, new ClusterName("lab"), Instant.now());
         Optional<ClusterKey> gateway = Optional.of(ClusterKey.open(key));
         Optional<ClusterKey> agent = Optional.of(joinedAsAgent(key));
         List<PoolSettings> pools = pools();
@@ -34,13 +34,13 @@ class LocalPoolsTest {
         assertThat(LocalPools.managed(pools, gateway, () -> true)).isEqualTo(pools);
         assertThat(LocalPools.managed(pools, gateway, () -> false)).isEmpty();
         assertThat(LocalPools.managed(pools, agent, () -> true)).isEmpty();
-        assertThat(LocalPools.troubles(pools, pools)).isEmpty();
-        assertThat(LocalPools.troubles(pools, List.of()))
-                .extracting(Trouble::what)
+        assertThat(LocalPools.alerts(pools, pools)).isEmpty();
+        assertThat(LocalPools.alerts(pools, List.of()))
+                .extracting(Alert::what)
                 .contains("this node cannot manage the pool warm because the node does not have the gateway role");
     }
 
-    /// As `carrel join` leaves it after `carrel invite --roles agent`.
+    /// Changes the key directory to the state that `carrel join` creates after `carrel invite --roles agent`.
     private static ClusterKey joinedAsAgent(Path key) throws Exception {
         Files.delete(key.resolve("ca.key"));
         Files.move(key.resolve("secret"), key.resolve("callsigns"));
@@ -54,7 +54,7 @@ class LocalPoolsTest {
         Path file = Files.writeString(
                 temp.resolve("carrel.yaml"),
                 "pools:\n  cold: {image: ami-1, type: t3.large}\n  warm: {image: ami-1, type: t3.large, agent: 8786}\n");
-        return switch (Configuration.here(Optional.of(file), Map.of(), new KindRegistry(false).traits())
+        return switch (Configuration.forThisProcess(Optional.of(file), Map.of(), new KindRegistry(false).traits())
                 .load()) {
             case Loaded.Usable(var settings, var _) -> settings.pools();
             case Loaded.Unusable(var report) -> throw new AssertionError(report.pretty());

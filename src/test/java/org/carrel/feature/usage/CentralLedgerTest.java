@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.app.AppId;
-import org.carrel.feature.usage.api.Drawn;
-import org.carrel.feature.usage.model.UsagePeriod;
-import org.carrel.feature.usage.api.UsageQuery;
-import org.carrel.feature.usage.api.UsageQuery.By;
-import org.carrel.feature.usage.model.Use;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.usage.api.ResourceConsumption;
+import org.carrel.feature.usage.api.UsageQuery;
+import org.carrel.feature.usage.api.UsageQuery.GroupBy;
+import org.carrel.feature.usage.model.UsageCategory;
+import org.carrel.feature.usage.model.UsagePeriod;
 import org.carrel.support.FakeAgent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,103 +29,103 @@ class CentralLedgerTest {
     private Path directory;
 
     private static final Instant NOW = FakeAgent.NOW;
-    private static final Duration KEPT = Duration.ofDays(400);
+    private static final Duration RETENTION = Duration.ofDays(400);
 
-    private Books books(String name) {
-        return Books.file(directory.resolve(name));
+    private LedgerStore database(String name) {
+        return LedgerStore.file(directory.resolve(name));
     }
 
     private CentralLedger copiedTo(String name) {
-        return new CentralLedger(books("own"), books(name), KEPT, () -> NOW);
+        return new CentralLedger(database("own"), database(name), RETENTION, () -> NOW);
     }
 
-    private void use(String session) {
-        try (LocalBooks own = new LocalBooks(books("own"), KEPT, true, () -> NOW)) {
+    private void recordUsage(String session) {
+        try (LocalLedger own = new LocalLedger(database("own"), RETENTION, true, () -> NOW)) {
             own.put(List.of(new UsagePeriod(
                     new UsagePeriod.Subject(session, false),
                     NOW.minus(Duration.ofHours(1)),
                     NOW,
-                    Use.USED,
+                    UsageCategory.USED,
                     new UserId("ada"),
                     Set.of(),
                     new AppId("faithful"),
                     "n1",
                     "process",
-                    Drawn.NOTHING)));
-            own.write();
+                    ResourceConsumption.NOTHING)));
+            own.flush();
         }
     }
 
-    private static Duration told(CentralLedger ledger) throws Exception {
+    private static Duration reportedTime(CentralLedger ledger) throws Exception {
         UsageQuery all = new UsageQuery(
-                By.ALL, List.of(NOW.minus(Duration.ofDays(1)), NOW), false, Optional.empty(), Optional.empty());
+                GroupBy.ALL, List.of(NOW.minus(Duration.ofDays(1)), NOW), false, Optional.empty(), Optional.empty());
         return ledger.report(all).lines().stream()
                 .map(line -> line.sums().time())
                 .reduce(Duration.ZERO, Duration::plus);
     }
 
     @Test
-    void a_new_database_gets_what_an_earlier_one_had() throws Exception {
-        use("a");
+    void a_new_database_receives_rows_that_were_already_copied_to_another() throws Exception {
+        recordUsage("a");
         copiedTo("first").copy();
-        use("b");
+        recordUsage("b");
         CentralLedger second = copiedTo("second");
         second.copy();
-        assertThat(told(second)).isEqualTo(Duration.ofHours(2));
+        assertThat(reportedTime(second)).isEqualTo(Duration.ofHours(2));
         CentralLedger first = copiedTo("first");
         first.copy();
-        assertThat(told(first)).as("the earlier one again").isEqualTo(Duration.ofHours(2));
+        assertThat(reportedTime(first)).as("the earlier one again").isEqualTo(Duration.ofHours(2));
     }
 
     @Test
-    void who_reads_long_keeps_nobody_from_writing() throws Exception {
-        use("a");
+    void a_long_read_does_not_block_writers() throws Exception {
+        recordUsage("a");
         UsageQuery all = new UsageQuery(
-                By.ALL, List.of(NOW.minus(Duration.ofDays(1)), NOW), false, Optional.empty(), Optional.empty());
-        Reading reading = new Reading(books("own"));
-        reading.spells(all, first -> use("b"));
+                GroupBy.ALL, List.of(NOW.minus(Duration.ofDays(1)), NOW), false, Optional.empty(), Optional.empty());
+        LedgerReader reading = new LedgerReader(database("own"));
+        reading.readPeriods(all, first -> recordUsage("b"));
         List<UsagePeriod> both = new ArrayList<>();
-        reading.spells(all, both::add);
+        reading.readPeriods(all, both::add);
         assertThat(both).hasSize(2);
     }
 
     @Test
     void a_database_may_have_several_servers_on_one_host() {
-        assertThat(Books.server("jdbc:postgresql://db:5432,db:5433,other/carrel", "", "")
+        assertThat(LedgerStore.server("jdbc:postgresql://db:5432,db:5433,other/carrel", "", "")
                         .name())
                 .isEqualTo("db,other/carrel");
     }
 
     @Test
-    void a_machine_that_has_forgotten_all_copies_what_is_new() throws Exception {
-        use("a");
+    void a_node_that_has_pruned_all_rows_still_copies_new_ones() throws Exception {
+        recordUsage("a");
         CentralLedger central = copiedTo("central");
         central.copy();
-        try (Connection own = books("own").open()) {
-            Versions.forget(own, NOW.plus(Duration.ofHours(1)), Long.MAX_VALUE);
+        try (Connection own = database("own").open()) {
+            LedgerRowVersions.deleteExpired(own, NOW.plus(Duration.ofHours(1)), Long.MAX_VALUE);
         }
-        use("b");
+        recordUsage("b");
         central.copy();
-        assertThat(told(central)).isEqualTo(Duration.ofHours(2));
+        assertThat(reportedTime(central)).isEqualTo(Duration.ofHours(2));
     }
 
     @Test
-    void a_backup_that_was_restored_gets_what_it_lacks() throws Exception {
-        use("a");
+    void a_restored_backup_receives_the_missing_rows() throws Exception {
+        recordUsage("a");
         copiedTo("central").copy();
-        Path file = directory.resolve("central").resolve(Books.FileBooks.NAME);
+        Path file = directory.resolve("central").resolve(LedgerStore.SqliteStore.NAME);
         Path backup = Files.copy(file, directory.resolve("backup"));
-        use("b");
+        recordUsage("b");
         copiedTo("central").copy();
         Files.copy(backup, file, StandardCopyOption.REPLACE_EXISTING);
         CentralLedger restored = copiedTo("central");
-        assertThat(told(restored)).isEqualTo(Duration.ofHours(1));
-        restored.copy(); // though nothing is new here
-        assertThat(told(restored)).isEqualTo(Duration.ofHours(2));
+        assertThat(reportedTime(restored)).isEqualTo(Duration.ofHours(1));
+        restored.copy(); // The local ledger has no new rows.
+        assertThat(reportedTime(restored)).isEqualTo(Duration.ofHours(2));
     }
 
-    /// What none of its callers expects.
-    private record Odd(String name) implements Books {
+    /// A database that throws an exception that no caller expects.
+    private record FailingDatabase(String name) implements LedgerStore {
         @Override
         public Connection open() {
             throw new IllegalStateException("an odd one");
@@ -133,10 +133,10 @@ class CentralLedgerTest {
     }
 
     @Test
-    void whatever_breaks_is_told_and_the_next_attempt_comes_all_the_same() {
-        CentralLedger ledger =
-                new CentralLedger(new Odd("file"), Books.file(directory), Duration.ofDays(400), InstantSource.system());
-        assertThat(ledger.attempt()).isFalse();
-        assertThat(ledger.trouble()).hasValueSatisfying(why -> assertThat(why).contains("an odd one"));
+    void an_unexpected_exception_is_reported_and_does_not_stop_retries() {
+        CentralLedger ledger = new CentralLedger(
+                new FailingDatabase("file"), LedgerStore.file(directory), Duration.ofDays(400), InstantSource.system());
+        assertThat(ledger.tryCopy()).isFalse();
+        assertThat(ledger.problem()).hasValueSatisfying(why -> assertThat(why).contains("an odd one"));
     }
 }

@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import org.carrel.feature.usage.api.Sums;
-import org.carrel.feature.usage.api.Tally;
-import org.carrel.feature.usage.model.UsagePeriod;
+import org.carrel.feature.usage.api.UsageAggregator;
 import org.carrel.feature.usage.api.UsageQuery;
-import org.carrel.feature.usage.api.UsageQuery.By;
-import org.carrel.feature.usage.model.Use;
+import org.carrel.feature.usage.api.UsageQuery.GroupBy;
+import org.carrel.feature.usage.api.UsageSums;
+import org.carrel.feature.usage.model.UsageCategory;
+import org.carrel.feature.usage.model.UsagePeriod;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.carrel.support.Postgres;
@@ -28,27 +28,31 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The ledger against the launchers' own record and the bill of rented machines, over months of restarts, crashes and
-/// power cuts.
+/// Compares the ledger with the launchers' own records and with the cloud bill, over simulated months with restarts,
+/// crashes and power failures.
 class LedgerMonthTest {
     private static final int MONTHS = Integer.getInteger("carrel.months", 1);
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final UsageQuery MONTH = new UsageQuery(
-            By.USER, List.of(SimulatedMonth.FROM, SimulatedMonth.UNTIL), false, Optional.empty(), Optional.empty());
+            GroupBy.USER,
+            List.of(SimulatedMonth.FROM, SimulatedMonth.UNTIL),
+            false,
+            Optional.empty(),
+            Optional.empty());
 
     private static final UsageQuery RENTED = new UsageQuery(
-            By.APP, List.of(SimulatedMonth.FROM, SimulatedMonth.UNTIL), true, Optional.empty(), Optional.empty());
+            GroupBy.APP, List.of(SimulatedMonth.FROM, SimulatedMonth.UNTIL), true, Optional.empty(), Optional.empty());
 
     @TempDir
     private static Path directory;
 
-    /// @param recorded by the launchers, for each user
+    /// @param recorded each user's session time according to the launchers
     private record Month(SimulatedMonth simulated, Map<String, Duration> recorded) {}
 
     private static final List<Month> months = new ArrayList<>();
 
     @BeforeAll
-    static void live() throws Exception {
+    static void simulateMonths() throws Exception {
         for (int seed = 1; seed <= MONTHS; seed++) {
             SimulatedMonth month = new SimulatedMonth(seed, directory.resolve("month" + seed));
             month.run();
@@ -56,26 +60,27 @@ class LedgerMonthTest {
         }
     }
 
-    /// Each session for itself; what nobody saw the end of is believed to have run for as long as it was seen.
+    /// Checks each session against the ledger and returns the total time per user. A session whose end was not
+    /// observed counts only until it was last seen running.
     private static Map<String, Duration> recorded(SimulatedMonth month) throws Exception {
         Map<String, Duration> recorded = new HashMap<>();
         for (SimulatedNode node : month.nodes) {
-            Map<String, Duration> spells = spells(node);
+            Map<String, Duration> spells = timePerSession(node);
             for (SimulatedNode.Process process : node.processes.values()) {
                 Instant gone = process.gone.orElse(SimulatedMonth.UNTIL);
                 Duration ran = Duration.between(process.started, gone);
-                Duration told = spells.getOrDefault(process.session.id().value(), Duration.ZERO);
+                Duration reported = spells.getOrDefault(process.session.id().value(), Duration.ZERO);
                 if (process.unseen.isPresent()) {
                     Duration seen = Duration.between(process.started, process.unseen.get());
-                    assertThat(told)
+                    assertThat(reported)
                             .as("%s, of whose end nobody knows", process.session.id())
                             .isBetween(
-                                    seen.minus(SessionLedger.WRITE_EVERY),
+                                    seen.minus(SessionLedger.WRITE_INTERVAL),
                                     (seen.compareTo(ran) < 0 ? seen : ran).plus(SECOND));
-                    ran = told;
+                    ran = reported;
                 }
-                assertThat(told.minus(ran).abs())
-                        .as("%s ran %s and has %s", process.session.id(), ran, told)
+                assertThat(reported.minus(ran).abs())
+                        .as("%s ran %s and has %s", process.session.id(), ran, reported)
                         .isLessThanOrEqualTo(SECOND);
                 recorded.merge(process.session.owner().value(), ran, Duration::plus);
             }
@@ -83,51 +88,52 @@ class LedgerMonthTest {
         return recorded;
     }
 
-    private static Map<String, Duration> spells(SimulatedNode node) throws Exception {
+    private static Map<String, Duration> timePerSession(SimulatedNode node) throws Exception {
         Map<String, Duration> spells = new HashMap<>();
-        new Reading(node.books()).spells(MONTH, usagePeriod -> {
-            if (usagePeriod.use() != Use.WAITING)
+        new LedgerReader(node.database()).readPeriods(MONTH, usagePeriod -> {
+            if (usagePeriod.use() != UsageCategory.WAITING)
                 spells.merge(usagePeriod.subject().name(), usagePeriod.length(), Duration::plus);
         });
         return spells;
     }
 
     @Test
-    void the_machines_ledgers_together_agree_to_the_second() throws Exception {
+    void the_sum_of_the_node_ledgers_is_accurate_to_the_second() throws Exception {
         for (Month month : months) {
-            assertThat(month.simulated().crashes + month.simulated().deaths).isGreaterThan(50);
-            Tally all = new Tally(MONTH);
+            assertThat(month.simulated().crashes + month.simulated().powerFailures)
+                    .isGreaterThan(50);
+            UsageAggregator all = new UsageAggregator(MONTH);
             for (SimulatedNode node : month.simulated().nodes)
                 all.add(node.ledger().tally(MONTH));
-            agrees(all.lines(), month.recorded());
-            agrees(month.simulated().pool.ledgers().report(RENTED).lines(), month.simulated().pool);
+            assertMatches(all.lines(), month.recorded());
+            assertMatches(month.simulated().pool.ledgers().report(RENTED).lines(), month.simulated().pool);
         }
     }
 
-    /// The server goes in the middle, and much is copied twice, in another order.
+    /// The database server stops in the middle of the test, and many rows are copied twice in a different order.
     @Test
     @Needs(Thing.POSTGRES)
-    void one_database_for_all_agrees_to_the_second() throws Exception {
+    void the_central_database_is_accurate_to_the_second() throws Exception {
         try (Postgres postgres = Postgres.open()) {
             for (Month month : months) {
-                Books server = Books.server(postgres.url(), Postgres.USER, Postgres.PASSWORD);
+                LedgerStore server = LedgerStore.server(postgres.url(), Postgres.USER, Postgres.PASSWORD);
                 List<SimulatedNode> nodes = month.simulated().nodes;
                 CentralLedger reports = central(nodes.getFirst(), server);
-                assertThat(reports.attempt()).isTrue();
+                assertThat(reports.tryCopy()).isTrue();
                 postgres.stop();
                 CentralLedger late = central(nodes.getLast(), server);
-                assertThat(late.attempt()).isFalse();
-                assertThat(late.trouble())
+                assertThat(late.tryCopy()).isFalse();
+                assertThat(late.problem())
                         .hasValueSatisfying(why -> assertThat(why)
                                 .contains("could not write to the ledger database")
-                                .contains(late.behind() + " rows are waiting on this node"));
+                                .contains(late.backlog() + " rows are waiting on this node"));
                 postgres.startAgain();
                 for (SimulatedNode node : nodes) central(node, server).copy();
-                assertThat(late.attempt()).isTrue();
-                assertThat(late.trouble()).isEmpty();
-                for (SimulatedNode node : nodes) again(node, server);
-                agrees(reports.report(MONTH).lines(), month.recorded());
-                agrees(reports.report(RENTED).lines(), month.simulated().pool);
+                assertThat(late.tryCopy()).isTrue();
+                assertThat(late.problem()).isEmpty();
+                for (SimulatedNode node : nodes) copyAgainShuffled(node, server);
+                assertMatches(reports.report(MONTH).lines(), month.recorded());
+                assertMatches(reports.report(RENTED).lines(), month.simulated().pool);
                 assertThat(reports.report(RENTED).lines())
                         .as("what they were for meanwhile, too")
                         .isEqualTo(
@@ -140,13 +146,13 @@ class LedgerMonthTest {
         }
     }
 
-    private static CentralLedger central(SimulatedNode node, Books server) {
-        return new CentralLedger(node.books(), server, Duration.ofDays(400), () -> SimulatedMonth.UNTIL);
+    private static CentralLedger central(SimulatedNode node, LedgerStore server) {
+        return new CentralLedger(node.database(), server, Duration.ofDays(400), () -> SimulatedMonth.UNTIL);
     }
 
-    private static void again(SimulatedNode node, Books server) throws Exception {
+    private static void copyAgainShuffled(SimulatedNode node, LedgerStore server) throws Exception {
         List<UsagePeriod> spells = new ArrayList<>();
-        new Reading(node.books()).spells(MONTH, spells::add);
+        new LedgerReader(node.database()).readPeriods(MONTH, spells::add);
         Collections.shuffle(spells, new Random(1));
         try (Connection to = server.open()) {
             new PeriodTable(to).write(spells, 0);
@@ -155,7 +161,7 @@ class LedgerMonthTest {
         }
     }
 
-    /// As it was written while it went on.
+    /// Returns the period as it would have been written while it was still in progress.
     private static UsagePeriod earlier(UsagePeriod usagePeriod) {
         return new UsagePeriod(
                 usagePeriod.subject(),
@@ -170,9 +176,9 @@ class LedgerMonthTest {
                 usagePeriod.drawn());
     }
 
-    private static void agrees(List<Tally.Line> lines, Map<String, Duration> recorded) {
+    private static void assertMatches(List<UsageAggregator.Line> lines, Map<String, Duration> recorded) {
         Map<String, Duration> written = new HashMap<>();
-        for (Tally.Line line : lines) written.merge(line.name(), running(line.sums()), Duration::plus);
+        for (UsageAggregator.Line line : lines) written.merge(line.name(), running(line.sums()), Duration::plus);
         assertThat(written.keySet()).isEqualTo(recorded.keySet());
         recorded.forEach(
                 (user, time) -> assertThat(written.get(user).minus(time).abs())
@@ -180,8 +186,8 @@ class LedgerMonthTest {
                         .isLessThanOrEqualTo(SECOND));
     }
 
-    /// With the engine's bill.
-    private static void agrees(List<Tally.Line> lines, SimulatedPool pool) {
+    /// Asserts that the report matches the simulated cloud provider's bill.
+    private static void assertMatches(List<UsageAggregator.Line> lines, SimulatedPool pool) {
         assertThat(pool.isAllOff()).isTrue();
         assertThat(pool.runs).isGreaterThan(100);
         assertThat(lines).singleElement().satisfies(line -> {
@@ -196,8 +202,8 @@ class LedgerMonthTest {
         });
     }
 
-    /// What a launcher knows of: not the time in line.
-    private static Duration running(Sums sums) {
-        return sums.time().minus(sums.time(Use.WAITING));
+    /// Returns the session time without the time in the queue, which a launcher does not see.
+    private static Duration running(UsageSums sums) {
+        return sums.time().minus(sums.time(UsageCategory.WAITING));
     }
 }

@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import org.carrel.base.http.RequestId;
 import org.carrel.domain.app.AppId;
-import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.quota.Prices;
+import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionObservation;
-import org.carrel.feature.usage.model.SessionPeriods;
-import org.carrel.feature.usage.api.Tally;
-import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.http.RequestId;
+import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageQuery;
+import org.carrel.feature.usage.model.SessionPeriods;
 import org.carrel.support.FakeAgent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,16 +30,16 @@ class SessionLedgerTest {
     private Path directory;
 
     @Test
-    void one_session_that_cannot_be_accounted_for_keeps_no_other_from_it() throws Exception {
+    void an_accounting_failure_for_one_session_does_not_affect_other_sessions() throws Exception {
         FakeAgent agent = FakeAgent.withApps();
         for (String user : List.of("ada", "ben", "cleo"))
-            agent.begin(
+            agent.startSession(
                     new SessionKey(Owner.parse(user), new AppId("faithful"), SessionKey.DEFAULT_NAME),
                     new RequestId("once-" + user));
         Instant now = FakeAgent.NOW.plusSeconds(3600);
-        try (LocalBooks books = new LocalBooks(Books.file(directory), Duration.ofDays(400), false, () -> now)) {
+        try (LocalLedger store = new LocalLedger(LedgerStore.file(directory), Duration.ofDays(400), false, () -> now)) {
             SessionLedger ledger = new SessionLedger(
-                    books,
+                    store,
                     id -> {
                         if (agent.current().session(id).orElseThrow().owner().equals(new UserId("ben")))
                             throw new IllegalStateException("an odd one");
@@ -48,43 +48,43 @@ class SessionLedgerTest {
                     new SessionPeriods(Prices.NONE, user -> Set.of()),
                     FakeAgent.NOW,
                     () -> now);
-            ledger.look(agent.current());
+            ledger.update(agent.current());
             assertThat(ledger.tally(new UsageQuery(
-                            UsageQuery.By.USER,
+                            UsageQuery.GroupBy.USER,
                             List.of(FakeAgent.NOW, now),
                             false,
                             Optional.empty(),
                             Optional.empty())))
-                    .extracting(Tally.Line::name)
+                    .extracting(UsageAggregator.Line::name)
                     .containsExactlyInAnyOrder("ada", "cleo");
         }
     }
 
     @Test
-    void a_session_that_begins_is_written_at_once_and_those_that_go_on_in_their_time() throws Exception {
+    void writes_new_sessions_immediately_and_running_sessions_periodically() throws Exception {
         FakeAgent agent = FakeAgent.withApps();
         AtomicReference<Instant> now = new AtomicReference<>(FakeAgent.NOW);
-        try (LocalBooks books = new LocalBooks(Books.file(directory), Duration.ofDays(400), false, now::get)) {
+        try (LocalLedger store = new LocalLedger(LedgerStore.file(directory), Duration.ofDays(400), false, now::get)) {
             SessionPeriods periods = new SessionPeriods(Prices.NONE, _ -> Set.of());
             SessionLedger ledger =
-                    new SessionLedger(books, _ -> SessionObservation.NOTHING, periods, FakeAgent.NOW, now::get);
+                    new SessionLedger(store, _ -> SessionObservation.NOTHING, periods, FakeAgent.NOW, now::get);
             for (String user : List.of("ada", "ben", "cleo")) {
-                agent.begin(
+                agent.startSession(
                         new SessionKey(Owner.parse(user), new AppId("faithful"), SessionKey.DEFAULT_NAME),
                         new RequestId("once-" + user));
                 now.set(now.get().plusSeconds(2));
-                ledger.look(agent.current());
+                ledger.update(agent.current());
             }
             assertThat(ownersWrittenLast()).containsExactly("cleo");
-            now.set(now.get().plus(SessionLedger.WRITE_EVERY));
-            ledger.look(agent.current());
+            now.set(now.get().plus(SessionLedger.WRITE_INTERVAL));
+            ledger.update(agent.current());
             assertThat(ownersWrittenLast()).containsExactlyInAnyOrder("ada", "ben", "cleo");
         }
     }
 
     private List<String> ownersWrittenLast() throws SQLException {
-        try (Connection reading = Books.file(directory).openToRead()) {
-            long newest = Versions.newest(reading);
+        try (Connection reading = LedgerStore.file(directory).openToRead()) {
+            long newest = LedgerRowVersions.newest(reading);
             return new PeriodTable(reading)
                     .changed(newest - 1, newest).stream()
                             .map(period -> period.owner().value())
@@ -92,8 +92,8 @@ class SessionLedgerTest {
         }
     }
 
-    /// As after somebody removed its library.
-    private record Bare(String name) implements Books {
+    /// A database that fails as if its driver library had been removed.
+    private record DatabaseWithoutDriver(String name) implements LedgerStore {
         @Override
         public Connection open() {
             throw new NoClassDefFoundError("org/sqlite/SQLiteConfig");
@@ -101,20 +101,21 @@ class SessionLedgerTest {
     }
 
     @Test
-    void a_missing_library_is_told_and_ends_nothing() throws Exception {
+    void a_missing_library_is_reported_and_is_not_fatal() throws Exception {
         FakeAgent agent = FakeAgent.withApps();
-        agent.begin(
+        agent.startSession(
                 new SessionKey(new UserId("ada"), new AppId("faithful"), SessionKey.DEFAULT_NAME),
                 new RequestId("once-ada"));
-        try (LocalBooks books = new LocalBooks(new Bare("file"), Duration.ofDays(400), false, () -> FakeAgent.NOW)) {
+        try (LocalLedger store =
+                new LocalLedger(new DatabaseWithoutDriver("file"), Duration.ofDays(400), false, () -> FakeAgent.NOW)) {
             SessionLedger ledger = new SessionLedger(
-                    books,
+                    store,
                     id -> SessionObservation.NOTHING,
                     new SessionPeriods(Prices.NONE, user -> Set.of()),
                     FakeAgent.NOW,
                     () -> FakeAgent.NOW);
-            ledger.look(agent.current());
-            assertThat(books.trouble())
+            ledger.update(agent.current());
+            assertThat(store.problem())
                     .hasValueSatisfying(why -> assertThat(why).contains("SQLiteConfig", "reinstall"));
         }
     }

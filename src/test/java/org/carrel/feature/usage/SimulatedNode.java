@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.carrel.cluster.view.SessionTable;
+import org.carrel.cluster.view.View;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
@@ -25,30 +27,30 @@ import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.node.NodeRules;
 import org.carrel.domain.node.NodeState;
 import org.carrel.domain.node.NodeState.Adopted;
+import org.carrel.domain.quota.Prices;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.SessionObservation;
 import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.domain.session.Workload;
-import org.carrel.domain.quota.Prices;
-import org.carrel.domain.session.SessionObservation;
 import org.carrel.feature.usage.model.SessionPeriods;
-import org.carrel.cluster.view.SessionTable;
-import org.carrel.cluster.view.View;
 
-/// One machine of a simulated month: the very `NodeState` that decides in an agent, a journal that outlives the
-/// program, and processes that outlive it too. Its launcher keeps a record of its own, of when it started each
-/// process and when that was gone: what the ledger must agree with, and never sees.
+/// One node of a [SimulatedMonth]. The node uses the agent's real `NodeState`, with a journal and processes that
+/// survive a restart of Carrel.
+///
+/// The simulated launcher records when each process started and ended. The ledger never sees these records, but must
+/// agree with them.
 final class SimulatedNode {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
     static final Set<String> GROUPS = Set.of("stats");
 
-    /// @param gone   by the launcher's record
-    /// @param unseen while it ended, nobody looked: since the last look
+    /// A simulated session process. `gone` is the end time that the launcher recorded. If the process ended while
+    /// the agent was down, `unseen` is the time of the last poll.
     static final class Process {
         final Session session;
         final Instant started;
@@ -64,46 +66,46 @@ final class SimulatedNode {
             this.lastUse = started;
         }
 
-        boolean runs() {
+        boolean isRunning() {
             return gone.isEmpty();
         }
     }
 
-    /// Sooner or later the month carries it out.
-    interface Later {
-        void in(Duration delay, Runnable what);
+    /// Schedules a task in simulated time.
+    interface Scheduler {
+        void schedule(Duration delay, Runnable what);
     }
 
     final NodeName name;
     final Map<SessionId, Process> processes = new HashMap<>();
-    private final Books books;
+    private final LedgerStore database;
     private final InstantSource time;
-    private final Later later;
+    private final Scheduler scheduler;
     private Optional<NodeState> state = Optional.empty();
     private SessionTable shown = SessionTable.EMPTY;
     private Optional<SessionLedger> ledger = Optional.empty();
-    private Optional<LocalBooks> writing = Optional.empty();
+    private Optional<LocalLedger> writer = Optional.empty();
     private int epoch;
-    private Instant lastLook = Instant.MIN;
+    private Instant lastPoll = Instant.MIN;
 
-    SimulatedNode(String name, Path directory, InstantSource time, Later later) {
+    SimulatedNode(String name, Path directory, InstantSource time, Scheduler scheduler) {
         this.name = new NodeName(name);
-        this.books = Books.file(directory.resolve(name));
+        this.database = LedgerStore.file(directory.resolve(name));
         this.time = time;
-        this.later = later;
+        this.scheduler = scheduler;
     }
 
-    Books books() {
-        return books;
+    LedgerStore database() {
+        return database;
     }
 
     SessionLedger ledger() {
         return ledger.orElseThrow();
     }
 
-    /// Others in each life of the program.
-    LocalBooks writing() {
-        return writing.orElseThrow();
+    /// Returns the ledger's writer, which is a new instance after each restart.
+    LocalLedger writer() {
+        return writer.orElseThrow();
     }
 
     boolean isUp() {
@@ -111,33 +113,35 @@ final class SimulatedNode {
     }
 
     void start() {
-        Instant began = time.instant();
-        LocalBooks own = new LocalBooks(books, Duration.ofDays(400), false, time);
-        writing = Optional.of(own);
+        Instant started = time.instant();
+        LocalLedger own = new LocalLedger(database, Duration.ofDays(400), false, time);
+        writer = Optional.of(own);
         ledger = Optional.of(
-                new SessionLedger(own, this::observed, new SessionPeriods(Prices.NONE, user -> GROUPS), began, time));
-        take(NodeState.adopting(rules(), ++epoch, journal(), began));
+                new SessionLedger(own, this::observed, new SessionPeriods(Prices.NONE, user -> GROUPS), started, time));
+        apply(NodeState.adopting(rules(), ++epoch, journal(), started));
     }
 
-    /// As by `kill -9`: what was only in memory is gone, processes go on.
+    /// Simulates `kill -9`. In-memory state is lost, but session processes keep running.
     void crash() {
         state = Optional.empty();
         ledger = Optional.empty();
-        processes.values().stream().filter(Process::runs).forEach(process -> process.unseen = Optional.of(lastLook));
+        processes.values().stream()
+                .filter(Process::isRunning)
+                .forEach(process -> process.unseen = Optional.of(lastPoll));
     }
 
-    /// The power goes: no process is left.
-    void die() {
+    /// Simulates a power failure, which ends all processes.
+    void losePower() {
         if (isUp()) crash();
         processes.values().stream()
-                .filter(Process::runs)
+                .filter(Process::isRunning)
                 .forEach(process -> process.gone = Optional.of(time.instant()));
     }
 
-    Optional<SessionId> begin(SessionKey key, SessionId id) {
+    Optional<SessionId> startSession(SessionKey key, SessionId id) {
         if (!isUp()) return Optional.empty();
         App app = app(key.app());
-        on(new NodeEvent.Begin(key, app, id, id.value()));
+        on(new NodeEvent.Start(key, app, id, id.value()));
         return state.orElseThrow().session(id).map(Session::id);
     }
 
@@ -150,33 +154,33 @@ final class SimulatedNode {
         if (isUp()) on(new NodeEvent.Stop(id, new End.Stopped("ada")));
     }
 
-    /// By itself. Its agent notices when it is there.
+    /// Makes the process exit by itself. The agent notices the exit if the agent is running.
     void exit(SessionId id) {
         Process process = processes.get(id);
-        if (process == null || !process.runs()) return;
+        if (process == null || !process.isRunning()) return;
         process.gone = Optional.of(time.instant());
         if (isUp()) on(new NodeEvent.Gone(id, new End.Exited(0, List.of())));
     }
 
-    void look() {
+    void poll() {
         if (!isUp()) return;
         on(new NodeEvent.Tick());
-        lastLook = time.instant();
+        lastPoll = time.instant();
     }
 
     private void on(NodeEvent event) {
-        if (isUp()) take(state.orElseThrow().on(event, time.instant()));
+        if (isUp()) apply(state.orElseThrow().on(event, time.instant()));
     }
 
-    private void take(NodeState.Step step) {
+    private void apply(NodeState.Step step) {
         state = Optional.of(step.next());
-        step.effects().forEach(this::carryOut);
+        step.effects().forEach(this::execute);
         shown = shown.withOnly(state.orElseThrow().sessions());
-        ledger.orElseThrow().look(new View(1, shown, Map.of(), List.of()));
-        lastLook = time.instant();
+        ledger.orElseThrow().update(new View(1, shown, Map.of(), List.of()));
+        lastPoll = time.instant();
     }
 
-    private void carryOut(NodeEffect effect) {
+    private void execute(NodeEffect effect) {
         int program = epoch;
         switch (effect) {
             case NodeEffect.Launch(var session, var app) -> {
@@ -184,10 +188,11 @@ final class SimulatedNode {
                 after(program, 300, () -> on(new NodeEvent.Launched(session.id(), workload(session.id()))));
             }
             case NodeEffect.Claim(var session, var workload) ->
-                after(program, 100, () -> on(new NodeEvent.Answered(session.id())));
+                after(program, 100, () -> on(new NodeEvent.ProbeSucceeded(session.id())));
             case NodeEffect.Probe(var session, var workload) ->
-                after(program, 4_000, () -> on(new NodeEvent.Answered(session.id())));
-            case NodeEffect.Keep(var session) -> processes.get(session.id()).ready = Optional.of(time.instant());
+                after(program, 4_000, () -> on(new NodeEvent.ProbeSucceeded(session.id())));
+            case NodeEffect.PersistReady(var session) ->
+                processes.get(session.id()).ready = Optional.of(time.instant());
             case NodeEffect.Stop(var session, var workload, var hard) ->
                 after(program, 1_700, () -> gone(session.id()));
             case NodeEffect.Clean(var session, var workload) -> clean(session);
@@ -203,28 +208,30 @@ final class SimulatedNode {
 
     private void gone(SessionId id) {
         Process process = processes.get(id);
-        if (process.runs()) process.gone = Optional.of(time.instant());
+        if (process.isRunning()) process.gone = Optional.of(time.instant());
         on(new NodeEvent.Gone(id, new End.Stopped("carrel")));
     }
 
     private void after(int program, long millis, Runnable what) {
-        later.in(Duration.ofMillis(millis), () -> {
+        scheduler.schedule(Duration.ofMillis(millis), () -> {
             if (isUp() && program == epoch) what.run();
         });
     }
 
-    /// What adoption finds: the journal's records, each with a look at its process.
+    /// Returns the sessions to adopt, which are the journal's records updated with the current state of their
+    /// processes.
     private List<Adopted> journal() {
         List<Adopted> adopted = new ArrayList<>();
         for (Process process : processes.values()) {
-            if (process.end.isPresent()) continue; // forgotten by now, or told of before
+            if (process.end.isPresent()) continue; // The session has been removed or already reported.
             Workload workload = workload(process.session.id());
             Session session = process.session;
-            if (!process.runs()) session = session.in(new Ended(new End.Lost("its program was gone"), time.instant()));
-            else if (process.ready.isPresent()) session = session.in(new Ready(workload));
-            else session = session.in(new Starting(time.instant().plus(START_TIMEOUT), Optional.of(workload)));
+            if (!process.isRunning())
+                session = session.withState(new Ended(new End.Lost("its program was gone"), time.instant()));
+            else if (process.ready.isPresent()) session = session.withState(new Ready(workload));
+            else session = session.withState(new Starting(time.instant().plus(START_TIMEOUT), Optional.of(workload)));
             adopted.add(new Adopted(session, START_TIMEOUT));
-            if (process.runs()) process.unseen = Optional.empty();
+            if (process.isRunning()) process.unseen = Optional.empty();
         }
         return adopted;
     }

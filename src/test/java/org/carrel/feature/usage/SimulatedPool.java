@@ -17,11 +17,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import org.carrel.cluster.Node;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.ViewPublisher;
+import org.carrel.domain.idle.ActivitySignals;
 import org.carrel.domain.idle.IdlePolicy;
-import org.carrel.domain.idle.UseSignals;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.membership.Candidate;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.EngineGuarantees;
 import org.carrel.feature.pools.model.MachineOrder;
 import org.carrel.feature.pools.model.Ownership;
@@ -32,55 +37,53 @@ import org.carrel.feature.pools.model.PoolRules;
 import org.carrel.feature.pools.model.PoolState;
 import org.carrel.feature.pools.model.RentedMachine;
 import org.carrel.feature.pools.model.RentedMachine.Notes;
-import org.carrel.feature.pools.model.RentedMachine.Standing;
+import org.carrel.feature.pools.model.RentedMachine.Status;
 import org.carrel.feature.pools.model.SlotToken;
-import org.carrel.feature.usage.model.MachineFacts;
-import org.carrel.feature.usage.model.MachinePeriods.Ran;
-import org.carrel.domain.user.UserId;
-import org.carrel.cluster.Node;
-import org.carrel.cluster.view.OtherNode;
-import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.ViewBoard;
+import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
+import org.carrel.feature.usage.model.MachineUsageRecords;
 import org.carrel.support.FakeNode;
 
-/// Rented machines of a simulated month, managed by several nodes at once: the very `PoolState` on each, the very
-/// `OwnershipRecord` in each machine. The engine writes a bill of its own, of when each machine was on: what the
-/// ledger must agree with, and never sees.
+/// The cloud instances of a [SimulatedMonth], managed by several nodes at once. Each node uses the real `PoolState`,
+/// and each instance uses the real `OwnershipRecord`.
+///
+/// The simulated provider keeps its own bill of the time that each instance ran. The ledger never sees this bill, but
+/// must agree with it.
 final class SimulatedPool {
     static final long HOUR_COST = 80_000;
-    /// Who waits loses the place after a minute of silence.
-    static final Duration TURN = Duration.ofSeconds(50);
+    /// The interval between simulation steps. A waiting user is removed from the queue after one minute without a
+    /// request.
+    static final Duration STEP_INTERVAL = Duration.ofSeconds(50);
     private static final String NAME = "rstudio";
     private static final Duration BOOT = Duration.ofSeconds(90);
-    /// Ended machines are listed for longer than a node is ever down.
+    /// How long terminated instances stay listed. This is longer than any node outage.
     private static final Duration LISTED = Duration.ofHours(12);
 
-    /// @param until empty while it is on
-    private static final class Rented {
+    /// A simulated cloud instance. `until` is empty while the instance is running.
+    private static final class CloudInstance {
         final SlotToken token;
-        Standing standing = Standing.RUNNING;
-        Instant began;
+        Status status = Status.RUNNING;
+        Instant started;
         Optional<Instant> until = Optional.empty();
         Notes notes = Notes.NONE;
-        OwnershipRecord book = OwnershipRecord.FRESH;
+        OwnershipRecord ownership = OwnershipRecord.FRESH;
         Instant held = Instant.MIN;
         Instant usedUntil = Instant.MIN;
 
-        Rented(SlotToken token, Instant began) {
+        CloudInstance(SlotToken token, Instant started) {
             this.token = token;
-            this.began = began;
+            this.started = started;
         }
     }
 
-    /// What one life of a node's program knows.
+    /// The pool state of one node, which is lost when the node restarts.
     private static final class Manager {
-        final LocalBooks books;
+        final LocalLedger store;
         final MachineLedger ledger;
         PoolState state;
         Optional<PoolRules> rules = Optional.empty();
 
-        Manager(LocalBooks books, MachineLedger ledger, PoolState state) {
-            this.books = books;
+        Manager(LocalLedger store, MachineLedger ledger, PoolState state) {
+            this.store = store;
             this.ledger = ledger;
             this.state = state;
         }
@@ -89,13 +92,13 @@ final class SimulatedPool {
     private final List<SimulatedNode> nodes;
     private final InstantSource time;
     private final Random random;
-    private final Map<SlotToken, Rented> machines = new LinkedHashMap<>();
+    private final Map<SlotToken, CloudInstance> machines = new LinkedHashMap<>();
     private final Map<NodeName, Manager> managers = new HashMap<>();
     private final Set<UserId> waiting = new LinkedHashSet<>();
     Duration billed = Duration.ZERO;
     int runs;
     int served;
-    private int came;
+    private int arrivals;
 
     SimulatedPool(List<SimulatedNode> nodes, long seed, InstantSource time) {
         this.nodes = nodes;
@@ -103,7 +106,8 @@ final class SimulatedPool {
         this.random = new Random(seed);
     }
 
-    /// At night fewer wait, and one is switched off until the morning.
+    /// Returns the current rules. At night fewer instances are kept ready, and one instance is stopped until the
+    /// morning.
     private PoolRules rules() {
         boolean isDay = time.instant().atOffset(ZoneOffset.UTC).getHour() >= 8;
         return new PoolRules(
@@ -119,13 +123,13 @@ final class SimulatedPool {
                 EngineGuarantees.EC2);
     }
 
-    /// So that every machine has ended when the month has.
+    /// Returns true on the last day, when the pool shrinks so that no instance is running at the end of the month.
     private boolean isClosing() {
         return time.instant().isAfter(SimulatedMonth.UNTIL.minus(Duration.ofDays(1)));
     }
 
-    /// The ledgers of the machines that are up.
-    AllLedgers ledgers() {
+    /// Returns the ledgers of the running nodes.
+    ClusterLedger ledgers() {
         Map<NodeName, OtherNode> others = new HashMap<>();
         for (SimulatedNode node : nodes)
             others.put(
@@ -137,9 +141,9 @@ final class SimulatedPool {
                             node.isUp() ? OtherNode.State.UP : OtherNode.State.UNREACHABLE,
                             Optional.empty(),
                             Optional.empty()));
-        ViewBoard board = new ViewBoard();
+        ViewPublisher board = new ViewPublisher();
         board.publish(new View(1, Map.of(), Map.of(), List.of(), others));
-        return new AllLedgers(board, this::at);
+        return new ClusterLedger(board, this::at);
     }
 
     private Node at(NodeName name) throws IOException {
@@ -148,44 +152,47 @@ final class SimulatedPool {
                 .findFirst()
                 .orElseThrow(() -> new IOException("no such node"));
         return new FakeNode() {
-            /// Nobody hears what is told: so each ledger has only what was written there.
+            /// Discards replicated runs, so that each ledger contains only the rows that its own node
+            /// wrote.
             @Override
-            public MachineFacts machines(Instant from, Instant until, List<Ran> told) throws IOException {
-                return told.isEmpty() ? asked.ledger().machines(from, until, told) : MachineFacts.NOTHING;
+            public MachineUsageRecords machines(Instant from, Instant until, List<FinishedRun> pushedRuns)
+                    throws IOException {
+                return pushedRuns.isEmpty()
+                        ? asked.ledger().machines(from, until, pushedRuns)
+                        : MachineUsageRecords.NOTHING;
             }
         };
     }
 
-    void turn() {
-        if (!isClosing() && random.nextInt(200) == 0) waiting.add(new UserId("u" + came++));
-        for (Rented machine : machines.values())
-            if (machine.standing == Standing.RUNNING
-                    && !machine.began.plus(BOOT).isAfter(time.instant()))
-                machine.book = machine.book.ready(BOOT, Optional.empty());
+    void step() {
+        if (!isClosing() && random.nextInt(200) == 0) waiting.add(new UserId("u" + arrivals++));
+        for (CloudInstance machine : machines.values())
+            if (machine.status == Status.RUNNING && !machine.started.plus(BOOT).isAfter(time.instant()))
+                machine.ownership = machine.ownership.ready(BOOT, Optional.empty());
         for (SimulatedNode node : nodes) if (node.isUp()) manage(node);
     }
 
     private void manage(SimulatedNode node) {
         Manager manager = managers.get(node.name);
-        if (manager == null || manager.books != node.writing()) {
-            MachineLedger ledger = new MachineLedger(node.name, node.writing(), ledgers(), user -> Set.of());
+        if (manager == null || manager.store != node.writer()) {
+            MachineLedger ledger = new MachineLedger(node.name, node.writer(), ledgers(), user -> Set.of());
             manager = new Manager(
-                    node.writing(), ledger, beginning(ledger, time.instant().getEpochSecond()));
+                    node.writer(), ledger, initialState(ledger, time.instant().getEpochSecond()));
             managers.put(node.name, manager);
         }
         PoolRules rules = rules();
-        if (!manager.rules.equals(Optional.of(rules))) on(manager, new PoolEvent.Ruled(rules));
+        if (!manager.rules.equals(Optional.of(rules))) on(manager, new PoolEvent.RulesChanged(rules));
         manager.rules = Optional.of(rules);
         on(manager, new PoolEvent.Listed(list(), time.instant()));
-        for (UserId user : List.copyOf(waiting)) on(manager, new PoolEvent.Wanted(user));
+        for (UserId user : List.copyOf(waiting)) on(manager, new PoolEvent.Requested(user));
         on(manager, new PoolEvent.Tick());
-        manager.ledger.saw(NAME, manager.state.slots(), "t3.large", HOUR_COST, time.instant());
+        manager.ledger.recordSlots(NAME, manager.state.slots(), "t3.large", HOUR_COST, time.instant());
     }
 
-    private PoolState beginning(MachineLedger ledger, long epoch) {
+    private PoolState initialState(MachineLedger ledger, long epoch) {
         try {
             Collection<PoolEffect.Run> month = ledger.endedThisMonth(NAME, time.instant());
-            return PoolState.beginning(rules(), epoch, month);
+            return PoolState.initial(rules(), epoch, month);
         } catch (IOException | InterruptedException unread) {
             throw new AssertionError(unread);
         }
@@ -194,11 +201,11 @@ final class SimulatedPool {
     private List<RentedMachine> list() {
         Instant forgotten = time.instant().minus(LISTED);
         List<RentedMachine> listed = new ArrayList<>();
-        for (Rented machine : machines.values())
-            if (machine.standing != Standing.ENDED
+        for (CloudInstance machine : machines.values())
+            if (machine.status != Status.ENDED
                     || machine.until.filter(forgotten::isBefore).isPresent())
                 listed.add(new RentedMachine(
-                        machine.token, machine.standing, machine.began, machine.until, machine.notes, false));
+                        machine.token, machine.status, machine.started, machine.until, machine.notes, false));
         return listed;
     }
 
@@ -207,84 +214,84 @@ final class SimulatedPool {
         while (!events.isEmpty()) {
             PoolState.Step step = manager.state.on(events.remove(), time.instant());
             manager.state = step.next();
-            for (PoolEffect effect : step.effects()) carryOut(manager, effect).ifPresent(events::add);
+            for (PoolEffect effect : step.effects()) execute(manager, effect).ifPresent(events::add);
             if (step.next().outranked().isPresent()) {
                 manager.state =
-                        beginning(manager.ledger, step.next().outranked().get());
-                events.clear(); // answers to the one before
+                        initialState(manager.ledger, step.next().outranked().get());
+                events.clear(); // These events are responses to the previous state.
             }
         }
     }
 
-    private Optional<PoolEvent> carryOut(Manager manager, PoolEffect effect) {
+    private Optional<PoolEvent> execute(Manager manager, PoolEffect effect) {
         switch (effect) {
             case PoolEffect.Launch(var token, var _, var _) -> {
-                Rented machine = machines.computeIfAbsent(token, _ -> new Rented(token, moment()));
-                return Optional.of(new PoolEvent.Launched(token, machine.standing));
+                CloudInstance machine = machines.computeIfAbsent(token, _ -> new CloudInstance(token, jitteredNow()));
+                return Optional.of(new PoolEvent.Launched(token, machine.status));
             }
             case PoolEffect.Start(var token) -> start(machines.get(token));
-            case PoolEffect.Terminate(var token, var _) -> off(machines.get(token), Standing.ENDED);
+            case PoolEffect.Terminate(var token, var _) -> switchOff(machines.get(token), Status.ENDED);
             case PoolEffect.Tag(var token, var notes) -> machines.get(token).notes = notes;
-            case PoolEffect.Tell(var token, var epoch, var machineOrder) -> {
-                return Optional.of(told(machines.get(token), epoch, machineOrder));
+            case PoolEffect.SendOrder(var token, var epoch, var machineOrder) -> {
+                return Optional.of(sendOrder(machines.get(token), epoch, machineOrder));
             }
-            case PoolEffect.Given(var user, var token, var _) -> {
+            case PoolEffect.GrantAccess(var user, var token, var _) -> {
                 if (waiting.remove(user)) {
                     served++;
                     machines.get(token).usedUntil = time.instant().plusSeconds(random.nextInt(4 * 3600));
                 }
             }
-            case PoolEffect.Waited wait -> manager.ledger.came(NAME, wait, "t3.large");
-            case PoolEffect.Enter(var run) -> manager.ledger.enter(run, "t3.large", HOUR_COST);
+            case PoolEffect.RecordWait wait -> manager.ledger.recordWait(NAME, wait, "t3.large");
+            case PoolEffect.RecordRun(var run) -> manager.ledger.recordRun(run, "t3.large", HOUR_COST);
         }
         return Optional.empty();
     }
 
-    /// Machines don't begin and end when somebody looks.
-    private Instant moment() {
+    /// Returns the current time plus jitter, because instances do not start and stop exactly when they are polled.
+    private Instant jitteredNow() {
         return time.instant().plusMillis(random.nextInt(1000));
     }
 
-    private void start(Rented machine) {
-        if (machine.standing != Standing.STOPPED) return;
-        machine.standing = Standing.RUNNING;
-        machine.began = moment();
+    private void start(CloudInstance machine) {
+        if (machine.status != Status.STOPPED) return;
+        machine.status = Status.RUNNING;
+        machine.started = jitteredNow();
         machine.until = Optional.empty();
-        machine.book = machine.book.booted();
+        machine.ownership = machine.ownership.booted();
     }
 
-    private void off(Rented machine, Standing standing) {
-        if (machine.standing == Standing.RUNNING) {
-            Instant end = moment();
-            if (end.isBefore(machine.began)) end = machine.began;
+    private void switchOff(CloudInstance machine, Status status) {
+        if (machine.status == Status.RUNNING) {
+            Instant end = jitteredNow();
+            if (end.isBefore(machine.started)) end = machine.started;
             machine.until = Optional.of(end);
-            billed = billed.plus(Duration.between(machine.began, end));
+            billed = billed.plus(Duration.between(machine.started, end));
             runs++;
         }
-        if (machine.standing != Standing.ENDED) machine.standing = standing;
+        if (machine.status != Status.ENDED) machine.status = status;
     }
 
     boolean isAllOff() {
         return machines.values().stream().allMatch(machine -> machine.until.isPresent());
     }
 
-    private PoolEvent told(Rented machine, long epoch, MachineOrder machineOrder) {
-        if (machine.standing != Standing.RUNNING) return new PoolEvent.Silent(machine.token);
-        OwnershipRecord.Step step = machine.book.on(epoch, machineOrder, use(machine));
-        if (step.told().isEmpty()) return new PoolEvent.Outranked(machine.book.epoch());
-        if (step.next().whose() instanceof Ownership.Held && !(machine.book.whose() instanceof Ownership.Held))
+    private PoolEvent sendOrder(CloudInstance machine, long epoch, MachineOrder machineOrder) {
+        if (machine.status != Status.RUNNING) return new PoolEvent.TimedOut(machine.token);
+        OwnershipRecord.Step step = machine.ownership.on(epoch, machineOrder, use(machine));
+        if (step.response().isEmpty()) return new PoolEvent.Outranked(machine.ownership.epoch());
+        if (step.next().whose() instanceof Ownership.Held && !(machine.ownership.whose() instanceof Ownership.Held))
             machine.held = time.instant();
-        machine.book = step.next();
-        if (machine.book.whose() instanceof Ownership.Resting) off(machine, Standing.STOPPED);
-        return new PoolEvent.Answered(machine.token, step.told().get(), use(machine));
+        machine.ownership = step.next();
+        if (machine.ownership.whose() instanceof Ownership.Resting) switchOff(machine, Status.STOPPED);
+        return new PoolEvent.Answered(machine.token, step.response().get(), use(machine));
     }
 
-    private UseSignals use(Rented machine) {
-        if (!(machine.book.whose() instanceof Ownership.Held))
-            return new UseSignals(Duration.ZERO, Duration.ZERO, 0, false, 0);
+    private ActivitySignals use(CloudInstance machine) {
+        if (!(machine.ownership.whose() instanceof Ownership.Held))
+            return new ActivitySignals(Duration.ZERO, Duration.ZERO, 0, false, 0);
         Instant now = time.instant();
         Duration age = Duration.between(machine.held, now);
         Duration unused = machine.usedUntil.isAfter(now) ? Duration.ZERO : Duration.between(machine.usedUntil, now);
-        return new UseSignals(age, unused.compareTo(age) < 0 ? unused : age, 0, false, 0);
+        return new ActivitySignals(age, unused.compareTo(age) < 0 ? unused : age, 0, false, 0);
     }
 }

@@ -1,8 +1,8 @@
 package org.carrel.feature.users;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.carrel.web.page.PageHouse.header;
-import static org.carrel.web.page.PageHouse.text;
+import static org.carrel.web.page.PortalPagesFixture.header;
+import static org.carrel.web.page.PortalPagesFixture.text;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,35 +12,41 @@ import org.carrel.auth.Confirmations.Confirmation;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.user.UserId;
 import org.carrel.support.TestRequest;
-import org.carrel.web.page.PageHouse;
-import org.carrel.web.page.Visitor;
+import org.carrel.web.page.PortalPagesFixture;
+import org.carrel.web.page.PortalTestBrowser;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Coming in by a link, and proving again who one is.
+/// Tests invitation links and re-authentication.
 class InvitationPagesTest {
     @TempDir
     Path directory = Path.of("/");
 
-    private PageHouse house;
+    private PortalPagesFixture fixture;
 
     @BeforeEach
     void open() throws IOException {
-        house = new PageHouse(directory);
-        house.registered.with("cyd");
+        fixture = new PortalPagesFixture(directory);
+        fixture.registered.with("cyd");
     }
 
     @AfterEach
     void close() throws IOException {
-        house.close();
+        fixture.close();
     }
 
     private String code() {
-        UserInvitations invitations = house.registered.users.invitations();
+        UserInvitations invitations = fixture.registered.users.invitations();
         return invitations
-                .of(house.registered.users.desk().user(new UserId("cyd")).orElseThrow(), Duration.ofDays(1))
+                .createForUser(
+                        fixture.registered
+                                .users
+                                .service()
+                                .user(new UserId("cyd"))
+                                .orElseThrow(),
+                        Duration.ofDays(1))
                 .code();
     }
 
@@ -51,8 +57,8 @@ class InvitationPagesTest {
     }
 
     @Test
-    void whoever_opens_the_link_chooses_a_password_and_is_signed_in() {
-        Visitor visitor = house.visitor();
+    void an_invited_user_chooses_a_password_and_is_signed_in() {
+        PortalTestBrowser visitor = fixture.newBrowser();
         String code = code();
         assertThat(text(visitor.visit("/invitation?code=" + code))).contains("\"user\":\"cyd\"");
         Answer.Whole weak = visitor.send(form("http://localhost:8080", code, "short"));
@@ -65,43 +71,43 @@ class InvitationPagesTest {
     }
 
     @Test
-    void another_site_chooses_nobodys_password() {
-        assertThat(house.visitor()
+    void rejects_an_invitation_form_from_another_origin() {
+        assertThat(fixture.newBrowser()
                         .send(form("https://elsewhere.example", code(), "a+desk+by+the+window"))
                         .status())
                 .isEqualTo(403);
     }
 
     @Test
-    void a_confirmation_counts_for_minutes_and_beside_its_own_sign_in_only() {
-        Visitor ada = house.visitor();
+    void a_confirmation_expires_and_is_valid_only_with_its_own_sign_in() {
+        PortalTestBrowser ada = fixture.newBrowser();
         ada.signIn("ada");
-        Confirmations confirmations = house.auth.confirmations();
+        Confirmations confirmations = fixture.auth.confirmations();
         TestRequest asks = ada.withCookies(TestRequest.get("/"));
-        Confirmation given = confirmations.give(asks, false).orElseThrow();
-        assertThat(confirmations.holds(asks, given.text())).isTrue();
-        assertThat(confirmations.holds(asks, "")).isFalse();
-        Visitor other = house.visitor();
+        Confirmation given = confirmations.issue(asks, false).orElseThrow();
+        assertThat(confirmations.isValid(asks, given.text())).isTrue();
+        assertThat(confirmations.isValid(asks, "")).isFalse();
+        PortalTestBrowser other = fixture.newBrowser();
         other.signIn("ada");
-        assertThat(confirmations.holds(other.withCookies(TestRequest.get("/")), given.text()))
+        assertThat(confirmations.isValid(other.withCookies(TestRequest.get("/")), given.text()))
                 .isFalse();
-        assertThat(confirmations.holds(TestRequest.get("/"), given.text())).isFalse();
-        assertThat(confirmations.give(TestRequest.get("/"), false)).isEmpty();
-        Confirmation longer = confirmations.give(asks, true).orElseThrow();
-        house.clock.advance(Confirmations.LIFE);
-        assertThat(confirmations.holds(asks, given.text())).isFalse();
-        assertThat(confirmations.holds(asks, longer.text())).isTrue();
-        house.clock.advance(Confirmations.TAB_LIFE.minus(Confirmations.LIFE));
-        assertThat(confirmations.holds(asks, longer.text())).isFalse();
+        assertThat(confirmations.isValid(TestRequest.get("/"), given.text())).isFalse();
+        assertThat(confirmations.issue(TestRequest.get("/"), false)).isEmpty();
+        Confirmation longer = confirmations.issue(asks, true).orElseThrow();
+        fixture.clock.advance(Confirmations.LIFETIME);
+        assertThat(confirmations.isValid(asks, given.text())).isFalse();
+        assertThat(confirmations.isValid(asks, longer.text())).isTrue();
+        fixture.clock.advance(Confirmations.TAB_LIFETIME.minus(Confirmations.LIFETIME));
+        assertThat(confirmations.isValid(asks, longer.text())).isFalse();
     }
 
     @Test
-    void the_page_of_users_is_for_administrators_and_the_account_for_its_owner() {
-        Visitor ada = house.visitor();
+    void the_users_page_requires_an_administrator_but_the_account_page_does_not() {
+        PortalTestBrowser ada = fixture.newBrowser();
         ada.signIn("ada");
         assertThat(ada.visit("/people").status()).isEqualTo(403);
         assertThat(text(ada.visit("/account"))).contains("\"password\":\"file\"");
-        Visitor admin = house.visitor();
+        PortalTestBrowser admin = fixture.newBrowser();
         admin.signIn("admin");
         assertThat(text(admin.visit("/people"))).contains("\"mail\":true");
     }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `carrel user`, as an administrator types it, against the real API over real HTTP.
+/// Runs `carrel user` as an administrator would, against the real API over HTTP.
 class UserCommandTest {
     @TempDir
     Path home = Path.of("/");
@@ -49,13 +49,13 @@ class UserCommandTest {
         server.close();
     }
 
-    private int run(String... words) {
+    private int run(String... arguments) {
         out.reset();
         err.reset();
         secrets.addFirst("pw-" + user);
         Scope scope = user.equals("admin") ? Scope.ADMIN : Scope.USE;
-        String token = server.house
-                .make(new UserId(user), Set.of(scope), Duration.ofDays(1))
+        String token = server.fixture
+                .create(new UserId(user), Set.of(scope), Duration.ofDays(1))
                 .token();
         CommandEnvironment environment = new CommandEnvironment(
                 new PrintStream(out, true, StandardCharsets.UTF_8),
@@ -67,16 +67,16 @@ class UserCommandTest {
                 List::of,
                 _ -> answer,
                 _ -> Optional.ofNullable(secrets.pollFirst()));
-        String[] all = new String[words.length + 1];
+        String[] all = new String[arguments.length + 1];
         all[0] = "user";
-        System.arraycopy(words, 0, all, 1, words.length);
+        System.arraycopy(arguments, 0, all, 1, arguments.length);
         int exit = CarrelCommand.execute(environment, Map.of(), all);
         secrets.clear();
         return exit;
     }
 
-    private Optional<RegisteredUser> known(String name) {
-        return server.house.registered.users.desk().user(new UserId(name));
+    private Optional<RegisteredUser> findUser(String name) {
+        return server.fixture.registered.users.service().user(new UserId(name));
     }
 
     @Test
@@ -90,23 +90,23 @@ class UserCommandTest {
         assertThat(run("groups", "ben", "--add", "new", "--remove", "lab")).isZero();
         assertThat(out.toString()).isEqualTo("new,stats\n");
         assertThat(run("sign-out", "ben")).as(err.toString()).isZero();
-        assertThat(server.house.registered.signedOut).containsExactly(new UserId("ben"));
+        assertThat(server.fixture.registered.signedOut).containsExactly(new UserId("ben"));
         assertThat(run("disable", "ben")).isZero();
-        assertThat(known("ben").orElseThrow().isActive()).isFalse();
+        assertThat(findUser("ben").orElseThrow().isActive()).isFalse();
         assertThat(run("enable", "ben")).isZero();
         assertThat(run("invite", "ben")).isZero();
         assertThat(run("remove", "ben")).as("a script must say --yes").isEqualTo(1);
         answer = Optional.of("n");
         assertThat(run("remove", "ben")).isEqualTo(1);
-        assertThat(known("ben")).isPresent();
+        assertThat(findUser("ben")).isPresent();
         answer = Optional.of("y");
         assertThat(run("remove", "ben")).isZero();
-        assertThat(known("ben")).isEmpty();
+        assertThat(findUser("ben")).isEmpty();
         assertThat(run("remove", "ben", "--yes")).isEqualTo(4);
     }
 
     @Test
-    void only_a_removed_user_s_belongings_can_be_handed_over_and_only_once() {
+    void only_a_removed_users_resources_can_be_transferred_and_only_once() {
         assertThat(run("add", "ben")).isZero();
         assertThat(run("hand-over", "ben", "ada")).isNotZero();
         assertThat(run("remove", "ben", "--yes")).isZero();
@@ -116,17 +116,17 @@ class UserCommandTest {
     }
 
     @Test
-    void a_class_list_is_shown_first_and_taken_over_then() throws Exception {
+    void a_class_list_is_previewed_before_it_is_imported() throws Exception {
         Path list = home.resolve("class.csv");
         Files.write(list, "Name;E-Mail\n=Müller;ben@uni.example\n;x\n".getBytes("windows-1252"));
         assertThat(run("import", list.toString())).isEqualTo(1);
         assertThat(err.toString()).contains("Windows-1252", "New users: 1", "skipped: 1", "--yes");
-        assertThat(known("ben")).isEmpty();
+        assertThat(findUser("ben")).isEmpty();
         assertThat(run("import", list.toString(), "--yes", "--csv", "--group", "stats"))
                 .as(err.toString())
                 .isZero();
         assertThat(out.toString()).startsWith("user,name,link,email,expires\nben,'=Müller,http");
-        assertThat(known("ben").orElseThrow().groups()).containsExactly("stats");
+        assertThat(findUser("ben").orElseThrow().groups()).containsExactly("stats");
         assertThat(run("import", list.toString())).isZero();
         assertThat(err.toString()).contains("There are no changes to import.");
         assertThat(run("import", list.toString(), "--yes")).isZero();
@@ -134,7 +134,7 @@ class UserCommandTest {
     }
 
     @Test
-    void a_student_number_is_a_user_name_and_no_part_of_a_name_is_a_formula() throws Exception {
+    void accepts_student_numbers_as_user_names_and_escapes_formulas_in_csv_output() throws Exception {
         Path list = Files.writeString(home.resolve("class.csv"), "Login,Name,Grade\n770001,Jo;=2*3; @x,A\n");
         assertThat(run("import", list.toString(), "--yes", "--mail")).isZero();
         assertThat(err.toString())
@@ -168,12 +168,12 @@ class UserCommandTest {
                 .isZero();
         assertThat(out.toString()).contains("/invitation?code=");
         String code = out.toString().strip().replaceFirst("(?s).*code=", "");
-        UserInvitations invitations = server.house.registered.users.invitations();
-        assertThat(invitations.find(code)).isInstanceOf(UserInvitations.Found.Open.class);
+        UserInvitations invitations = server.fixture.registered.users.invitations();
+        assertThat(invitations.find(code)).isInstanceOf(UserInvitations.Status.Valid.class);
         assertThat(run("invite", "--group", "stats", "--end"))
                 .as(err.toString())
                 .isZero();
-        assertThat(invitations.find(code)).isInstanceOf(UserInvitations.Found.Over.class);
+        assertThat(invitations.find(code)).isInstanceOf(UserInvitations.Status.Invalid.class);
         assertThat(run("invite", "--end")).isEqualTo(2);
         assertThat(run("invite")).isEqualTo(2);
         assertThat(run("invite", "--group", "admin", "--places", "3")).isEqualTo(2);

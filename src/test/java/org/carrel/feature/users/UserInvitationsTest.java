@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.carrel.feature.users.UserInvitations.Found;
-import org.carrel.feature.users.UserInvitations.Outcome;
-import org.carrel.auth.registry.UserDesk;
+import org.carrel.auth.registry.UserService;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.users.UserInvitations.Outcome;
+import org.carrel.feature.users.UserInvitations.Status;
 import org.carrel.support.RegisteredUsers;
 import org.carrel.support.TestClock;
 import org.junit.jupiter.api.Test;
@@ -19,95 +19,98 @@ import org.junit.jupiter.api.Test;
 class UserInvitationsTest {
     private static final UserId ADA = new UserId("ada");
     private static final Duration WEEK = Duration.ofDays(7);
-    private static final String GOOD = "a desk by the window";
+    private static final String STRONG_PASSWORD = "a desk by the window";
 
     private final TestClock clock = new TestClock();
     private final RegisteredUsers registered = new RegisteredUsers(List::of, clock).with("ada");
-    private final UserDesk desk = registered.users.desk();
+    private final UserService userService = registered.users.service();
     private final UserInvitations invitations = registered.users.invitations();
 
     private RegisteredUser ada() {
-        return desk.user(ADA).orElseThrow();
+        return userService.user(ADA).orElseThrow();
     }
 
     @Test
-    void whoever_was_invited_chooses_a_password_once() throws Exception {
-        String code = invitations.of(ada(), WEEK).code();
-        assertThat(invitations.find(code)).isEqualTo(new Found.Open(Optional.of(ADA)));
-        assertThat(invitations.accept(code, "ben", GOOD))
+    void an_invited_user_can_set_a_password_once() throws Exception {
+        String code = invitations.createForUser(ada(), WEEK).code();
+        assertThat(invitations.find(code)).isEqualTo(new Status.Valid(Optional.of(ADA)));
+        assertThat(invitations.accept(code, "ben", STRONG_PASSWORD))
                 .as("the name is that of the link, whatever is typed")
                 .isInstanceOfSatisfying(
-                        Outcome.Welcome.class,
+                        Outcome.Accepted.class,
                         in -> assertThat(in.account().user()).isEqualTo(ADA));
-        assertThat(registered.register.byPassword(ADA).orElseThrow().hash().holds(GOOD))
+        assertThat(registered.registry.passwordEntry(ADA).orElseThrow().hash().matches(STRONG_PASSWORD))
                 .isTrue();
-        assertThat(invitations.find(code)).isEqualTo(new Found.Over());
-        assertThat(invitations.accept(code, "", GOOD)).isInstanceOf(Outcome.Refused.class);
+        assertThat(invitations.find(code)).isEqualTo(new Status.Invalid());
+        assertThat(invitations.accept(code, "", STRONG_PASSWORD)).isInstanceOf(Outcome.Refused.class);
     }
 
     @Test
-    void a_link_ends_with_its_time_its_user_and_any_change_of_its_letters() throws Exception {
-        String code = invitations.of(ada(), WEEK).code();
-        assertThat(invitations.find(code + "x")).isEqualTo(new Found.Over());
-        assertThat(invitations.find("")).isEqualTo(new Found.Over());
-        desk.disable(ADA);
-        assertThat(invitations.find(code)).isEqualTo(new Found.Over());
-        desk.enable(ADA);
-        assertThat(invitations.find(code)).isInstanceOf(Found.Open.class);
+    void a_link_is_invalid_if_it_is_expired_or_altered_or_its_user_is_disabled() throws Exception {
+        String code = invitations.createForUser(ada(), WEEK).code();
+        assertThat(invitations.find(code + "x")).isEqualTo(new Status.Invalid());
+        assertThat(invitations.find("")).isEqualTo(new Status.Invalid());
+        userService.disable(ADA);
+        assertThat(invitations.find(code)).isEqualTo(new Status.Invalid());
+        userService.enable(ADA);
+        assertThat(invitations.find(code)).isInstanceOf(Status.Valid.class);
         clock.advance(WEEK);
-        assertThat(invitations.find(code)).isEqualTo(new Found.Over());
+        assertThat(invitations.find(code)).isEqualTo(new Status.Invalid());
     }
 
-    /// Else an old link would be the way into somebody else's account.
+    /// Otherwise, an old link would give access to another person's account.
     @Test
-    void who_gets_a_removed_users_name_is_not_reached_by_the_old_link() throws Exception {
-        String code = invitations.of(ada(), WEEK).code();
-        desk.remove(ADA);
-        assertThat(invitations.find(code)).isEqualTo(new Found.Over());
-        desk.add(ADA, Optional.empty(), Set.of());
-        assertThat(invitations.find(code)).isEqualTo(new Found.Over());
+    void an_old_link_is_invalid_for_a_new_user_with_the_same_name() throws Exception {
+        String code = invitations.createForUser(ada(), WEEK).code();
+        userService.remove(ADA);
+        assertThat(invitations.find(code)).isEqualTo(new Status.Invalid());
+        userService.add(ADA, Optional.empty(), Set.of());
+        assertThat(invitations.find(code)).isEqualTo(new Status.Invalid());
     }
 
     @Test
-    void a_class_comes_in_by_one_link_until_its_group_is_full() throws Exception {
-        String code = invitations.into("stats", 2, WEEK).code();
-        assertThat(invitations.accept(code, "Jörg", GOOD)).isInstanceOfSatisfying(Outcome.Welcome.class, in -> {
-            assertThat(in.account().user()).isEqualTo(new UserId("joerg"));
-            assertThat(in.account().groups()).containsExactly("stats");
-        });
-        assertThat(invitations.accept(code, "ada", GOOD))
+    void a_group_link_admits_users_until_the_group_is_full() throws Exception {
+        String code = invitations.createForGroup("stats", 2, WEEK).code();
+        assertThat(invitations.accept(code, "Jörg", STRONG_PASSWORD))
+                .isInstanceOfSatisfying(Outcome.Accepted.class, in -> {
+                    assertThat(in.account().user()).isEqualTo(new UserId("joerg"));
+                    assertThat(in.account().groups()).containsExactly("stats");
+                });
+        assertThat(invitations.accept(code, "ada", STRONG_PASSWORD))
                 .as("nobody takes somebody else's name by it")
                 .isInstanceOf(Outcome.Refused.class);
-        assertThat(invitations.accept(code, "ben", GOOD)).isInstanceOf(Outcome.Welcome.class);
-        assertThat(invitations.find(code)).isEqualTo(new Found.Full(2));
-        assertThat(invitations.accept(code, "cyd", GOOD)).isInstanceOf(Outcome.Refused.class);
+        assertThat(invitations.accept(code, "ben", STRONG_PASSWORD)).isInstanceOf(Outcome.Accepted.class);
+        assertThat(invitations.find(code)).isEqualTo(new Status.Full(2));
+        assertThat(invitations.accept(code, "cyd", STRONG_PASSWORD)).isInstanceOf(Outcome.Refused.class);
     }
 
     @Test
-    void the_links_into_a_group_can_be_ended_and_others_go_on() throws Exception {
-        String early = invitations.into("stats", 2, WEEK).code();
-        String other = invitations.into("lab", 2, WEEK).code();
-        invitations.end("stats");
-        assertThat(invitations.find(early)).isEqualTo(new Found.Over());
-        assertThat(invitations.accept(early, "ben", GOOD)).isInstanceOf(Outcome.Refused.class);
-        assertThat(invitations.find(other)).isInstanceOf(Found.Open.class);
+    void revoking_the_links_of_a_group_does_not_affect_other_links() throws Exception {
+        String early = invitations.createForGroup("stats", 2, WEEK).code();
+        String other = invitations.createForGroup("lab", 2, WEEK).code();
+        invitations.revokeGroupLinks("stats");
+        assertThat(invitations.find(early)).isEqualTo(new Status.Invalid());
+        assertThat(invitations.accept(early, "ben", STRONG_PASSWORD)).isInstanceOf(Outcome.Refused.class);
+        assertThat(invitations.find(other)).isInstanceOf(Status.Valid.class);
         clock.advance(Duration.ofMillis(1));
-        String late = invitations.into("stats", 2, Duration.ofDays(60)).code();
-        assertThat(invitations.find(late)).as("one that was made afterwards").isInstanceOf(Found.Open.class);
+        String late =
+                invitations.createForGroup("stats", 2, Duration.ofDays(60)).code();
+        assertThat(invitations.find(late)).as("one that was made afterwards").isInstanceOf(Status.Valid.class);
     }
 
     @Test
-    void passwords_that_are_easily_guessed_are_refused_and_the_link_stays() throws Exception {
-        String code = invitations.of(ada(), WEEK).code();
+    void a_weak_password_is_rejected_and_the_link_stays_valid() throws Exception {
+        String code = invitations.createForUser(ada(), WEEK).code();
         for (String easy : List.of("", "short", "aaaaaaaaaaaa", "ada-ada-ada-1", "x".repeat(1025)))
             assertThat(invitations.accept(code, "", easy)).as(easy).isInstanceOf(Outcome.Refused.class);
-        assertThat(invitations.find(code)).isInstanceOf(Found.Open.class);
+        assertThat(invitations.find(code)).isInstanceOf(Status.Valid.class);
     }
 
     @Test
-    void nobody_becomes_an_administrator_by_a_link_for_many_and_none_is_for_ever() {
-        assertThatThrownBy(() -> invitations.into("admin", 5, WEEK)).hasMessageContaining("administrator");
-        assertThatThrownBy(() -> invitations.into("stats", 0, WEEK)).hasMessageContaining("1 to 1000");
-        assertThatThrownBy(() -> invitations.of(ada(), Duration.ofDays(61))).hasMessageContaining("60 days");
+    void rejects_admin_group_links_and_invalid_sizes_or_lifetimes() {
+        assertThatThrownBy(() -> invitations.createForGroup("admin", 5, WEEK)).hasMessageContaining("administrator");
+        assertThatThrownBy(() -> invitations.createForGroup("stats", 0, WEEK)).hasMessageContaining("1 to 1000");
+        assertThatThrownBy(() -> invitations.createForUser(ada(), Duration.ofDays(61)))
+                .hasMessageContaining("60 days");
     }
 }

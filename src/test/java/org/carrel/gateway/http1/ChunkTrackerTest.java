@@ -9,7 +9,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class ChunkTrackerTest {
-    /// What is learned of a body, however it is cut.
+    /// The result of parsing a body, which must not depend on how the input is split.
     private record Outcome(String data, String trailers, int taken, boolean done, String refusal) {}
 
     private static Outcome track(String body, int[] cuts) {
@@ -34,7 +34,7 @@ class ChunkTrackerTest {
             at = tracker.advance(in, at, in.writerIndex(), sink);
             return new Outcome(data.toString(), trailers.toString(), at, tracker.isDone(), "");
         } catch (BadMessageException refused) {
-            return new Outcome("", "", 0, false, refused.why());
+            return new Outcome("", "", 0, false, refused.reason());
         }
     }
 
@@ -45,7 +45,7 @@ class ChunkTrackerTest {
     }
 
     @Test
-    void however_a_body_is_cut_the_outcome_is_the_same() {
+    void the_result_does_not_depend_on_how_the_body_is_split() {
         String[] pieces = {
             "5",
             "0",

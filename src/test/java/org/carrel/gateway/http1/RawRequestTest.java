@@ -19,7 +19,7 @@ class RawRequestTest {
 
     private static String outcome(String bytes, int[] cuts) {
         ByteBuf in = Unpooled.buffer();
-        HeadEnd end = new HeadEnd(1024);
+        HeadEndFinder end = new HeadEndFinder(1024);
         try {
             int length = -1;
             int from = 0;
@@ -39,7 +39,7 @@ class RawRequestTest {
                     + request.contentLength() + request.isChunked()
                     + request.fields().all();
         } catch (BadMessageException refused) {
-            return refused.status() + refused.why();
+            return refused.status() + refused.reason();
         }
     }
 
@@ -59,7 +59,7 @@ class RawRequestTest {
     }
 
     @Test
-    void an_upgrade_counts_only_when_the_connection_says_so_too() throws BadMessageException {
+    void an_upgrade_requires_a_matching_connection_header() throws BadMessageException {
         String start = "GET / HTTP/1.1\r\nHost: a\r\n";
         assertThat(parsed(start + "Upgrade: websocket\r\n\r\n").upgrade()).isEmpty();
         assertThat(parsed(start + "Connection: keep-alive, Upgrade\r\nUpgrade: WebSocket\r\n\r\n")
@@ -76,7 +76,7 @@ class RawRequestTest {
     }
 
     @Test
-    void a_websocket_has_no_body_and_begins_with_get() {
+    void a_websocket_request_must_be_a_get_without_a_body() {
         String lines = "Host: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n";
         assertThatThrownBy(() -> parsed("GET / HTTP/1.1\r\n" + lines + "Content-Length: 1\r\n\r\n"))
                 .isInstanceOf(BadMessageException.class);
@@ -85,28 +85,29 @@ class RawRequestTest {
     }
 
     @Test
-    void the_proof_of_a_request_is_all_its_cookies_and_credentials() throws BadMessageException {
+    void the_credential_of_a_request_covers_all_cookie_and_authorization_headers() throws BadMessageException {
         String start = "GET / HTTP/1.1\r\nHost: a\r\n";
         RawRequest one = parsed(start + "Cookie: a=b\r\nAuthorization: Bearer x\r\n\r\n");
-        byte[] proof = one.proof();
-        assertThat(one.hasProof(proof)).isTrue();
+        byte[] credential = one.credentials();
+        assertThat(one.hasCredentials(credential)).isTrue();
         assertThat(parsed(start + "Cookie: a=b\r\nX-A: b\r\nAuthorization: Bearer x\r\n\r\n")
-                        .hasProof(proof))
+                        .hasCredentials(credential))
                 .isTrue();
-        assertThat(parsed(start + "Cookie: a=b\r\n\r\n").hasProof(proof)).isFalse();
-        assertThat(parsed(start + "\r\n").hasProof(proof)).isFalse();
+        assertThat(parsed(start + "Cookie: a=b\r\n\r\n").hasCredentials(credential))
+                .isFalse();
+        assertThat(parsed(start + "\r\n").hasCredentials(credential)).isFalse();
         assertThat(parsed(start + "Cookie: a=b\r\nAuthorization: Bearer xy\r\n\r\n")
-                        .hasProof(proof))
+                        .hasCredentials(credential))
                 .isFalse();
         assertThat(parsed(start + "Cookie: a=b\r\nAuthorization: Bearer x\r\nCookie: c=d\r\n\r\n")
-                        .hasProof(proof))
+                        .hasCredentials(credential))
                 .isFalse();
-        assertThat(one.hasProof(new byte[0])).isFalse();
-        assertThat(parsed(start + "\r\n").hasProof(new byte[0])).isTrue();
+        assertThat(one.hasCredentials(new byte[0])).isFalse();
+        assertThat(parsed(start + "\r\n").hasCredentials(new byte[0])).isTrue();
     }
 
     @Test
-    void however_a_head_is_cut_the_outcome_is_the_same() {
+    void the_result_does_not_depend_on_how_the_headers_are_split() {
         String[] pieces = {
             "GET / HTTP/1.1", "GET /a%2e?b HTTP/1.1", "POST /../ HTTP/1.1", "\r\n", "\r\n", "\r\n", "\n", "\r",
             "Host: a", "Host: a", "Content-Length: 3", "Transfer-Encoding: chunked", "X_A: b", "x-a : b", ": ", "\u0000"

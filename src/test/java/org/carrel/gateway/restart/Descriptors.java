@@ -5,12 +5,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/// What this process holds open, as the kernel shows it.
+/// Inspects the open file descriptors of this process through /proc.
 final class Descriptors {
     private Descriptors() {}
 
-    /// of the same open socket or file, this one among them
-    static int ofTheSame(int descriptor) throws IOException {
+    /// Counts the descriptors that refer to the same socket or file, including the given one.
+    static int countReferences(int descriptor) throws IOException {
         String what = target(Path.of("/proc/self/fd/" + descriptor));
         try (Stream<Path> all = Files.list(Path.of("/proc/self/fd"))) {
             return (int) all.filter(one -> target(one).equals(what)).count();

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class PacketSocketTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Duration NONE = Duration.ofMillis(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(1);
 
     @TempDir
     Path directory;
@@ -61,136 +61,136 @@ class PacketSocketTest {
 
     @Test
     void a_descriptor_goes_with_its_packet_and_is_the_same_socket_at_the_other_end() throws Exception {
-        Listening first = Listening.bind(loopback());
-        Listening second = Listening.bind(loopback());
+        ListeningSocket first = ListeningSocket.bind(loopback());
+        ListeningSocket second = ListeningSocket.bind(loopback());
         here.send("none");
         here.send("both", first.descriptor(), second.descriptor());
         here.send("one", second.descriptor());
         first.close();
         second.close();
-        assertThat(there.receive(PATIENCE)).isEqualTo(new Packet("none", List.of()));
-        List<Listening> received = new ArrayList<>();
+        assertThat(there.receive(TIMEOUT)).isEqualTo(new Packet("none", List.of()));
+        List<ListeningSocket> received = new ArrayList<>();
         for (String text : List.of("both", "one")) {
-            Packet packet = there.receive(PATIENCE);
+            Packet packet = there.receive(TIMEOUT);
             assertThat(packet.text()).isEqualTo(text);
-            for (int file : packet.files()) received.add(Listening.received(file));
+            for (int file : packet.files()) received.add(ListeningSocket.received(file));
         }
         assertThat(received)
-                .extracting(Listening::address)
+                .extracting(ListeningSocket::address)
                 .containsExactly(first.address(), second.address(), second.address());
-        for (Listening one : received)
+        for (ListeningSocket one : received)
             new Socket(loopback().getAddress(), one.address().getPort()).close();
-        received.forEach(Listening::close);
+        received.forEach(ListeningSocket::close);
     }
 
     @Test
-    void as_many_descriptors_as_fit_go_and_one_more_is_not_sent() throws Exception {
-        Listening one = Listening.bind(loopback());
-        here.send("full", files(one, PacketSocket.PACKET_FILES));
-        Packet full = there.receive(PATIENCE);
-        assertThat(full.files()).hasSize(PacketSocket.PACKET_FILES);
-        assertThat(Descriptors.ofTheSame(one.descriptor())).isEqualTo(PacketSocket.PACKET_FILES + 1);
+    void sends_the_maximum_number_of_descriptors_and_rejects_one_more() throws Exception {
+        ListeningSocket one = ListeningSocket.bind(loopback());
+        here.send("full", files(one, PacketSocket.MAX_PACKET_FILES));
+        Packet full = there.receive(TIMEOUT);
+        assertThat(full.files()).hasSize(PacketSocket.MAX_PACKET_FILES);
+        assertThat(Descriptors.countReferences(one.descriptor())).isEqualTo(PacketSocket.MAX_PACKET_FILES + 1);
         full.drop();
-        assertThat(Descriptors.ofTheSame(one.descriptor())).isEqualTo(1);
-        assertThatThrownBy(() -> here.send("more", files(one, PacketSocket.PACKET_FILES + 1)))
+        assertThat(Descriptors.countReferences(one.descriptor())).isEqualTo(1);
+        assertThatThrownBy(() -> here.send("more", files(one, PacketSocket.MAX_PACKET_FILES + 1)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("65");
         one.close();
     }
 
     @Test
-    void of_a_packet_with_more_descriptors_than_allowed_none_is_kept() throws Exception {
-        Listening one = Listening.bind(loopback());
+    void closes_all_descriptors_of_a_packet_that_has_too_many() throws Exception {
+        ListeningSocket one = ListeningSocket.bind(loopback());
         try (Raw raw = new Raw()) {
             PacketSocket receiver = listener.accept().orElseThrow();
-            raw.send(10, files(one, PacketSocket.PACKET_FILES + 6));
-            assertThatThrownBy(() -> receiver.receive(PATIENCE))
+            raw.send(10, files(one, PacketSocket.MAX_PACKET_FILES + 6));
+            assertThatThrownBy(() -> receiver.receive(TIMEOUT))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("exceeds the size limit");
-            assertThat(Descriptors.ofTheSame(one.descriptor())).isEqualTo(1);
+            assertThat(Descriptors.countReferences(one.descriptor())).isEqualTo(1);
             receiver.close();
         }
         one.close();
     }
 
     @Test
-    void a_packet_of_the_most_bytes_goes_and_one_more_byte_does_not() throws Exception {
-        String most = "x".repeat(PacketSocket.PACKET_BYTES);
-        here.send(most);
-        assertThat(there.receive(PATIENCE).text()).isEqualTo(most);
-        assertThatThrownBy(() -> here.send(most + "x")).isInstanceOf(IllegalArgumentException.class);
+    void sends_a_packet_of_the_maximum_size_and_rejects_a_larger_one() throws Exception {
+        String largest = "x".repeat(PacketSocket.MAX_PACKET_BYTES);
+        here.send(largest);
+        assertThat(there.receive(TIMEOUT).text()).isEqualTo(largest);
+        assertThatThrownBy(() -> here.send(largest + "x")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> here.send("")).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
     void a_packet_with_more_bytes_than_allowed_is_refused_and_its_descriptors_closed() throws Exception {
-        Listening one = Listening.bind(loopback());
+        ListeningSocket one = ListeningSocket.bind(loopback());
         try (Raw raw = new Raw()) {
             PacketSocket receiver = listener.accept().orElseThrow();
-            raw.send(PacketSocket.PACKET_BYTES + 1, files(one, 2));
+            raw.send(PacketSocket.MAX_PACKET_BYTES + 1, files(one, 2));
             raw.send(3);
-            assertThatThrownBy(() -> receiver.receive(PATIENCE))
+            assertThatThrownBy(() -> receiver.receive(TIMEOUT))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("exceeds the size limit");
-            assertThat(Descriptors.ofTheSame(one.descriptor())).isEqualTo(1);
-            assertThat(receiver.receive(PATIENCE).text()).as("the next one").isEqualTo("xxx");
+            assertThat(Descriptors.countReferences(one.descriptor())).isEqualTo(1);
+            assertThat(receiver.receive(TIMEOUT).text()).as("the next one").isEqualTo("xxx");
             receiver.close();
         }
         one.close();
     }
 
     @Test
-    void when_the_other_side_goes_what_it_sent_can_still_be_read() throws Exception {
-        Listening one = Listening.bind(loopback());
+    void sent_packets_can_still_be_read_after_the_peer_closes() throws Exception {
+        ListeningSocket one = ListeningSocket.bind(loopback());
         here.send("last", one.descriptor());
         here.close();
-        Packet last = there.receive(PATIENCE);
+        Packet last = there.receive(TIMEOUT);
         assertThat(last.text()).isEqualTo("last");
         last.drop();
-        assertThatThrownBy(() -> there.receive(PATIENCE)).isInstanceOf(EOFException.class);
+        assertThatThrownBy(() -> there.receive(TIMEOUT)).isInstanceOf(EOFException.class);
         assertThatThrownBy(() -> there.send("anybody?")).isInstanceOf(IOException.class);
         one.close();
     }
 
     @Test
-    void who_goes_without_having_read_has_gone_too() throws Exception {
+    void a_peer_that_closes_with_unread_packets_causes_eof() throws Exception {
         here.send("never read");
         there.close();
-        assertThatThrownBy(() -> here.receive(PATIENCE)).isInstanceOf(EOFException.class);
+        assertThatThrownBy(() -> here.receive(TIMEOUT)).isInstanceOf(EOFException.class);
     }
 
     @Test
-    void what_nobody_received_is_closed_with_the_socket() throws Exception {
-        Listening one = Listening.bind(loopback());
+    void unreceived_descriptors_are_closed_with_the_socket() throws Exception {
+        ListeningSocket one = ListeningSocket.bind(loopback());
         here.send("unread", one.descriptor());
         here.close();
         there.close();
         one.close();
-        // nobody holds it: the port is refused
+        // The connection is refused, because no descriptor of the listener remains open.
         assertThatThrownBy(
                         () -> new Socket(loopback().getAddress(), one.address().getPort()).close())
                 .isInstanceOf(IOException.class);
     }
 
     @Test
-    void silence_is_told_from_an_end() {
-        assertThatThrownBy(() -> there.receive(NONE)).isInstanceOf(InterruptedIOException.class);
+    void distinguishes_a_timeout_from_eof() {
+        assertThatThrownBy(() -> there.receive(SHORT_TIMEOUT)).isInstanceOf(InterruptedIOException.class);
     }
 
     @Test
-    void closing_wakes_whoever_waits() throws Exception {
-        CompletableFuture<Object> received = waiting(() -> there.receive(PATIENCE));
+    void closing_wakes_blocked_threads() throws Exception {
+        CompletableFuture<Object> received = waiting(() -> there.receive(TIMEOUT));
         CompletableFuture<Object> accepted = waiting(() -> listener.accept().isEmpty());
         there.close();
         listener.close();
         assertThat(received.get(30, TimeUnit.SECONDS)).isInstanceOf(EOFException.class);
         assertThat(accepted.get(30, TimeUnit.SECONDS)).isEqualTo(true);
         assertThatThrownBy(() -> there.send("closed")).isInstanceOf(IOException.class);
-        assertThatThrownBy(() -> there.receive(NONE)).isInstanceOf(EOFException.class);
+        assertThatThrownBy(() -> there.receive(SHORT_TIMEOUT)).isInstanceOf(EOFException.class);
     }
 
     @Test
-    void only_its_owner_may_connect_and_the_next_to_listen_takes_the_place() throws Exception {
+    void only_the_owner_may_connect_and_a_new_listener_replaces_the_old_one() throws Exception {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
                 .isEqualTo("rw-------");
         assertThat(there.peerUid()).isEqualTo(ControlSocket.ownUid());
@@ -198,21 +198,21 @@ class PacketSocketTest {
                 PacketSocket asker = PacketSocket.connect(path);
                 PacketSocket asked = next.accept().orElseThrow()) {
             asker.send("new");
-            assertThat(asked.receive(PATIENCE).text()).isEqualTo("new");
+            assertThat(asked.receive(TIMEOUT).text()).isEqualTo("new");
         }
     }
 
     @Test
-    void where_nobody_listens_is_told_from_other_failures() throws Exception {
+    void distinguishes_a_missing_listener_from_other_failures() throws Exception {
         listener.close();
-        assertThatThrownBy(() -> PacketSocket.connect(path)).isInstanceOf(PacketSocket.NobodyException.class);
+        assertThatThrownBy(() -> PacketSocket.connect(path)).isInstanceOf(PacketSocket.NoListenerException.class);
         Files.delete(path);
-        assertThatThrownBy(() -> PacketSocket.connect(path)).isInstanceOf(PacketSocket.NobodyException.class);
+        assertThatThrownBy(() -> PacketSocket.connect(path)).isInstanceOf(PacketSocket.NoListenerException.class);
         Path notASocket = Files.createDirectory(directory.resolve("d")).resolve("f");
         assertThatThrownBy(
                         () -> PacketSocket.connect(Files.createFile(notASocket).resolve("s")))
                 .isInstanceOf(IOException.class)
-                .isNotInstanceOf(PacketSocket.NobodyException.class);
+                .isNotInstanceOf(PacketSocket.NoListenerException.class);
         assertThatThrownBy(() -> PacketSocket.listen(Path.of("/tmp/" + "x".repeat(103))))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("too long");
@@ -238,24 +238,24 @@ class PacketSocketTest {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     }
 
-    private static int[] files(Listening one, int count) {
+    private static int[] files(ListeningSocket one, int count) {
         int[] files = new int[count];
         Arrays.fill(files, one.descriptor());
         return files;
     }
 
-    /// Sends what our own sending side would not.
+    /// Sends invalid packets that [PacketSocket] would refuse to send.
     private final class Raw implements AutoCloseable {
         private final int descriptor;
 
         Raw() throws IOException {
-            descriptor = (int) SystemCalls.SOCKET.must(1, 5, 0);
+            descriptor = (int) SystemCalls.SOCKET.callOrThrow(1, 5, 0);
             byte[] name = path.toString().getBytes(StandardCharsets.UTF_8);
             try (Arena arena = Arena.ofConfined()) {
                 MemorySegment address = arena.allocate(2 + name.length + 1, 2);
                 address.set(JAVA_SHORT, 0, (short) 1);
                 MemorySegment.copy(name, 0, address, JAVA_BYTE, 2, name.length);
-                SystemCalls.CONNECT.must(descriptor, address, (int) address.byteSize());
+                SystemCalls.CONNECT.callOrThrow(descriptor, address, (int) address.byteSize());
             }
         }
 
@@ -276,7 +276,7 @@ class PacketSocketTest {
                     message.set(ADDRESS, 32, control);
                     message.set(JAVA_LONG, 40, control.byteSize());
                 }
-                SystemCalls.SENDMSG.must(descriptor, message, 0);
+                SystemCalls.SENDMSG.callOrThrow(descriptor, message, 0);
             }
         }
 

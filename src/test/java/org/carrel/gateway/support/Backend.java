@@ -24,18 +24,21 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.domain.machine.Endpoint;
 
-/// A workload that remembers every byte it saw and answers as the test wants.
+/// A fake app server that records the bytes it receives and responds according to a script.
 public final class Backend implements AutoCloseable {
-    /// Answers one request on its connection.
+    /// Handles one request on a connection.
     @FunctionalInterface
     public interface Script {
-        /// @return whether to wait for another request on this connection
-        boolean answer(Seen request, InputStream in, OutputStream out) throws IOException, InterruptedException;
+        /// Writes the response.
+        /// @return true to keep the connection open for another request
+        boolean answer(ReceivedRequest request, InputStream in, OutputStream out)
+                throws IOException, InterruptedException;
     }
 
-    /// @param connection counts from 1
-    /// @param head       with its empty line
-    public record Seen(int connection, String head, byte[] body) {
+    /// A received request.
+    /// @param connection the number of its connection, starting at 1
+    /// @param head the request line and headers, including the final empty line
+    public record ReceivedRequest(int connection, String head, byte[] body) {
         public String line() {
             return head.substring(0, head.indexOf("\r\n"));
         }
@@ -54,7 +57,7 @@ public final class Backend implements AutoCloseable {
 
     private final ServerSocket listener;
     private final Script script;
-    private final List<Seen> seen = new CopyOnWriteArrayList<>();
+    private final List<ReceivedRequest> requests = new CopyOnWriteArrayList<>();
     private final List<Closeable> others = new CopyOnWriteArrayList<>();
     private final List<Socket> open = new CopyOnWriteArrayList<>();
     private final ByteArrayOutputStream raw = new ByteArrayOutputStream();
@@ -71,20 +74,20 @@ public final class Backend implements AutoCloseable {
         Thread.ofVirtual().start(this::accept);
     }
 
-    /// Answers 200 with the head it got as the body.
+    /// Returns a backend that responds with status 200 and the request line and headers as the body.
     public static Backend echo() {
         return answering(request -> "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nContent-Length: "
                 + request.head().length() + "\r\n\r\n" + request.head());
     }
 
-    public static Backend answering(java.util.function.Function<Seen, String> answer) {
+    public static Backend answering(java.util.function.Function<ReceivedRequest, String> answer) {
         return new Backend((request, in, out) -> {
             out.write(answer.apply(request).getBytes(ISO_8859_1));
             return true;
         });
     }
 
-    /// The same workload on a unix socket.
+    /// Makes this backend also listen on a Unix socket.
     public Endpoint alsoOn(java.nio.file.Path socket) throws IOException {
         ServerSocketChannel unix = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         unix.bind(UnixDomainSocketAddress.of(socket), 1024);
@@ -104,11 +107,11 @@ public final class Backend implements AutoCloseable {
                 Thread.ofVirtual().start(() -> serve(channel, in, out, number));
             }
         } catch (IOException closed) {
-            // the end
+            // The listener was closed.
         }
     }
 
-    /// The script reads bodies itself.
+    /// Leaves request bodies unread, so that the script can read them.
     public Backend leavingBodies() {
         eager = false;
         return this;
@@ -118,15 +121,15 @@ public final class Backend implements AutoCloseable {
         return new Endpoint.Tcp(listener.getLocalPort());
     }
 
-    public List<Seen> seen() {
-        return List.copyOf(seen);
+    public List<ReceivedRequest> requests() {
+        return List.copyOf(requests);
     }
 
-    public Seen last() {
-        return seen.getLast();
+    public ReceivedRequest last() {
+        return requests.getLast();
     }
 
-    /// Everything that ever arrived, in order of arrival.
+    /// Returns the received bytes in order of arrival, up to about 1 MiB.
     public String rawBytes() {
         synchronized (raw) {
             return raw.toString(ISO_8859_1);
@@ -141,7 +144,7 @@ public final class Backend implements AutoCloseable {
         return open.stream().filter(socket -> !socket.isClosed()).count();
     }
 
-    /// Closes the connections as they are, like a workload whose keep-alive ran out.
+    /// Closes all open TCP connections, like an app whose keep-alive timeout has expired.
     public void dropConnections() throws IOException {
         for (Socket socket : open) socket.close();
     }
@@ -156,7 +159,7 @@ public final class Backend implements AutoCloseable {
                 Thread.ofVirtual().start(() -> serve(socket, number));
             }
         } catch (IOException closed) {
-            // the end
+            // The listener was closed.
         }
     }
 
@@ -164,7 +167,7 @@ public final class Backend implements AutoCloseable {
         try {
             serve(socket, socket.getInputStream(), socket.getOutputStream(), number);
         } catch (IOException gone) {
-            // the other side went
+            // The client disconnected.
         } finally {
             open.remove(socket);
         }
@@ -172,19 +175,19 @@ public final class Backend implements AutoCloseable {
 
     private void serve(Closeable connection, InputStream bytes, OutputStream out, int number) {
         try (connection) {
-            InputStream in = new Recorded(bytes);
+            InputStream in = new RecordingInputStream(bytes);
             boolean more = true;
             while (more) {
                 String head = head(in);
                 if (head.isEmpty()) return;
                 byte[] body = eager ? body(head, in) : new byte[0];
-                Seen request = new Seen(number, head, body);
-                seen.add(request);
+                ReceivedRequest request = new ReceivedRequest(number, head, body);
+                requests.add(request);
                 more = script.answer(request, in, out);
                 out.flush();
             }
         } catch (IOException gone) {
-            // the other side went
+            // The client disconnected.
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         }
@@ -240,10 +243,10 @@ public final class Backend implements AutoCloseable {
         dropConnections();
     }
 
-    private final class Recorded extends InputStream {
+    private final class RecordingInputStream extends InputStream {
         private final InputStream from;
 
-        Recorded(InputStream from) {
+        RecordingInputStream(InputStream from) {
             this.from = from;
         }
 

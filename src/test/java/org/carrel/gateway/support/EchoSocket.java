@@ -8,9 +8,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// A workload's end of a WebSocket: sends each data frame back, counts what else it sees.
+/// The server end of a WebSocket, which echoes data frames and counts pong and close frames.
 public final class EchoSocket implements Backend.Script {
-    /// to be sent back unmasked
+    /// A frame's first header byte and its unmasked payload.
     public record Frame(int first, byte[] payload) {
         public int opcode() {
             return first & 0x0f;
@@ -21,7 +21,7 @@ public final class EchoSocket implements Backend.Script {
     public final AtomicInteger closes = new AtomicInteger();
 
     @Override
-    public boolean answer(Backend.Seen request, InputStream in, OutputStream out) throws IOException {
+    public boolean answer(Backend.ReceivedRequest request, InputStream in, OutputStream out) throws IOException {
         out.write("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n"
                 .getBytes(ISO_8859_1));
         out.flush();

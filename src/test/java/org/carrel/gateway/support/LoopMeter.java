@@ -16,24 +16,24 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Counts what the event loops of this JVM's gateways spend on some work, in what is the same on every machine.
+/// Measures the cost of work on the gateway event loops of this JVM in machine-independent units.
 public final class LoopMeter {
     private static final String LOOPS = "gateway-";
 
-    /// One request or message, to its answer.
+    /// Sends one request or message and waits for its response.
     public interface Work {
         void once() throws IOException;
     }
 
     private LoopMeter() {}
 
-    /// Bytes of the heap, for once. Compilers only make them fewer.
+    /// Returns the heap bytes allocated per run. JIT compilation can only reduce this number.
     public static long allocated(int times, Work work) throws IOException {
         ResourceLeakDetector.Level level = ResourceLeakDetector.getLevel();
-        // it keeps a stack trace for each touch of a buffer
+        // The leak detector records a stack trace for every buffer access.
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
         try {
-            repeat(times, work); // pools fill, classes load
+            repeat(times, work); // Warm up to fill the pools and load the classes.
             long[] loops = Thread.getAllStackTraces().keySet().stream()
                     .filter(thread -> thread.getName().startsWith(LOOPS))
                     .mapToLong(Thread::threadId)
@@ -51,10 +51,10 @@ public final class LoopMeter {
         return Arrays.stream(all.getThreadAllocatedBytes(threads)).sum();
     }
 
-    /// Calls on descriptors and sockets, for once, by their names; as `strace` sees them.
+    /// Returns the number of descriptor and network system calls per run by name, as measured by `strace`.
     public static Map<String, Double> systemCalls(int times, Work work) throws IOException, InterruptedException {
         repeat(times, work);
-        List<String> loops = loopsOfTheKernel();
+        List<String> loops = eventLoopThreadIds();
         Path summary = Files.createTempFile("strace", ".txt");
         Process strace = new ProcessBuilder(
                         "strace",
@@ -64,13 +64,14 @@ public final class LoopMeter {
                         "--output=" + summary,
                         "--attach=" + String.join(",", loops))
                 .start();
-        try (BufferedReader said = strace.errorReader(UTF_8)) {
+        try (BufferedReader errors = strace.errorReader(UTF_8)) {
             for (String _ : loops) {
-                String line = said.readLine();
+                String line = errors.readLine();
                 if (line == null || !line.endsWith("attached")) throw new IOException("strace says: " + line);
             }
             repeat(times, work);
-            strace.toHandle().destroy(); // leaves its pipes open, and it writes the summary
+            // Destroying the handle leaves the pipes open, and strace then writes its summary.
+            strace.toHandle().destroy();
             strace.waitFor();
             return callsIn(Files.readAllLines(summary), times);
         } finally {
@@ -82,14 +83,14 @@ public final class LoopMeter {
     private static Map<String, Double> callsIn(List<String> summary, int times) {
         Map<String, Double> calls = new TreeMap<>();
         for (String line : summary) {
-            String[] words = line.strip().split(" +");
-            if (words[0].matches("\\d+") && !words[1].equals("total"))
-                calls.put(words[1], Double.parseDouble(words[0]) / times);
+            String[] columns = line.strip().split(" +");
+            if (columns[0].matches("\\d+") && !columns[1].equals("total"))
+                calls.put(columns[1], Double.parseDouble(columns[0]) / times);
         }
         return calls;
     }
 
-    private static List<String> loopsOfTheKernel() throws IOException {
+    private static List<String> eventLoopThreadIds() throws IOException {
         List<String> loops = new ArrayList<>();
         try (Stream<Path> tasks = Files.list(Path.of("/proc/self/task"))) {
             for (Path task : tasks.toList())

@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import javax.net.ssl.SSLSocket;
-import org.carrel.support.Trusting;
+import org.carrel.support.TrustAllTls;
 
-/// A socket that sends exactly what it is told to.
+/// An HTTP client that sends exactly the bytes that it is given.
 public final class RawClient implements AutoCloseable {
-    /// @param body decoded when it came in chunks
+    /// A received response.
+    /// @param body the body, with any chunked encoding removed
     public record Reply(int status, String head, String body) {
         public Optional<String> header(String name) {
             return head.lines()
@@ -33,7 +34,9 @@ public final class RawClient implements AutoCloseable {
         this(address, 0);
     }
 
-    /// @param receiveBuffer small, for a slow reader; 0: as it is
+    /// Connects to the address.
+    /// @param receiveBuffer the receive buffer size in bytes, or 0 for the default; a small size simulates a slow
+    ///     reader
     public RawClient(InetSocketAddress address, int receiveBuffer) throws IOException {
         socket = new Socket();
         if (receiveBuffer > 0) socket.setReceiveBufferSize(receiveBuffer);
@@ -48,14 +51,14 @@ public final class RawClient implements AutoCloseable {
         in = new BufferedInputStream(socket.getInputStream());
     }
 
-    /// For an answer that comes only after one of the gateway's own waits.
-    public RawClient patient() throws IOException {
+    /// Extends the read timeout, for a response that arrives only after one of the gateway's timeouts.
+    public RawClient withLongTimeout() throws IOException {
         socket.setSoTimeout(30_000);
         return this;
     }
 
-    /// Trusts whatever certificate it is shown.
-    /// @param protocols that it speaks
+    /// Connects with TLS and trusts any certificate.
+    /// @param protocols the TLS versions to enable
     public static RawClient encrypted(InetSocketAddress address, List<String> protocols) throws IOException {
         Socket plain = new Socket();
         try {
@@ -63,7 +66,7 @@ public final class RawClient implements AutoCloseable {
             plain.setSoTimeout(10_000);
             plain.connect(address, 10_000);
             SSLSocket socket = (SSLSocket)
-                    Trusting.context().getSocketFactory().createSocket(plain, "localhost", address.getPort(), true);
+                    TrustAllTls.context().getSocketFactory().createSocket(plain, "localhost", address.getPort(), true);
             socket.setEnabledProtocols(protocols.toArray(String[]::new));
             socket.startHandshake();
             return new RawClient(socket);
@@ -92,7 +95,8 @@ public final class RawClient implements AutoCloseable {
         return reply(false);
     }
 
-    /// @param head it answers HEAD: no body, whatever its length says
+    /// Reads a response.
+    /// @param head true for the response to a HEAD request, which has no body regardless of its Content-Length
     public Reply reply(boolean head) throws IOException {
         String text = Backend.head(in);
         if (text.isEmpty()) throw new IOException("closed without an answer");
@@ -115,7 +119,7 @@ public final class RawClient implements AutoCloseable {
         return new String(in.readNBytes(bytes), ISO_8859_1);
     }
 
-    /// everything up to the end of the connection
+    /// Reads until the connection is closed.
     public String readToEnd() throws IOException {
         return new String(in.readAllBytes(), ISO_8859_1);
     }
@@ -124,8 +128,8 @@ public final class RawClient implements AutoCloseable {
         socket.shutdownOutput();
     }
 
-    /// Goes without a word: a reset instead of an orderly end.
-    public void vanish() throws IOException {
+    /// Closes the connection with a TCP reset.
+    public void abort() throws IOException {
         socket.setSoLinger(true, 0);
         socket.close();
     }

@@ -8,19 +8,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import org.carrel.cluster.trust.ServerKey.UnusableException;
 import org.carrel.support.Await;
 import org.carrel.support.PemFiles;
 import org.carrel.support.PemFiles.KeyType;
-import org.carrel.cluster.trust.ServerKey.UnusableException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ListenerCertificateTest {
-    private static final Duration OFTEN = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    /// making keys takes a while
+    /// All tests share the keys in this directory, because generating them is slow.
     @TempDir
     static Path made;
 
@@ -44,7 +44,7 @@ class ListenerCertificateTest {
     }
 
     @Test
-    void a_new_pair_is_taken_when_both_files_are_there() throws Exception {
+    void reloads_the_certificate_and_key_when_both_files_are_replaced() throws Exception {
         try (ListenerCertificate certificate = open()) {
             SslContext before = certificate.context();
             second.replace(files);
@@ -54,7 +54,7 @@ class ListenerCertificateTest {
     }
 
     @Test
-    void a_pair_that_cannot_be_used_leaves_the_one_in_use_alone() throws Exception {
+    void keeps_the_current_certificate_if_the_new_files_are_invalid() throws Exception {
         try (ListenerCertificate certificate = open()) {
             SslContext before = certificate.context();
             Files.writeString(files.key(), "gone wrong");
@@ -70,7 +70,7 @@ class ListenerCertificateTest {
     }
 
     @Test
-    void files_that_are_gone_for_a_while_are_a_fault_and_no_more() throws Exception {
+    void reports_a_missing_file_until_it_reappears() throws Exception {
         try (ListenerCertificate certificate = open()) {
             byte[] bytes = Files.readAllBytes(files.certificate());
             Files.delete(files.certificate());
@@ -81,7 +81,7 @@ class ListenerCertificateTest {
     }
 
     @Test
-    void an_end_within_two_weeks_is_told_ahead() throws Exception {
+    void warns_about_a_certificate_that_expires_within_two_weeks() throws Exception {
         PemFiles soon = PemFiles.make(directory, "soon", KeyType.EC_P384, Duration.ofDays(10));
         try (ListenerCertificate certificate =
                 ListenerCertificate.open(soon.certificate(), soon.key(), InstantSource.system())) {
@@ -90,12 +90,12 @@ class ListenerCertificateTest {
     }
 
     @Test
-    void without_a_usable_pair_there_is_nothing_to_begin_with() {
+    void fails_to_open_without_a_valid_certificate_and_key() {
         assertThatThrownBy(() -> ListenerCertificate.open(files.key(), files.key(), InstantSource.system()))
                 .isInstanceOf(UnusableException.class);
     }
 
     private ListenerCertificate open() throws UnusableException {
-        return ListenerCertificate.open(files.certificate(), files.key(), InstantSource.system(), OFTEN);
+        return ListenerCertificate.open(files.certificate(), files.key(), InstantSource.system(), POLL_INTERVAL);
     }
 }

@@ -58,13 +58,13 @@ class FrameTrackerTest {
     }
 
     @Test
-    void of_marked_messages_only_those_with_the_letter_count_however_the_bytes_are_cut() throws FrameException {
+    void counts_only_messages_with_the_marker_however_the_input_is_split() throws FrameException {
         byte[] frames = bytes(
-                0x81, 0x83, 9, 2, 3, 4, 'm' ^ 9, 'b' ^ 2, 'c' ^ 3, // counts 3
-                0x82, 0x82, 1, 2, 3, 4, 'a' ^ 1, 'm' ^ 2, // an acknowledgement
-                0x01, 0x80, 7, 7, 7, 7, // an empty first fragment,
-                0x89, 0x81, 1, 2, 3, 4, 'm' ^ 1, // a ping in between,
-                0x80, 0x82, 5, 6, 7, 8, 'm' ^ 5, 'x' ^ 6, // and the message that began: counts 2
+                0x81, 0x83, 9, 2, 3, 4, 'm' ^ 9, 'b' ^ 2, 'c' ^ 3, // This message counts as 3 bytes.
+                0x82, 0x82, 1, 2, 3, 4, 'a' ^ 1, 'm' ^ 2, // An acknowledgement does not count.
+                0x01, 0x80, 7, 7, 7, 7, // The first fragment is empty.
+                0x89, 0x81, 1, 2, 3, 4, 'm' ^ 1, // A ping arrives between the fragments.
+                0x80, 0x82, 5, 6, 7, 8, 'm' ^ 5, 'x' ^ 6, // The final fragment counts as 2 bytes.
                 0x81, 0x81, 0, 0, 0, 0, 'p');
         for (int cut = 0; cut <= frames.length; cut++) {
             FrameTracker tracker = new FrameTracker(true, false, 100_000, OptionalInt.of('m'));
@@ -75,12 +75,12 @@ class FrameTrackerTest {
     }
 
     @Test
-    void a_control_frame_may_stand_between_fragments() {
+    void allows_a_control_frame_between_fragments() {
         assertThat(server(0x01, 1, 'a', 0x89, 0, 0x80, 1, 'b')).isEqualTo(new Outcome(2, true, false, 0));
     }
 
     @Test
-    void what_breaks_the_protocol_is_refused() {
+    void rejects_protocol_violations() {
         assertThat(client(0x81, 0x01, 'a').refused())
                 .as("unmasked from a client")
                 .isEqualTo(1002);
@@ -121,7 +121,7 @@ class FrameTrackerTest {
     }
 
     @Test
-    void however_frames_are_cut_the_outcome_is_the_same() {
+    void the_result_does_not_depend_on_how_frames_are_split() {
         Random random = new Random(20261122);
         int refused = 0;
         for (int round = 0; round < 5_000; round++) {
@@ -139,7 +139,7 @@ class FrameTrackerTest {
     }
 
     @Test
-    void whoever_takes_over_in_the_middle_of_anything_goes_on_exactly() throws Exception {
+    void a_tracker_resumed_at_any_offset_gives_the_same_result() throws Exception {
         byte[] frames = frames(true);
         Outcome whole = track(frames, true, false, new int[0]);
         assertThat(whole).isEqualTo(new Outcome(3 + 2 + 300 + 70_000 + 1, true, true, 0));
@@ -159,7 +159,7 @@ class FrameTrackerTest {
     }
 
     @Test
-    void what_is_refused_is_refused_by_whoever_took_over_too() throws Exception {
+    void a_resumed_tracker_rejects_the_same_frames() throws Exception {
         Random random = new Random(20261123);
         for (int round = 0; round < 2_000; round++) {
             boolean fromClient = random.nextBoolean();
@@ -171,10 +171,11 @@ class FrameTrackerTest {
     }
 
     @Test
-    void a_place_that_no_tracker_can_stand_at_is_no_state() throws Exception {
+    void rejects_an_inconsistent_serialized_state() throws Exception {
         FrameTracker tracker = new FrameTracker(true, false, 100_000);
         FrameTracker.State start = tracker.state();
-        assertThat(Json.readAnswer(Json.bytes(start), FrameTracker.State.class)).isEqualTo(start);
+        assertThat(Json.readResponse(Json.bytes(start), FrameTracker.State.class))
+                .isEqualTo(start);
         for (String wrong : List.of(
                 "\"at\":\"NOWHERE\"",
                 "\"at\":null",
@@ -191,19 +192,20 @@ class FrameTrackerTest {
                 "\"at\":\"FIRST\",\"opcode\":16",
                 "\"at\":\"FIRST\",\"mask\":256",
                 "\"at\":\"FIRST\",\"length\":99999999999999999999"))
-            assertThatThrownBy(() -> Json.readAnswer(("{" + wrong + "}").getBytes(UTF_8), FrameTracker.State.class))
+            assertThatThrownBy(() -> Json.readResponse(("{" + wrong + "}").getBytes(UTF_8), FrameTracker.State.class))
                     .as(wrong)
                     .isInstanceOf(IOException.class);
     }
 
-    /// Everywhere, but of the longest frame's payload not at each of its like bytes.
+    /// Returns all offsets near the start and the end, but only a sample within the uniform payload of the longest
+    /// frame.
     private static int[] cuts(byte[] frames) {
         return IntStream.rangeClosed(0, frames.length)
                 .filter(cut -> cut < 500 || cut > frames.length - 500 || cut % 97 == 0)
                 .toArray();
     }
 
-    /// Another tracker at each cut, which knows only what travels between two programs.
+    /// Replaces the tracker at each offset with a new one that has only the serialized state, as in a hot restart.
     private static Outcome handedOver(byte[] bytes, boolean fromClient, OptionalInt letter, int... cuts)
             throws IOException {
         FrameTracker tracker = new FrameTracker(fromClient, false, 100_000, letter);
@@ -216,7 +218,7 @@ class FrameTrackerTest {
                 at = cut;
                 FrameTracker.State state = tracker.state();
                 tracker = new FrameTracker(fromClient, false, 100_000, letter);
-                tracker.resume(Json.readAnswer(Json.bytes(state), FrameTracker.State.class));
+                tracker.resume(Json.readResponse(Json.bytes(state), FrameTracker.State.class));
             }
             data += tracker.advance(in, at, bytes.length);
             return new Outcome(data, tracker.isBetweenFrames(), tracker.isClosed(), 0);
@@ -225,7 +227,8 @@ class FrameTrackerTest {
         }
     }
 
-    /// Every part a frame can have: 3 + 2 + 300 + 70,000 + 1 bytes of data, of which 300 + 1 don't begin with `m`.
+    /// Returns frames that cover every part of the format. They contain 3 + 2 + 300 + 70,000 + 1 data bytes, of
+    /// which 300 + 1 are in messages that do not start with `m`.
     private static byte[] frames(boolean masked) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         frame(out, masked, 0x81, "mbc".getBytes(UTF_8));

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What becomes of the engine's frames. Real logs of real containers: `DockerLauncherTest`.
+/// Tests the handling of the Docker engine's log frames. `DockerLauncherTest` covers the logs of real containers.
 class ContainerLogsTest {
     private static final SessionId ID = new SessionId("a".repeat(SessionId.LENGTH));
     private static final String ONE = "2026-05-01T08:00:00.000000001Z one\n";
-    /// Source: moby, `writeLogs`: after it nothing more comes
+    /// An error after which the engine sends no more output. Source: moby, `writeLogs`.
     private static final String GAP = "Error grabbing logs: invalid character 'x' looking for beginning of value\n";
 
     @TempDir
@@ -44,24 +44,24 @@ class ContainerLogsTest {
     }
 
     @Test
-    void why_the_engine_can_not_read_on_is_told_once() throws Exception {
+    void a_read_error_from_the_engine_is_logged_once() throws Exception {
         ByteArrayOutputStream frames = new ByteArrayOutputStream();
         frame(new DataOutputStream(frames), 1, ONE);
         frame(new DataOutputStream(frames), 3, GAP);
-        engine.answer("200 OK\r\n\r\n" + frames.toString(StandardCharsets.ISO_8859_1));
-        ContainerLogs logs = new ContainerLogs(engine.asked());
+        engine.respondWith("200 OK\r\n\r\n" + frames.toString(StandardCharsets.ISO_8859_1));
+        ContainerLogs logs = new ContainerLogs(engine.api());
         for (int i = 0; i < 2; i++) {
-            logs.bringUpToDate(ID, file);
+            logs.update(ID, file);
             assertThat(file).hasContent("one\n" + GAP);
         }
     }
 
     @Test
-    void what_can_not_be_understood_stops_nobody() throws Exception {
+    void ignores_a_malformed_frame() throws Exception {
         ByteArrayOutputStream frames = new ByteArrayOutputStream();
         frame(new DataOutputStream(frames), 1, "no time");
-        engine.answer("200 OK\r\n\r\n" + frames.toString(StandardCharsets.ISO_8859_1));
-        new ContainerLogs(engine.asked()).bringUpToDate(ID, file);
+        engine.respondWith("200 OK\r\n\r\n" + frames.toString(StandardCharsets.ISO_8859_1));
+        new ContainerLogs(engine.api()).update(ID, file);
         assertThat(file).isEmptyFile();
     }
 }

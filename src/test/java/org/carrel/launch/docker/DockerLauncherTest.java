@@ -31,15 +31,15 @@ import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
-import org.carrel.domain.user.AccountRule;
+import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
-import org.carrel.launch.Boxes;
-import org.carrel.launch.Contained;
+import org.carrel.launch.ContainerHost;
+import org.carrel.launch.ContainerSpec;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
-import org.carrel.launch.Launcher.Life;
 import org.carrel.launch.Launcher.Signal;
+import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.launch.LauncherContract;
 import org.carrel.launch.process.Directories;
 import org.carrel.launch.process.ProcessLauncher;
@@ -54,8 +54,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The whole contract on a real engine, asked through the real privileged starter and its gate, as where Carrel was
-/// started by root.
+/// Runs the launcher contract against a real Docker engine. Requests go through the privileged starter and its API
+/// filter, as they do when Carrel is started as root.
 @Needs({Needs.Thing.DOCKER, Needs.Thing.PERL})
 class DockerLauncherTest extends LauncherContract {
     @TempDir
@@ -64,24 +64,24 @@ class DockerLauncherTest extends LauncherContract {
     private static Dockerd engine;
     private static Directories directories;
     private static StarterProcess starter;
-    private static ProcessLauncher hands;
+    private static ProcessLauncher processLauncher;
 
     @BeforeAll
     static void startEngine() throws Exception {
         Files.setAttribute(root, "unix:mode", 0711);
-        starter = StarterProcess.begin();
+        starter = StarterProcess.start();
         engine = Dockerd.open();
         directories =
                 Directories.below(root.resolve("state"), root.resolve("run")).withEngine(engine.socket());
-        starter.tell(directories, root.resolve("uids"), 0, 0);
-        hands = starter.launcher(directories);
+        starter.configure(directories, root.resolve("uids"), 0, 0);
+        processLauncher = starter.launcher(directories);
     }
 
     @AfterAll
     static void nothingIsLeft() throws Exception {
         try (Dockerd ending = engine;
                 StarterProcess _ = starter;
-                ProcessLauncher _ = hands) {
+                ProcessLauncher _ = processLauncher) {
             assertThat(ending.docker("ps", "--all", "--quiet")).isEmpty();
             assertThat(ending.docker("volume", "ls", "--quiet")).isEmpty();
         }
@@ -89,7 +89,7 @@ class DockerLauncherTest extends LauncherContract {
 
     @Override
     protected Launcher open() {
-        return new DockerLauncher(hands, Optional.empty());
+        return new DockerLauncher(processLauncher, Optional.empty());
     }
 
     @Override
@@ -121,7 +121,7 @@ class DockerLauncherTest extends LauncherContract {
     }
 
     @Test
-    void labels_are_put_on_but_none_by_which_carrel_knows_its_own() throws Exception {
+    void applies_labels_but_rejects_carrels_reserved_prefix() throws Exception {
         Map<String, String> own = Map.of("team", "the statisticians", "example.org/of", "the app");
         Container container = new Container(Dockerd.TINY, Pull.NEVER, 80, Optional.empty(), List.of(), own);
         launch(in(container, shell("sleep 100"), Map.of("example.org/of", "ada")));
@@ -140,14 +140,14 @@ class DockerLauncherTest extends LauncherContract {
     }
 
     @Test
-    void a_program_that_is_not_there_is_said_so() throws Exception {
+    void reports_a_program_that_is_missing_from_the_image() throws Exception {
         LaunchSpec spec = spec(ADA, "no-such-program");
-        assertThat(awaitEnd(launch(spec))).isEqualTo(new Life.Exited(127));
+        assertThat(awaitEnd(launch(spec))).isEqualTo(new WorkloadStatus.Exited(127));
         assertThat(log(spec)).startsWith("the program no-such-program was not found in the image");
     }
 
     @Test
-    void one_that_takes_more_memory_than_it_may_is_ended_and_its_user_is_told_why() throws Exception {
+    void a_container_over_its_memory_limit_is_killed_and_the_user_sees_the_reason() throws Exception {
         LaunchSpec greedy = shell("exec dd if=/dev/zero of=/dev/null bs=256M count=1");
         LaunchSpec limited = completed(new LaunchSpec(
                 greedy.id(),
@@ -158,8 +158,8 @@ class DockerLauncherTest extends LauncherContract {
                 greedy.endpoint(),
                 greedy.files(),
                 new ResourceLimits(100, 500, 32L << 20)));
-        Life end = awaitEnd(launch(limited));
-        assertThat(end).isEqualTo(new Life.Exited(137));
+        WorkloadStatus end = awaitEnd(launch(limited));
+        assertThat(end).isEqualTo(new WorkloadStatus.Exited(137));
         assertThat(new End.Exited(137, List.of()).sentence()).contains("exceeded its memory limit");
     }
 
@@ -176,17 +176,17 @@ class DockerLauncherTest extends LauncherContract {
                         Audience.EVERYBODY,
                         IdlePolicy.DEFAULT,
                         App.DEFAULT_START_TIMEOUT)
-                .launched(Launching.ORDINARY.in(container));
+                .withLaunching(Launching.ORDINARY.withContainer(container));
     }
 
     @Test
-    void an_image_is_fetched_when_it_is_missing_by_who_is_let_in_and_how_far_is_told() throws Exception {
+    void pulls_a_missing_image_with_valid_credentials_and_reports_progress() throws Exception {
         try (Dockerd another = Dockerd.open();
-                StarterProcess own = StarterProcess.begin()) {
-            Container container = new Container(another.registry());
+                StarterProcess own = StarterProcess.start()) {
+            Container container = new Container(another.startRegistry());
             Directories there = Directories.below(temporary.resolve("s"), temporary.resolve("r"))
                     .withEngine(another.socket());
-            own.tell(there, root.resolve("uids"), 0, 0);
+            own.configure(there, root.resolve("uids"), 0, 0);
             try (ProcessLauncher rights = own.launcher(there)) {
                 Launcher stranger = new DockerLauncher(rights, Optional.empty());
                 assertThatThrownBy(() -> stranger.prepare(app(container), percent -> {}))
@@ -204,22 +204,22 @@ class DockerLauncherTest extends LauncherContract {
                 percents.clear();
                 reader.prepare(app(container), percents::add);
                 assertThat(percents).isEmpty();
-                assertThat(reader.obstacle(app(container))).isEmpty();
+                assertThat(reader.problem(app(container))).isEmpty();
 
                 another.close();
-                assertThat(reader.obstacle(app(container)).orElseThrow())
+                assertThat(reader.problem(app(container)).orElseThrow())
                         .contains("the container engine is unreachable");
-                assertThat(reader.look(new Handle("docker", 1, Map.of("session", newId().value()))))
+                assertThat(reader.status(new Handle("docker", 1, Map.of("session", newId().value()))))
                         .as("nobody knows that it has ended")
-                        .isEqualTo(new Life.Alive());
+                        .isEqualTo(new WorkloadStatus.Alive());
             }
         }
     }
 
-    /// As the rest of Carrel would ask, had somebody taken it over.
-    private static String asked(String method, String path, String body) throws Exception {
+    /// Sends an arbitrary request through the API filter, as a compromised unprivileged Carrel process could.
+    private static String sendToEngine(String method, String path, String body) throws Exception {
         try (HttpExchange exchange = HttpExchange.send(
-                hands.engine(),
+                processLauncher.engine(),
                 method,
                 path,
                 List.of(),
@@ -230,10 +230,10 @@ class DockerLauncherTest extends LauncherContract {
     }
 
     @Test
-    void the_gate_lets_nothing_through_that_sessions_do_not_need() throws Exception {
+    void the_api_filter_rejects_requests_that_sessions_do_not_need() throws Exception {
         engine.docker("run", "--detach", "--name", "somebodys", Dockerd.TINY, "sleep", "1000");
         try {
-            assertThat(asked("GET", "/version", "")).startsWith("200");
+            assertThat(sendToEngine("GET", "/version", "")).startsWith("200");
             for (String path : List.of(
                     "/containers/somebodys/json",
                     "/containers/json?all=1",
@@ -241,22 +241,24 @@ class DockerLauncherTest extends LauncherContract {
                     "/images/json",
                     "/v1.41/containers/somebodys/json",
                     "/containers/carrel-aaaaaaaaaaaaaaaa/archive?path=/etc",
-                    "/info")) assertThat(asked("GET", path, "")).as(path).startsWith("403");
+                    "/info")) assertThat(sendToEngine("GET", path, "")).as(path).startsWith("403");
             for (String path : List.of(
                     "/containers/somebodys/kill?signal=SIGKILL",
                     "/containers/carrel-aaaaaaaaaaaaaaaa/exec",
                     "/containers/carrel-aaaaaaaaaaaaaaaa/update",
                     "/images/create?fromSrc=-",
                     "/volumes/create",
-                    "/build")) assertThat(asked("POST", path, "{}")).as(path).startsWith("403");
-            assertThat(asked("DELETE", "/containers/somebodys?force=1&v=1", "")).startsWith("403");
+                    "/build"))
+                assertThat(sendToEngine("POST", path, "{}")).as(path).startsWith("403");
+            assertThat(sendToEngine("DELETE", "/containers/somebodys?force=1&v=1", ""))
+                    .startsWith("403");
         } finally {
             engine.docker("rm", "--force", "somebodys");
         }
     }
 
     @Test
-    void a_container_is_made_as_the_gate_understands_it_and_not_as_it_is_asked_for() throws Exception {
+    void the_api_filter_rejects_or_drops_unsafe_container_options() throws Exception {
         SessionId id = newId();
         Path secret = Files.createDirectories(root.resolve("closed/open"));
         Files.setAttribute(root.resolve("closed"), "unix:mode", 0700);
@@ -270,14 +272,14 @@ class DockerLauncherTest extends LauncherContract {
         for (String[] change : new String[][] {
             {"\"User\":\"70000:70000\"", "\"User\":\"0:0\""},
             {"\"User\":\"70000:70000\"", "\"User\":\"1000:1000\""},
-            // such as docker's, whose members are root
+            // This could be the docker group, whose members are effectively root.
             {"\"User\":\"70000:70000\"", "\"User\":\"70000:999\""},
             {"\"NetworkMode\":\"none\"", "\"NetworkMode\":\"host\""},
             {"\"Mounts\":[]", "\"Mounts\":[{\"Source\":\"" + secret + "\",\"Target\":\"/x\"}]"},
             {"\"Mounts\":[]", "\"Mounts\":[{\"Source\":\"/run/docker.sock\",\"Target\":\"/x\"}]"},
             {"\"Mounts\":[]", "\"Mounts\":[{\"Source\":\"" + engine.socket().getParent() + "\",\"Target\":\"/x\"}]"},
             {"\"Mounts\":[]", "\"Mounts\":[{\"Source\":\"/\",\"Target\":\"/x\"}]"},
-            // which its user could replace by a link before it is mounted
+            // The user could replace these directories with symbolic links before they are mounted.
             {"\"Mounts\":[]", "\"Mounts\":[{\"Source\":\"" + own + "\",\"Target\":\"/x\"}]"},
             {"\"Mounts\":[]", "\"Mounts\":[{\"Source\":\"" + everybodys + "\",\"Target\":\"/x\"}]"},
             {"\"Mounts\":[]", "\"Mounts\":[{\"Source\":\"" + users + "\",\"Target\":\"/x\"}]"},
@@ -285,9 +287,9 @@ class DockerLauncherTest extends LauncherContract {
         }) {
             String body = contained(id).json().toString();
             assertThat(body).contains(change[0]);
-            assertThat(asked(
+            assertThat(sendToEngine(
                             "POST",
-                            "/containers/create?name=" + Contained.name(id),
+                            "/containers/create?name=" + ContainerSpec.name(id),
                             body.replace(change[0], change[1])))
                     .as(change[1])
                     .startsWith("403");
@@ -299,16 +301,16 @@ class DockerLauncherTest extends LauncherContract {
                 .putArray("CapAdd")
                 .add("SYS_ADMIN");
         ((ObjectNode) more.path("HostConfig")).putArray("Binds").add("/:/host");
-        assertThat(asked("POST", "/containers/create?name=" + Contained.name(id), more.toString()))
+        assertThat(sendToEngine("POST", "/containers/create?name=" + ContainerSpec.name(id), more.toString()))
                 .startsWith("201");
-        String made = engine.docker("inspect", Contained.name(id));
-        engine.docker("rm", Contained.name(id));
+        String made = engine.docker("inspect", ContainerSpec.name(id));
+        engine.docker("rm", ContainerSpec.name(id));
         assertThat(made)
                 .contains("\"Privileged\": false", "\"PidMode\": \"\"", "\"CapAdd\": null", "no-new-privileges")
                 .doesNotContain("/host");
     }
 
-    private Life in(List<Path> volumes, String script) throws Exception {
+    private WorkloadStatus in(List<Path> volumes, String script) throws Exception {
         List<Volume> all = new ArrayList<>();
         for (Path volume : volumes) all.add(Volume.of(volume + ":/x" + (all.isEmpty() ? "" : "/nologin")));
         return awaitEnd(launch(in(
@@ -317,23 +319,23 @@ class DockerLauncherTest extends LauncherContract {
                 Map.of())));
     }
 
-    /// The engine is root, and makes the place for a mount within another one on the machine itself.
+    /// The engine runs as root, and creates the mount point of a nested mount on the host.
     @Test
-    void a_volume_is_changed_by_nobody_who_may_not_write_there() throws Exception {
+    void a_volume_cannot_be_modified_without_write_permission() throws Exception {
         Path roots = Files.createDirectories(root.resolve("volumes/roots"));
         Path empty = Files.createFile(root.resolve("volumes/empty"));
         assertThatThrownBy(() -> in(List.of(roots, empty), "exit 0")).isInstanceOf(LaunchException.class);
         assertThat(roots).isEmptyDirectory();
         Path everybodys = Files.createDirectories(root.resolve("volumes/everybodys"));
         Files.setAttribute(everybodys, "unix:mode", 0777);
-        assertThat(in(List.of(everybodys), "touch /x/new")).isEqualTo(new Life.Exited(0));
+        assertThat(in(List.of(everybodys), "touch /x/new")).isEqualTo(new WorkloadStatus.Exited(0));
         assertThat(everybodys.resolve("new")).exists();
     }
 
-    private static Contained contained(SessionId id) {
-        return new Contained(
+    private static ContainerSpec contained(SessionId id) {
+        return new ContainerSpec(
                 id,
-                directories.boxes().toString(),
+                directories.sessions().toString(),
                 Dockerd.TINY,
                 List.of(),
                 List.of("sh"),
@@ -350,37 +352,38 @@ class DockerLauncherTest extends LauncherContract {
     }
 
     @Test
-    void a_start_that_was_broken_off_is_found_and_known_to_have_ended() throws Exception {
+    void a_scan_finds_an_interrupted_start_and_reports_it_as_exited() throws Exception {
         LaunchSpec spec = shell("sleep 60");
-        Contained contained = contained(spec.id());
-        String made = "/containers/create?name=" + Contained.name(spec.id());
-        assertThat(asked("POST", made, contained.json().toString())).startsWith("201");
+        ContainerSpec contained = contained(spec.id());
+        String made = "/containers/create?name=" + ContainerSpec.name(spec.id());
+        assertThat(sendToEngine("POST", made, contained.json().toString())).startsWith("201");
         assertThat(launcher.scan()).extracting(Launcher.Found::id).containsExactly(spec.id());
         Handle handle = launcher.scan().getFirst().handle();
-        assertThat(launcher.look(handle)).isInstanceOf(Life.Exited.class);
+        assertThat(launcher.status(handle)).isInstanceOf(WorkloadStatus.Exited.class);
         launcher.clean(spec.id(), handle);
         assertThat(launcher.scan()).isEmpty();
     }
 
     @Test
-    void a_container_that_started_while_the_engine_fell_silent_has_a_handle_by_which_it_is_ended() throws Exception {
+    void a_container_that_started_while_the_engine_timed_out_can_be_stopped_by_its_handle() throws Exception {
         LaunchSpec spec = shell("echo here; sleep 1000");
-        String container = "/containers/" + Contained.name(spec.id());
-        AtomicBoolean silent = new AtomicBoolean();
-        Boxes faltering = (Boxes) Proxy.newProxyInstance(
-                Boxes.class.getClassLoader(), new Class<?>[] {Boxes.class}, (_, method, with) -> {
+        String container = "/containers/" + ContainerSpec.name(spec.id());
+        AtomicBoolean unresponsive = new AtomicBoolean();
+        ContainerHost faltering = (ContainerHost) Proxy.newProxyInstance(
+                ContainerHost.class.getClassLoader(), new Class<?>[] {ContainerHost.class}, (_, method, with) -> {
                     if (method.getName().equals("engine")) {
-                        boolean made = asked("GET", container + "/json", "").startsWith("200");
-                        if (made && !silent.getAndSet(true)) asked("POST", container + "/start", "");
-                        if (silent.get()) throw new SocketTimeoutException("no answer");
+                        boolean made =
+                                sendToEngine("GET", container + "/json", "").startsWith("200");
+                        if (made && !unresponsive.getAndSet(true)) sendToEngine("POST", container + "/start", "");
+                        if (unresponsive.get()) throw new SocketTimeoutException("no answer");
                     }
-                    return method.invoke(hands, with);
+                    return method.invoke(processLauncher, with);
                 });
         Handle handle = new DockerLauncher(faltering, Optional.empty()).launch(spec);
         awaitLog(spec, "here");
-        assertThat(launcher.look(handle)).isEqualTo(new Life.Alive());
+        assertThat(launcher.status(handle)).isEqualTo(new WorkloadStatus.Alive());
         launcher.signal(handle, Signal.KILL);
-        assertThat(awaitEnd(handle)).isEqualTo(new Life.Exited(137));
+        assertThat(awaitEnd(handle)).isEqualTo(new WorkloadStatus.Exited(137));
         launcher.clean(spec.id(), handle);
         launcher.forget(spec.id());
         assertThat(launcher.directory(spec.id())).doesNotExist();
@@ -389,27 +392,30 @@ class DockerLauncherTest extends LauncherContract {
     @Test
     void another_image_of_the_same_name_is_another_edition() throws Exception {
         App app = app(new Container("changing"));
-        assertThat(launcher.edition(app)).isEmpty();
+        assertThat(launcher.contentVersion(app)).isEmpty();
         engine.docker("tag", Dockerd.TINY, "changing");
-        Optional<String> first = launcher.edition(app);
+        Optional<String> first = launcher.contentVersion(app);
         engine.load(Files.createDirectories(root.resolve("empty")), "changing", "ENV A=b");
-        assertThat(launcher.edition(app)).isPresent().isNotEqualTo(first);
+        assertThat(launcher.contentVersion(app)).isPresent().isNotEqualTo(first);
     }
 
     @Test
-    void its_user_is_the_machine_s_also_where_the_engine_gives_containers_other_uids() throws Exception {
+    void uses_the_host_uid_even_if_the_engine_remaps_uids() throws Exception {
         try (Dockerd remapping = Dockerd.remapping();
-                StarterProcess own = StarterProcess.begin()) {
+                StarterProcess own = StarterProcess.start()) {
             Directories there = Directories.below(temporary.resolve("s"), temporary.resolve("r"))
                     .withEngine(remapping.socket());
-            own.tell(there, root.resolve("uids"), 0, 0);
+            own.configure(there, root.resolve("uids"), 0, 0);
             try (ProcessLauncher rights = own.launcher(there)) {
                 Launcher sessions = new DockerLauncher(rights, Optional.empty());
                 SessionId id = newId();
                 Endpoint socket = new Endpoint.Unix(there.run().resolve(id.value()) + "/s");
                 Handle handle =
                         sessions.launch(spec(id, ADA, List.of("sh", "-c", "id -u; touch $HOME/new"), "", socket));
-                Await.until("it has ended", Duration.ofSeconds(60), () -> sessions.look(handle) instanceof Life.Exited);
+                Await.until(
+                        "it has ended",
+                        Duration.ofSeconds(60),
+                        () -> sessions.status(handle) instanceof WorkloadStatus.Exited);
                 assertThat(sessions.log(id)).hasContent("70000");
                 assertThat(there.homes().resolve("ada/new")).exists();
                 sessions.clean(id, handle);
@@ -418,7 +424,7 @@ class DockerLauncherTest extends LauncherContract {
     }
 
     @Test
-    void an_app_whose_files_lie_in_a_home_starts_for_whose_it_is_and_for_others() throws Exception {
+    void an_app_stored_in_a_home_starts_for_its_owner_and_for_other_users() throws Exception {
         String files = directories.homes().resolve("ada/files").toString();
         awaitEnd(launch(shell(
                 "mkdir $HOME/files; echo good day >$HOME/files/note; chmod 711 $HOME; chmod -R a+rX $HOME/files")));
@@ -431,7 +437,7 @@ class DockerLauncherTest extends LauncherContract {
     }
 
     @Test
-    void its_user_has_a_name_beside_those_of_the_image() throws Exception {
+    void the_session_user_has_a_name_in_the_container() throws Exception {
         LaunchSpec spec = shell("id; echo ~; grep -c . /etc/passwd; exit 0");
         awaitEnd(launch(spec));
         assertThat(log(spec))
@@ -439,29 +445,32 @@ class DockerLauncherTest extends LauncherContract {
                 .contains(directories.homes().resolve("ada").toString());
     }
 
-    /// With their own groups, and no socket or file is open to others of them.
+    /// The user keeps the account's groups, and no socket or file is opened up to other members of those groups.
     @Test
-    void a_person_is_themself_in_a_container() throws Exception {
+    void a_user_with_a_system_account_keeps_that_identity_in_a_container() throws Exception {
         String account = "carrel-t-contained";
         Path homes = Files.createDirectories(root.resolve("people"));
         RStudioServerDouble.makeAccount(account, homes);
         Process joining = new ProcessBuilder(
-                        AccountFiles.changedBy("sh", "-c", "usermod --append --groups games $0 && id -G $0", account))
+                        AccountFiles.withLock("sh", "-c", "usermod --append --groups games $0 && id -G $0", account))
                 .start();
         String groups = joining.inputReader().readAllAsString();
         Directories there = Directories.below(temporary.resolve("s"), temporary.resolve("r"))
                 .withHomes(homes)
                 .withEngine(engine.socket())
-                .withAccounts(new AccountRule(Map.of("ada", account)));
-        try (StarterProcess own = StarterProcess.begin()) {
-            own.tell(there, temporary.resolve("uids"), 0, 0);
+                .withAccounts(new SystemAccountMapping(Map.of("ada", account)));
+        try (StarterProcess own = StarterProcess.start()) {
+            own.configure(there, temporary.resolve("uids"), 0, 0);
             try (ProcessLauncher rights = own.launcher(there)) {
                 Launcher sessions = new DockerLauncher(rights, Optional.empty());
                 SessionId id = newId();
                 Endpoint socket = new Endpoint.Unix(there.run().resolve(id.value()) + "/s");
                 Handle handle = sessions.launch(
                         spec(id, ADA, List.of("sh", "-c", "id -un; id -G; umask; touch ~/new"), "", socket));
-                Await.until("it has ended", Duration.ofSeconds(60), () -> sessions.look(handle) instanceof Life.Exited);
+                Await.until(
+                        "it has ended",
+                        Duration.ofSeconds(60),
+                        () -> sessions.status(handle) instanceof WorkloadStatus.Exited);
                 assertThat(sessions.log(id)).hasContent(account + "\n" + groups + "0022");
                 assertThat(Files.getOwner(homes.resolve(account + "/new"))).hasToString(account);
                 sessions.clean(id, handle);
@@ -472,7 +481,7 @@ class DockerLauncherTest extends LauncherContract {
     }
 
     @Test
-    void what_a_container_may_is_what_its_user_may() throws Exception {
+    void a_container_has_no_more_privileges_than_its_user() throws Exception {
         LaunchSpec spec =
                 shell("id -u; grep -E 'CapEff|CapBnd|NoNewPrivs' /proc/self/status; ls /sys/class/net; exit 0");
         LaunchSpec alone = in(

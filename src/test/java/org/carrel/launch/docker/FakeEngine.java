@@ -10,28 +10,30 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Answers whatever it is asked with what a test says: for what a real engine can't be made to say.
+/// A fake Docker engine that returns a preset response to every request. Tests use it for responses that a real engine
+/// cannot be made to produce.
 final class FakeEngine implements AutoCloseable {
     static final String MISSING = "404 Not Found\r\n\r\n";
 
     private final List<SocketChannel> connections = new ArrayList<>();
     private Optional<String> answer = Optional.of(MISSING);
 
-    DockerApi asked() {
+    DockerApi api() {
         return new DockerApi(this::connect);
     }
 
-    /// from now on: status, head and body, a letter for each byte
-    void answer(String next) {
+    /// Sets the status, headers and body of all subsequent responses, with one character per byte.
+    void respondWith(String next) {
         answer = Optional.of(next);
     }
 
-    /// Nobody is there.
-    void silent() {
+    /// Makes all subsequent connections fail.
+    void refuseConnections() {
         answer = Optional.empty();
     }
 
-    /// The answer is there before the question, which is short enough to be left unread.
+    /// Writes the response before the request is sent. The request is small enough to stay unread in the socket
+    /// buffer.
     private SocketChannel connect() throws IOException {
         if (answer.isEmpty()) throw new IOException("Connection refused");
         try (ServerSocketChannel port =

@@ -15,7 +15,7 @@ import org.carrel.launch.LaunchException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The forms in which `docker login` keeps who is let in. Sources: docker/cli, `config/types/authconfig.go` and
+/// Tests the formats in which `docker login` stores credentials. Sources: docker/cli, `config/types/authconfig.go` and
 /// `config/credentials`; docker login(1), "Credential helper protocol".
 class RegistryLoginsTest {
     private static final String ADA = text("ada:quiet");
@@ -43,7 +43,7 @@ class RegistryLoginsTest {
     }
 
     @Test
-    void a_login_at_docker_hub_is_for_its_images_by_each_of_their_names() throws Exception {
+    void a_docker_hub_login_applies_to_every_form_of_its_image_names() throws Exception {
         String json = "{\"auths\": {\"https://index.docker.io/v1/\": {\"auth\": \"" + ADA + "\"}}}";
         for (String image : new String[] {"me/x", "tiny:1", "docker.io/me/x", "index.docker.io/me/x:2"})
             assertThat(sent(image, json).path("password").asText()).as(image).isEqualTo("quiet");
@@ -57,7 +57,7 @@ class RegistryLoginsTest {
     }
 
     @Test
-    void a_token_is_sent_in_the_password_s_stead() throws Exception {
+    void sends_an_identity_token_instead_of_a_password() throws Exception {
         JsonNode sent = sent(
                 "lab.azurecr.io/x",
                 "{\"auths\": {\"lab.azurecr.io\": {\"auth\": \"" + text("0000:")
@@ -67,7 +67,7 @@ class RegistryLoginsTest {
     }
 
     @Test
-    void a_program_that_keeps_logins_is_asked() throws Exception {
+    void queries_a_credential_helper() throws Exception {
         helper("read -r who; echo '{\"Username\": \"ada\", \"Secret\": \"'$1-$who'\"}'");
         String store = "{\"auths\": {\"r.example\": {}}, \"credsStore\": \"safe\"}";
         assertThat(sent("r.example/x", store).path("password").asText()).isEqualTo("get-r.example");
@@ -76,15 +76,16 @@ class RegistryLoginsTest {
         assertThat(sent("r.example/x", one).path("identitytoken").asText()).isEqualTo("long");
     }
 
-    /// Images for everybody can be had all the same.
+    /// Missing credentials are not an error by themselves, because public images can still be pulled.
     @Test
-    void why_there_is_no_login_is_told_when_the_registry_refuses() throws Exception {
+    void a_rejected_pull_reports_why_credentials_were_unavailable() throws Exception {
         String json = "{\"credsStore\": \"safe\"}";
-        assertThat(logins(json).of("r.example/x").gap().orElseThrow()).contains("docker-credential-safe", "installed");
+        assertThat(logins(json).of("r.example/x").problem().orElseThrow())
+                .contains("docker-credential-safe", "installed");
         helper("echo credentials not found; exit 1");
-        assertThat(logins(json).of("r.example/x").gap().orElseThrow()).contains("credentials not found");
+        assertThat(logins(json).of("r.example/x").problem().orElseThrow()).contains("credentials not found");
         try (FakeEngine engine = new FakeEngine()) {
-            Images images = new Images(engine.asked(), Optional.of(directory.resolve("config.json")));
+            DockerImages images = new DockerImages(engine.api(), Optional.of(directory.resolve("config.json")));
             assertThatThrownBy(() -> images.prepare(new Container("r.example/x"), percent -> {}))
                     .isInstanceOf(LaunchException.class)
                     .hasMessageContaining("could not get the credentials for the registry r.example");

@@ -33,13 +33,13 @@ class CgroupsTest {
 
     @Test
     @Needs(Thing.CGROUPS)
-    void a_sessions_process_is_in_a_group_with_its_limits_which_goes_with_it() throws Exception {
+    void a_session_runs_in_a_cgroup_with_its_limits_that_is_removed_afterwards() throws Exception {
         Cgroups cgroups = Cgroups.ofThisMachine();
         Directories directories = Directories.below(temporary.resolve("state"), temporary.resolve("run"));
         try (Launcher launcher = ProcessLauncher.of(directories, LocalProcessControl.ofOneUid(directories, cgroups))) {
             Handle handle = launcher.launch(sleeper(directories));
-            Path memory = groupOf(Identity.of(handle).pid(), "memory");
-            Path processes = groupOf(Identity.of(handle).pid(), "pids");
+            Path memory = groupOf(SessionLeader.of(handle).pid(), "memory");
+            Path processes = groupOf(SessionLeader.of(handle).pid(), "pids");
             boolean unified = Files.exists(MOUNT.resolve("cgroup.controllers"));
             try {
                 assertThat(memory).endsWith(Path.of("carrel", ID.value()));
@@ -54,10 +54,10 @@ class CgroupsTest {
         }
     }
 
-    /// As one is that was forked from another session's process.
+    /// This applies to a process that was forked from another session's process.
     @Test
     @Needs(Thing.CGROUPS)
-    void a_process_that_began_elsewhere_is_taken_into_its_sessions_group_once_that_answers() throws Exception {
+    void a_process_started_elsewhere_joins_the_sessions_cgroup_when_the_session_is_ready() throws Exception {
         Cgroups cgroups = Cgroups.ofThisMachine();
         Directories directories = Directories.below(temporary.resolve("state"), temporary.resolve("run"));
         try (Launcher launcher = ProcessLauncher.of(directories, LocalProcessControl.ofOneUid(directories, cgroups))) {
@@ -66,7 +66,7 @@ class CgroupsTest {
                 ProcessBuilder builder = new ProcessBuilder("setsid", "sleep", "60");
                 builder.environment().put(Shim.MARKER, ID.value());
                 Process elsewhere = builder.start();
-                // while one program becomes another, /proc shows no marker
+                // During exec, /proc does not show the session marker.
                 Await.until(
                         "it sleeps",
                         () -> Files.readString(Path.of("/proc/" + elsewhere.pid() + "/comm"))
@@ -78,22 +78,22 @@ class CgroupsTest {
                                 .isPresent());
                 assertThat(groupOf(elsewhere.pid(), "pids"))
                         .doesNotHaveToString(
-                                groupOf(Identity.of(handle).pid(), "pids").toString());
-                launcher.settled(handle);
+                                groupOf(SessionLeader.of(handle).pid(), "pids").toString());
+                launcher.onReady(handle);
                 assertThat(groupOf(elsewhere.pid(), "pids"))
-                        .isEqualTo(groupOf(Identity.of(handle).pid(), "pids"));
+                        .isEqualTo(groupOf(SessionLeader.of(handle).pid(), "pids"));
             } finally {
                 launcher.clean(ID, handle);
             }
         }
     }
 
-    /// A process is known to have ended a moment before the kernel has taken it out of its group.
+    /// A process's exit is visible shortly before the kernel removes the process from its cgroup.
     @Test
     @Needs(Thing.CGROUPS)
-    void a_group_with_a_process_that_is_about_to_end_goes_when_it_has_ended() throws Exception {
+    void removing_a_cgroup_waits_for_an_exiting_process() throws Exception {
         Cgroups cgroups = Cgroups.ofThisMachine();
-        Path joins = cgroups.make(ID, LIMITS).joins().getFirst();
+        Path joins = cgroups.create(ID, LIMITS).procsFiles().getFirst();
         Process dying = new ProcessBuilder(
                         "/bin/sh", "-c", "echo $$ > \"$1\"; echo in; read word", "sh", joins.toString())
                 .start();
@@ -111,7 +111,7 @@ class CgroupsTest {
         }
     }
 
-    /// With the files that the kernel makes.
+    /// Creates a fake cgroup directory with the files that the kernel would provide.
     private Path group(String path, String... processes) throws IOException {
         Path group = Files.createDirectories(temporary.resolve(path));
         Files.writeString(group.resolve("cgroup.controllers"), "cpuset cpu io memory pids\n");
@@ -120,7 +120,7 @@ class CgroupsTest {
         return group;
     }
 
-    private Cgroups secondVersion(String own) {
+    private Cgroups cgroupsV2(String own) {
         return Cgroups.find(temporary, List.of("0::" + own), machine(0));
     }
 
@@ -129,13 +129,13 @@ class CgroupsTest {
     }
 
     @Test
-    void in_the_second_version_one_group_has_all_limits() throws Exception {
+    void in_cgroup_v2_one_group_has_all_limits() throws Exception {
         group("");
         group("carrel.service", "17");
         Path group = Files.createDirectories(temporary.resolve("carrel").resolve(ID.value()));
         for (String file : List.of("memory.max", "memory.swap.max", "pids.max", "cpu.weight", "cpu.max"))
             Files.createFile(group.resolve(file));
-        assertThat(secondVersion("/carrel.service").make(ID, LIMITS).joins())
+        assertThat(cgroupsV2("/carrel.service").create(ID, LIMITS).procsFiles())
                 .containsExactly(group.resolve("cgroup.procs"));
         assertThat(temporary.resolve("carrel/cgroup.subtree_control")).hasContent("+memory +pids +cpu");
         assertThat(group.resolve("memory.max")).hasContent(Long.toString(LIMITS.memoryBytes()));
@@ -145,32 +145,33 @@ class CgroupsTest {
         assertThat(group.resolve("cpu.max")).hasContent("250000 100000");
     }
 
-    /// The kernel refuses limited groups below one that has processes.
+    /// The kernel does not allow groups with limits below a group that contains processes.
     @Test
-    void in_the_second_version_sessions_are_beside_the_nearest_group_above_that_is_empty() throws Exception {
+    void in_cgroup_v2_sessions_are_placed_under_the_nearest_empty_ancestor() throws Exception {
         group("");
         group("lab");
         group("lab/people", "16");
         group("lab/people/carrel", "17");
-        assertThat(secondVersion("/lab/people/carrel").make(ID, LIMITS).joins())
+        assertThat(cgroupsV2("/lab/people/carrel").create(ID, LIMITS).procsFiles())
                 .containsExactly(temporary.resolve("lab/carrel/" + ID + "/cgroup.procs"));
     }
 
     @Test
-    void a_machines_own_root_may_have_limited_groups_beside_processes() throws Exception {
+    void the_real_root_cgroup_may_contain_both_processes_and_limited_groups() throws Exception {
         Files.delete(group("", "1", "17").resolve("cgroup.type"));
-        assertThat(secondVersion("/").make(ID, LIMITS).joins())
+        assertThat(cgroupsV2("/").create(ID, LIMITS).procsFiles())
                 .containsExactly(temporary.resolve("carrel/" + ID + "/cgroup.procs"));
     }
 
     @Test
-    void where_systemd_runs_the_machine_it_makes_the_groups() throws Exception {
+    void systemd_creates_the_cgroups_if_it_is_the_init_system() throws Exception {
         group("");
         group("system.slice/carrel.service", "17");
         Files.createDirectories(temporary.resolve("run/systemd/system"));
-        Cgroups.Way way = secondVersion("/system.slice/carrel.service").make(ID, LIMITS);
-        assertThat(way.joins()).containsExactly(temporary.resolve("carrel.slice/carrel-" + ID + ".scope/cgroup.procs"));
-        assertThat(way.through())
+        Cgroups.Enrollment way = cgroupsV2("/system.slice/carrel.service").create(ID, LIMITS);
+        assertThat(way.procsFiles())
+                .containsExactly(temporary.resolve("carrel.slice/carrel-" + ID + ".scope/cgroup.procs"));
+        assertThat(way.commandPrefix())
                 .startsWith("/usr/bin/systemd-run", "--scope")
                 .as("else a session's start and Carrel's end would wait for each other")
                 .noneMatch(word -> word.contains("carrel.service"))
@@ -181,40 +182,40 @@ class CgroupsTest {
                 .doesNotExist();
     }
 
-    /// Also when none of its processes lives long enough to be asked where it is.
+    /// This must work even if no process lives long enough for its cgroup to be looked up.
     @Test
-    void a_session_that_forks_without_end_is_killed_by_its_group() throws Exception {
+    void a_fork_bomb_is_killed_through_its_cgroup() throws Exception {
         group("");
         Files.createDirectories(temporary.resolve("run/systemd/system"));
         Path kill =
                 Files.createFile(group("carrel.slice/carrel-" + ID + ".scope").resolve("cgroup.kill"));
-        secondVersion("/system.slice/carrel.service").kill(ID);
+        cgroupsV2("/system.slice/carrel.service").kill(ID);
         assertThat(kill).hasContent("1");
     }
 
-    /// Here it doesn't run the machine, and its program says so.
+    /// On the test machine, systemd is not the init system, so systemd-run fails.
     @Test
-    void a_session_begins_without_limits_when_systemd_refuses_them() throws Exception {
+    void a_session_starts_without_limits_if_systemd_rejects_them() throws Exception {
         group("");
         Files.createDirectories(temporary.resolve("run/systemd/system"));
         Directories directories = Directories.below(temporary.resolve("state"), temporary.resolve("r"));
         try (Launcher launcher =
-                ProcessLauncher.of(directories, LocalProcessControl.ofOneUid(directories, secondVersion("/")))) {
+                ProcessLauncher.of(directories, LocalProcessControl.ofOneUid(directories, cgroupsV2("/")))) {
             Handle handle = launcher.launch(sleeper(directories));
             try {
-                assertThat(launcher.look(handle)).isEqualTo(new Launcher.Life.Alive());
+                assertThat(launcher.status(handle)).isEqualTo(new Launcher.WorkloadStatus.Alive());
             } finally {
                 launcher.clean(ID, handle);
             }
         }
     }
 
-    /// A systemd that hangs, or that has something else to do before.
+    /// Simulates a systemd that hangs or is busy with other jobs.
     @Test
-    void a_session_begins_without_limits_when_systemd_does_not_answer() throws Exception {
+    void a_session_starts_without_limits_if_systemd_does_not_respond() throws Exception {
         Directories directories = Directories.below(temporary.resolve("state"), temporary.resolve("r"));
         ProcessControl processControl = LocalProcessControl.ofOneUid(directories, Cgroups.none());
-        Job job = new Job(
+        ProcessSpec job = new ProcessSpec(
                 ID,
                 new UserId("ada"),
                 List.of("sleep", "60"),
@@ -226,12 +227,13 @@ class CgroupsTest {
                 false,
                 Optional.empty());
         SessionDirectory sessionDirectory = SessionDirectory.of(directories, ID);
-        sessionDirectory.make(SessionDirectory.FileOwner.self(), SessionDirectory.FileOwner.self(), false, Map.of());
-        Cgroups.Way waits =
-                new Cgroups.Way(List.of("/bin/sh", "-c", "exec sleep 600"), Duration.ofMillis(100), List.of());
+        sessionDirectory.initialize(
+                SessionDirectory.FileOwner.self(), SessionDirectory.FileOwner.self(), false, Map.of());
+        Cgroups.Enrollment waits =
+                new Cgroups.Enrollment(List.of("/bin/sh", "-c", "exec sleep 600"), Duration.ofMillis(100), List.of());
         SessionDirectory.FileOwner owner = SessionDirectory.FileOwner.self();
         Account self = new Account("ada", owner.uid(), owner.gid(), temporary, "/bin/sh");
-        Identity session =
+        SessionLeader session =
                 new Spawn(job, sessionDirectory, self, false, List.of(), Optional.empty(), waits).run(Proc.bootId());
         try {
             assertThat(session.isAlive(Proc.bootId())).isTrue();
@@ -253,40 +255,42 @@ class CgroupsTest {
     }
 
     @Test
-    void an_ordinary_users_systemd_is_asked_when_it_stays_without_them() throws Exception {
+    void uses_the_systemd_user_instance_only_if_lingering_is_enabled() throws Exception {
         group("");
         group("user.slice/user-1000.slice/session-3.scope", "17");
         Files.createDirectories(temporary.resolve("run/systemd/system"));
         Files.createDirectories(temporary.resolve("run/user/1000/systemd/private"));
         List<String> own = List.of("0::/user.slice/user-1000.slice/session-3.scope");
-        assertThat(Cgroups.find(temporary, own, machine(1000)).make(ID, LIMITS))
+        assertThat(Cgroups.find(temporary, own, machine(1000)).create(ID, LIMITS))
                 .as("it would take the sessions along when they sign out")
-                .isEqualTo(Cgroups.Way.NONE);
-        assertThat(Cgroups.obstacle(temporary, own, machine(1000)))
-                .hasValueSatisfying(why -> assertThat(why).contains("`loginctl enable-linger ada`"));
+                .isEqualTo(Cgroups.Enrollment.NONE);
+        assertThat(Cgroups.problem(temporary, own, machine(1000)))
+                .hasValueSatisfying(reason -> assertThat(reason).contains("`loginctl enable-linger ada`"));
         Files.createDirectories(temporary.resolve("linger/ada"));
-        assertThat(Cgroups.find(temporary, own, machine(1000)).make(ID, LIMITS).through())
+        assertThat(Cgroups.find(temporary, own, machine(1000))
+                        .create(ID, LIMITS)
+                        .commandPrefix())
                 .startsWith("/usr/bin/env", "XDG_RUNTIME_DIR=" + temporary.resolve("run/user/1000"))
                 .contains("--user");
-        assertThat(Cgroups.obstacle(temporary, own, machine(1000))).isEmpty();
+        assertThat(Cgroups.problem(temporary, own, machine(1000))).isEmpty();
     }
 
-    /// As on small boards, unless they are told otherwise.
+    /// This is the default on single-board computers.
     @Test
-    void a_kernel_that_does_not_limit_memory_is_told_of_with_what_to_do() throws Exception {
+    void reports_a_missing_memory_controller_and_how_to_enable_it() throws Exception {
         Files.writeString(group("").resolve("cgroup.controllers"), "cpuset cpu io pids\n");
-        assertThat(Cgroups.obstacle(temporary, List.of("0::/"), machine(0)))
-                .hasValueSatisfying(why -> assertThat(why).contains("cgroup_enable=memory"));
+        assertThat(Cgroups.problem(temporary, List.of("0::/"), machine(0)))
+                .hasValueSatisfying(reason -> assertThat(reason).contains("cgroup_enable=memory"));
     }
 
     @Test
     void without_a_hierarchy_that_can_be_written_there_are_no_groups() {
         Cgroups cgroups = Cgroups.find(temporary.resolve("nothing"), List.of(), machine(0));
-        assertThat(cgroups.make(ID, LIMITS)).isEqualTo(Cgroups.Way.NONE);
+        assertThat(cgroups.create(ID, LIMITS)).isEqualTo(Cgroups.Enrollment.NONE);
         assertThat(cgroups.limitsMemory()).isFalse();
     }
 
-    /// As the kernel says it, below where the hierarchy is mounted.
+    /// Returns the directory of the process's cgroup for the controller, according to /proc.
     private static Path groupOf(long pid, String controller) throws Exception {
         for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/cgroup"))) {
             String[] parts = line.split(":", 3);

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Homes and replicas through the privileged starter, where every user has a separate uid.
+/// Tests home directories and replicas through the privileged starter, where every user has a separate UID.
 @Needs(Needs.Thing.ROOT)
 class HomeIsolationTest {
     private static final UserId ADA = new UserId("ada");
@@ -51,7 +51,7 @@ class HomeIsolationTest {
 
     @BeforeEach
     void createHome() throws Exception {
-        SessionDirectory.mode(root, 0755);
+        SessionDirectory.chmod(root, 0755);
         directories = Directories.below(root, root.resolve("run"));
         open();
         launcher.awaitHome(ADA);
@@ -81,11 +81,11 @@ class HomeIsolationTest {
 
     private static boolean succeeds(int uid, String script) throws Exception {
         try (UserProgram shell = UserProgram.start(OptionalInt.of(uid), List.of("/bin/sh", "-c", script), Map.of())) {
-            return shell.status("the script hangs") == 0;
+            return shell.awaitExit("the script hangs") == 0;
         }
     }
 
-    /// The names of all files that the uid can read, although it could not list all of their directories.
+    /// Returns the names of all files that the UID can read, including files in directories that it cannot list.
     private List<String> readableBy(int uid) throws Exception {
         List<String> readable = new ArrayList<>();
         try (Stream<Path> all = Files.walk(directories.homes())) {
@@ -147,7 +147,7 @@ class HomeIsolationTest {
     void files_that_are_handed_over_belong_to_the_uid_of_their_new_owner() throws Exception {
         holdAll();
         StoredCopy held = launcher.copies().all().getFirst();
-        assertThat(launcher.copies().bringBack(held, BEN, users.idOf(BEN), "from n1"))
+        assertThat(launcher.copies().returnToUser(held, BEN, users.idOf(BEN), "from n1"))
                 .isEmpty();
         launcher.awaitHome(BEN);
         Path bens = launcher.home(BEN).orElseThrow();
@@ -158,7 +158,7 @@ class HomeIsolationTest {
 
     @Test
     void the_home_of_a_system_account_stays_in_place() throws Exception {
-        new FileOwner(4242, 4242).take(home);
+        new FileOwner(4242, 4242).chown(home);
         holdAll();
         assertThat(home.resolve("exam")).exists();
     }

@@ -5,17 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.carrel.base.file.FileTimeouts;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.file.FileTimeouts;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Returns held files to a user whose system account has another name.
+/// Tests returning held files to a user whose system account has a different name.
 class HomesDirectoryTest {
     private static final UserId ADA = new UserId("ada");
     private static final AccountId ACCOUNT = AccountId.derived(ADA, 0);
@@ -28,10 +28,10 @@ class HomesDirectoryTest {
         HomesDirectory directory = directory(FileOwner.self());
         StoredCopy held = hold(directory);
         Path namesake = Files.createDirectory(homes.resolve("ada"));
-        assertThatThrownBy(() -> directory.bringBack(held, ADA, ACCOUNT, "from n1"))
+        assertThatThrownBy(() -> directory.returnToUser(held, ADA, ACCOUNT, "from n1"))
                 .hasMessageContaining("does not exist");
         Path home = Files.createDirectory(homes.resolve("alovelace"));
-        directory.bringBack(held, ADA, ACCOUNT, "from n1");
+        directory.returnToUser(held, ADA, ACCOUNT, "from n1");
         assertThat(home.resolve("from n1/thesis")).hasContent("dear");
         assertThat(namesake).isEmptyDirectory();
     }
@@ -41,7 +41,7 @@ class HomesDirectoryTest {
         HomesDirectory directory = directory(new FileOwner(FileOwner.self().uid() + 1, 0));
         StoredCopy held = hold(directory);
         Path home = Files.createDirectory(homes.resolve("alovelace"));
-        assertThatThrownBy(() -> directory.bringBack(held, ADA, ACCOUNT, "from n1"))
+        assertThatThrownBy(() -> directory.returnToUser(held, ADA, ACCOUNT, "from n1"))
                 .hasMessageContaining("not owned");
         assertThat(home).isEmptyDirectory();
     }

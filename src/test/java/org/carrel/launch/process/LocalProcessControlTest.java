@@ -16,8 +16,8 @@ class LocalProcessControlTest {
     @TempDir
     Path temporary;
 
-    /// The shim of a session that is stopped as soon as it was begun may be about to start the program: at the first
-    /// look there is only the shim. Here it waits for a word before it starts anything.
+    /// If a session is stopped right after it starts, the first scan may find only the shim, which is about to
+    /// start the program. To reproduce this race, the test's shim waits for a line of input.
     @Test
     void a_program_that_starts_while_its_session_is_cleaned_is_ended_too() throws Exception {
         Directories directories = Directories.below(temporary.resolve("state"), temporary.resolve("run"));
@@ -26,15 +26,15 @@ class LocalProcessControlTest {
                 new ProcessBuilder("setsid", "/bin/sh", "-c", "echo here; read word; sleep 600 & echo $!; wait");
         builder.environment().put(Shim.MARKER, ID.value());
         Process shim = builder.start();
-        try (var said = shim.inputReader();
-                var words = shim.outputWriter()) {
-            assertThat(said.readLine()).isEqualTo("here");
-            Identity identity = identity(shim);
+        try (var output = shim.inputReader();
+                var input = shim.outputWriter()) {
+            assertThat(output.readLine()).isEqualTo("here");
+            SessionLeader identity = identity(shim);
             Thread cleaning = Thread.ofPlatform().start(() -> clean(processControl, identity));
             Await.until("only the shim is found", () -> cleaning.getState() == Thread.State.TIMED_WAITING);
-            words.write("go\n");
-            words.flush();
-            long program = Long.parseLong(said.readLine());
+            input.write("go\n");
+            input.flush();
+            long program = Long.parseLong(output.readLine());
             cleaning.join();
             assertThat(Proc.stat(program).filter(stat -> !stat.isDead())).isEmpty();
         } finally {
@@ -42,13 +42,13 @@ class LocalProcessControlTest {
         }
     }
 
-    private static Identity identity(Process shim) throws IOException {
+    private static SessionLeader identity(Process shim) throws IOException {
         long start = Proc.stat(shim.pid()).orElseThrow().start();
-        return new Identity(
+        return new SessionLeader(
                 ID, shim.pid(), start, Proc.bootId(), FileOwner.self().uid());
     }
 
-    private static void clean(ProcessControl processControl, Identity identity) {
+    private static void clean(ProcessControl processControl, SessionLeader identity) {
         try {
             processControl.clean(identity);
         } catch (IOException e) {

@@ -12,12 +12,12 @@ import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
-import org.carrel.domain.user.AccountRule;
+import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
-import org.carrel.launch.Launcher.Life;
+import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.launch.LauncherContract;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.support.Await;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What modules of PAM do for somebody who works with an account of the machine, by a service of this test's own.
+/// Tests the effects of PAM modules on sessions that run under a system account, using a dedicated PAM service.
 @Needs({Needs.Thing.ROOT, Needs.Thing.PYTHON})
 class PamSessionTest {
     private static final String ACCOUNT = "carrel-t-session";
@@ -44,13 +44,13 @@ class PamSessionTest {
 
     @BeforeEach
     void open() throws Exception {
-        SessionDirectory.mode(temporary, 0711);
+        SessionDirectory.chmod(temporary, 0711);
         Path homes = Files.createDirectory(temporary.resolve("homes"));
-        SessionDirectory.mode(homes, 0755);
+        SessionDirectory.chmod(homes, 0755);
         account = MachineAccount.open(ACCOUNT, "a password", homes);
         directories = Directories.below(temporary.resolve("state"), temporary.resolve("run"))
                 .withHomes(homes)
-                .withAccounts(new AccountRule(Map.of("ada", ACCOUNT)))
+                .withAccounts(new SystemAccountMapping(Map.of("ada", ACCOUNT)))
                 .withPamService(Optional.of(ACCOUNT));
         launcher = launcher();
     }
@@ -70,16 +70,18 @@ class PamSessionTest {
         Files.deleteIfExists(SERVICE);
     }
 
-    private Path heard() {
+    private Path pamLog() {
         return temporary.resolve("heard");
     }
 
-    /// @param modules of the session, beside one that tells this test when it is opened and closed
+    /// Writes the PAM service file.
+    /// @param modules session modules in addition to the one that logs when a PAM session opens and closes
     private void service(String modules) throws Exception {
-        Path tell = Files.writeString(temporary.resolve("tell"), "#!/bin/sh\necho $PAM_TYPE $PAM_USER >>" + heard());
-        SessionDirectory.mode(tell, 0755);
+        Path pamHook =
+                Files.writeString(temporary.resolve("tell"), "#!/bin/sh\necho $PAM_TYPE $PAM_USER >>" + pamLog());
+        SessionDirectory.chmod(pamHook, 0755);
         Files.writeString(
-                SERVICE, "account required pam_unix.so\nsession required pam_exec.so " + tell + "\n" + modules);
+                SERVICE, "account required pam_unix.so\nsession required pam_exec.so " + pamHook + "\n" + modules);
     }
 
     private Handle run(SessionId id, String script) throws Exception {
@@ -117,20 +119,20 @@ class PamSessionTest {
         assertThat(log(id))
                 .startsWith("welcome\nblue 777 0027 " + ACCOUNT + "\n")
                 .contains(account.group());
-        assertThat(launcher.look(handle)).isEqualTo(new Life.Alive());
+        assertThat(launcher.status(handle)).isEqualTo(new WorkloadStatus.Alive());
         assertThat(run("ps", "-eo", "args")).contains("carrel-session").doesNotContain("told to nobody");
     }
 
     private static String run(String... command) throws Exception {
         Process run = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(run.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
-        assertThat(run.waitFor()).as(said).isZero();
-        return said;
+        String output = new String(run.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
+        assertThat(run.waitFor()).as(output).isZero();
+        return output;
     }
 
-    /// Else `yes | head -n 1` would go on, and complain.
+    /// Otherwise `yes | head -n 1` would not be killed by SIGPIPE and would print an error.
     @Test
-    void who_writes_to_a_pipe_that_nobody_reads_is_ended_as_after_a_login() throws Exception {
+    void sigpipe_terminates_a_process_as_it_does_in_a_login_shell() throws Exception {
         service("");
         SessionId id = LauncherContract.newId();
         run(id, "sh -c 'kill -PIPE $$; echo deaf'; echo done; sleep 60");
@@ -138,16 +140,16 @@ class PamSessionTest {
         assertThat(log(id)).doesNotContain("deaf");
     }
 
-    /// As pam_systemd does.
+    /// The module pam_systemd moves sessions in this way.
     @Test
-    void limits_hold_though_a_module_takes_the_session_elsewhere() throws Exception {
+    void limits_apply_even_if_a_module_moves_the_session_to_another_cgroup() throws Exception {
         Path away = temporary.resolve("away");
         Files.writeString(away, """
                 #!/bin/sh
                 for group in $(find /sys/fs/cgroup -maxdepth 2 -name cgroup.procs); do echo $PPID >$group; done 2>/dev/null
                 cat /proc/$PPID/cgroup >%s.seen
                 """.formatted(away));
-        SessionDirectory.mode(away, 0755);
+        SessionDirectory.chmod(away, 0755);
         service("session required pam_exec.so " + away + "\n");
         SessionId id = LauncherContract.newId();
         run(id, "cat /proc/self/cgroup; echo done; sleep 60");
@@ -156,31 +158,31 @@ class PamSessionTest {
         assertThat(log(id)).contains("/" + id);
     }
 
-    /// Whatever has become of the program that began it.
+    /// This must be true even after the launcher that started the session has closed.
     @Test
-    void the_session_of_pam_is_open_for_as_long_as_the_session_runs() throws Exception {
+    void the_pam_session_stays_open_as_long_as_the_session_runs() throws Exception {
         service("");
         SessionId id = LauncherContract.newId();
         Handle handle = run(id, "sleep 60");
         launcher.close();
         launcher = launcher();
         assertThat(launcher.scan()).extracting("handle").containsExactly(handle);
-        assertThat(heard()).hasContent("open_session " + ACCOUNT);
+        assertThat(pamLog()).hasContent("open_session " + ACCOUNT);
         launcher.clean(id, handle);
-        Await.until("its end", () -> Files.readString(heard()).endsWith("close_session " + ACCOUNT + "\n"));
+        Await.until("its end", () -> Files.readString(pamLog()).endsWith("close_session " + ACCOUNT + "\n"));
     }
 
     @Test
-    void a_trial_opens_one_and_closes_it() throws Exception {
+    void an_account_check_opens_and_closes_a_pam_session() throws Exception {
         service("");
-        assertThat(ProcessLauncher.account(directories, ADA)).matches(ACCOUNT + " \\(uid \\d+\\)");
-        Await.until("its end", () -> Files.readString(heard()).endsWith("close_session " + ACCOUNT + "\n"));
+        assertThat(ProcessLauncher.describeAccount(directories, ADA)).matches(ACCOUNT + " \\(uid \\d+\\)");
+        Await.until("its end", () -> Files.readString(pamLog()).endsWith("close_session " + ACCOUNT + "\n"));
     }
 
     @Test
-    void who_is_refused_hears_why() throws Exception {
+    void a_pam_failure_reports_its_reason() throws Exception {
         service("session required pam_deny.so\n");
-        assertThat(ProcessLauncher.account(directories, ADA))
+        assertThat(ProcessLauncher.describeAccount(directories, ADA))
                 .contains(
                         "but sessions cannot start: PAM refuses to open a session for " + ACCOUNT + ": ",
                         SERVICE.toString());
@@ -202,9 +204,10 @@ class PamSessionTest {
     @Test
     void a_user_whose_name_starts_with_a_digit_gets_the_account_of_that_name() throws Exception {
         try (MachineAccount _ = MachineAccount.open("2023-carrel-t", "a password", temporary.resolve("homes"))) {
-            Directories byName =
-                    directories.withAccounts(new AccountRule(Map.of("*", "*"))).withPamService(Optional.empty());
-            assertThat(SessionAccounts.told(byName, new UserId("_2023-carrel-t")))
+            Directories byName = directories
+                    .withAccounts(new SystemAccountMapping(Map.of("*", "*")))
+                    .withPamService(Optional.empty());
+            assertThat(SessionAccounts.describe(byName, new UserId("_2023-carrel-t")))
                     .startsWith("2023-carrel-t (uid");
         }
     }

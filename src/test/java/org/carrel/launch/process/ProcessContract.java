@@ -21,24 +21,24 @@ import java.util.Optional;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
-import org.carrel.launch.Forks;
-import org.carrel.launch.Forks.Child;
-import org.carrel.launch.Forks.Connection;
+import org.carrel.launch.ForkingServers;
+import org.carrel.launch.ForkingServers.Child;
+import org.carrel.launch.ForkingServers.Connection;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
-import org.carrel.launch.Launcher.Life;
 import org.carrel.launch.Launcher.Signal;
+import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.launch.LauncherContract;
 import org.carrel.launch.storage.HomeFiles;
 import org.carrel.support.Await;
 import org.junit.jupiter.api.Test;
 
-/// What every launcher of processes promises besides. Real processes, real signals.
+/// Defines the additional tests that every process launcher must pass, using real processes and signals.
 abstract class ProcessContract extends LauncherContract {
     Directories directories;
 
-    /// A launcher on these directories; several may follow each other on the same ones.
+    /// Opens a launcher on the directories. A test may open several launchers on them, one after another.
     abstract Launcher open(Directories directories) throws Exception;
 
     @Override
@@ -55,13 +55,14 @@ abstract class ProcessContract extends LauncherContract {
     @Test
     void a_launched_program_is_alive_and_leads_its_own_session() throws Exception {
         Handle handle = launch(shell("sleep 60"));
-        assertThat(launcher.look(handle)).isEqualTo(new Life.Alive());
-        ProcStat leader = Proc.stat(Identity.of(handle).pid()).orElseThrow();
+        assertThat(launcher.status(handle)).isEqualTo(new WorkloadStatus.Alive());
+        ProcStat leader = Proc.stat(SessionLeader.of(handle).pid()).orElseThrow();
         assertThat(leader.session()).isEqualTo(leader.pid());
         assertThat(leader.group()).isEqualTo(leader.pid());
     }
 
-    /// As Rserve does: forks for each connection, with something begun by the child that lets go of the socket.
+    /// A server that forks for each connection, like Rserve. Each child starts a subprocess that does not keep the
+    /// socket open.
     private static final String FORKING = """
             use Socket; $SIG{CHLD} = 'IGNORE'; $| = 1;
             socket(L, AF_UNIX, SOCK_STREAM, 0); bind(L, sockaddr_un($ARGV[0])) or die $!; listen(L, 5);
@@ -95,8 +96,8 @@ abstract class ProcessContract extends LauncherContract {
     }
 
     @Test
-    void the_process_behind_a_connection_is_known_and_ended_with_all_it_has_begun_and_no_other() throws Exception {
-        Forks forks = launcher.forks().orElseThrow();
+    void finds_the_process_of_a_connection_and_kills_only_it_and_its_descendants() throws Exception {
+        ForkingServers forks = launcher.forks().orElseThrow();
         LaunchSpec spec = forking();
         Handle handle = launch(spec);
         awaitLog(spec, "listening");
@@ -115,24 +116,25 @@ abstract class ProcessContract extends LauncherContract {
                     .findFirst()
                     .orElseThrow();
             leaving.close();
-            assertThat(forks.connections().stream().filter(one -> one.session().equals(spec.id()) && one.isLeft()))
-                    .extracting(Connection::number)
+            assertThat(forks.connections().stream()
+                            .filter(one -> one.session().equals(spec.id()) && one.isClosedByClient()))
+                    .extracting(Connection::inode)
                     .containsExactly(left.connection());
             forks.end(handle, left.connection());
             assertThat(forks.children(handle)).extracting(Child::pid).containsExactly(other.pid());
-            assertThat(SessionProcesses.of(Identity.of(handle), Proc.bootId()))
+            assertThat(SessionProcesses.of(SessionLeader.of(handle), Proc.bootId()))
                     .as("shim, server, child and its kin")
                     .hasSize(4);
         }
     }
 
     @Test
-    void what_processes_that_are_gone_have_left_is_swept_and_nothing_behind_a_link() throws Exception {
+    void sweeps_the_directories_of_exited_processes_without_following_links() throws Exception {
         Path precious = Files.createDirectory(temporary.resolve("precious"));
-        SessionDirectory.mode(precious, 0777);
+        SessionDirectory.chmod(precious, 0777);
         Path kept = Files.createFile(
                 Files.createDirectory(precious.resolve("conn99999999")).resolve("kept"));
-        SessionDirectory.mode(precious.resolve("conn99999999"), 0777);
+        SessionDirectory.chmod(precious.resolve("conn99999999"), 0777);
         LaunchSpec spec = shell("""
                 mkdir work linked; cd work
                 mkdir conn99999999 conn$$ connected; mkdir -m 0 conn99999998
@@ -141,7 +143,7 @@ abstract class ProcessContract extends LauncherContract {
         Handle handle = launch(spec);
         awaitLog(spec, "done");
         Path tmp = launcher.directory(spec.id()).resolve("tmp");
-        Forks forks = launcher.forks().orElseThrow();
+        ForkingServers forks = launcher.forks().orElseThrow();
         forks.sweep(handle, "trap/conn");
         forks.sweep(handle, "work/conn");
         try (var left = Files.list(tmp.resolve("work"))) {
@@ -156,7 +158,7 @@ abstract class ProcessContract extends LauncherContract {
     }
 
     @Test
-    void a_home_is_taken_up_and_put_down_with_the_rights_of_its_user() throws Exception {
+    void a_home_is_packed_and_unpacked_with_its_users_permissions() throws Exception {
         HomeFiles homes = launcher.homes().orElseThrow();
         LaunchSpec spec = shell("umask 077; mkdir ~/d; echo dear > ~/d/note; chmod 4500 ~/d/note; echo done");
         awaitEnd(launch(spec));
@@ -202,7 +204,7 @@ abstract class ProcessContract extends LauncherContract {
     }
 
     @Test
-    void a_home_that_does_not_come_whole_changes_nothing() throws Exception {
+    void an_incomplete_archive_leaves_the_home_unchanged() throws Exception {
         HomeFiles homes = launcher.homes().orElseThrow();
         awaitEnd(launch(shell("head -c 900000 /dev/urandom > ~/big")));
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
@@ -216,7 +218,7 @@ abstract class ProcessContract extends LauncherContract {
         LaunchSpec look = shell("wc -c < ~/big; ls -A ~/.. | tr '\\n' ' '");
         launch(look);
         awaitLog(look, "900000");
-        // behind the starter, a line that broke is noticed a moment later
+        // The privileged starter notices a broken connection with a short delay.
         Await.until("nothing but the home", () -> {
             try (var left = Files.list(directories.homes())) {
                 return left.filter(path -> !path.endsWith(".labels"))
@@ -246,31 +248,32 @@ abstract class ProcessContract extends LauncherContract {
         Map<String, String> fields = new HashMap<>(handle.fields());
         fields.put("start", Long.toString(Long.parseLong(fields.get("start")) - 1));
         Handle reused = new Handle(handle.launcher(), handle.version(), fields);
-        // the marker would betray it as a member, so it gets another id too
+        // Change the session ID too, because the marker variable would otherwise identify the process as part of the
+        // session.
         SessionId stranger = newId();
         fields.put("session", stranger.value());
         Handle strange = new Handle(handle.launcher(), handle.version(), fields);
 
-        assertThat(launcher.look(reused)).isEqualTo(new Life.Vanished());
+        assertThat(launcher.status(reused)).isEqualTo(new WorkloadStatus.Vanished());
         launcher.signal(strange, Signal.KILL);
-        assertThat(launcher.look(handle)).isEqualTo(new Life.Alive());
+        assertThat(launcher.status(handle)).isEqualTo(new WorkloadStatus.Alive());
     }
 
     @Test
-    void a_handle_of_before_the_machine_was_restarted_is_dead() throws Exception {
+    void a_handle_from_before_a_reboot_is_dead() throws Exception {
         Handle handle = launch(shell("sleep 60"));
         Handle old = beforeRestart(handle);
-        assertThat(launcher.look(old)).isEqualTo(new Life.Vanished());
+        assertThat(launcher.status(old)).isEqualTo(new WorkloadStatus.Vanished());
         launcher.signal(old, Signal.KILL);
-        assertThat(launcher.look(handle)).isEqualTo(new Life.Alive());
+        assertThat(launcher.status(handle)).isEqualTo(new WorkloadStatus.Alive());
     }
 
-    /// What it says of its end then is that the machine ended it.
+    /// The exit status in that case only shows that the machine's shutdown killed the process.
     @Test
-    void a_workload_that_was_ended_with_its_machine_has_vanished() throws Exception {
+    void a_process_killed_by_a_machine_shutdown_is_reported_as_vanished() throws Exception {
         Handle byMachine = launch(shell("kill -TERM $$"));
-        assertThat(awaitEnd(byMachine)).isEqualTo(new Life.Exited(143));
-        assertThat(launcher.look(beforeRestart(byMachine))).isEqualTo(new Life.Vanished());
+        assertThat(awaitEnd(byMachine)).isEqualTo(new WorkloadStatus.Exited(143));
+        assertThat(launcher.status(beforeRestart(byMachine))).isEqualTo(new WorkloadStatus.Vanished());
     }
 
     private static Handle beforeRestart(Handle handle) {
@@ -282,23 +285,23 @@ abstract class ProcessContract extends LauncherContract {
     @Test
     void a_workload_that_was_killed_with_its_shim_has_vanished() throws Exception {
         Handle handle = launch(shell("sleep 60"));
-        Identity leader = Identity.of(handle);
+        SessionLeader leader = SessionLeader.of(handle);
         NativeCalls.signal(leader.pid(), 9, () -> true);
-        assertThat(awaitEnd(handle)).isEqualTo(new Life.Vanished());
+        assertThat(awaitEnd(handle)).isEqualTo(new WorkloadStatus.Vanished());
     }
 
     @Test
-    void a_shim_that_gets_no_core_for_a_while_still_records_a_kill() throws Exception {
+    void a_shim_that_is_paused_for_a_while_still_records_a_kill() throws Exception {
         LaunchSpec spec = shell("echo here; exec sleep 60");
         Handle handle = launch(spec);
         awaitLog(spec, "here");
         String pause = "kill -STOP %1$d; echo stopped; sleep 1.5; kill -CONT %1$d";
         Process pausing = new ProcessBuilder(
-                        "sh", "-c", pause.formatted(Identity.of(handle).pid()))
+                        "sh", "-c", pause.formatted(SessionLeader.of(handle).pid()))
                 .start();
         assertThat(pausing.inputReader().readLine()).isEqualTo("stopped");
         launcher.signal(handle, Signal.KILL);
-        assertThat(awaitEnd(handle)).isEqualTo(new Life.Exited(137));
+        assertThat(awaitEnd(handle)).isEqualTo(new WorkloadStatus.Exited(137));
         pausing.waitFor();
     }
 
@@ -313,7 +316,7 @@ abstract class ProcessContract extends LauncherContract {
                 () -> Proc.stat(stray).map(s -> s.session() == stray).orElse(false));
         launcher.clean(spec.id(), handle);
         assertThat(Proc.stat(stray).filter(stat -> !stat.isDead())).isEmpty();
-        assertThat(awaitEnd(handle)).isEqualTo(new Life.Exited(137));
+        assertThat(awaitEnd(handle)).isEqualTo(new WorkloadStatus.Exited(137));
     }
 
     @Test
@@ -322,7 +325,7 @@ abstract class ProcessContract extends LauncherContract {
         Handle handle = launch(spec);
         awaitLog(spec, "stray");
         long stray = Long.parseLong(log(spec).strip().split(" ")[1]);
-        NativeCalls.signal(Identity.of(handle).pid(), 9, () -> true);
+        NativeCalls.signal(SessionLeader.of(handle).pid(), 9, () -> true);
         awaitEnd(handle);
         launcher.clean(spec.id(), handle);
         assertThat(Proc.stat(stray).filter(stat -> !stat.isDead())).isEmpty();
@@ -355,7 +358,7 @@ abstract class ProcessContract extends LauncherContract {
     void no_descriptor_leaks_into_the_program() throws Exception {
         LaunchSpec spec = shell("ls -l /proc/self/fd; exit 0");
         awaitEnd(launch(spec));
-        // 3 is the directory ls itself reads
+        // Descriptor 3 is the directory that ls is reading.
         assertThat(log(spec).lines().filter(line -> line.contains("->")).toList())
                 .hasSize(4);
         assertThat(log(spec)).contains("0 -> /dev/null").doesNotContain("/exit");
@@ -369,9 +372,9 @@ abstract class ProcessContract extends LauncherContract {
     }
 
     @Test
-    void a_flood_of_output_hinders_nobody() throws Exception {
+    void a_large_amount_of_output_does_not_block_the_program() throws Exception {
         LaunchSpec spec = shell("exec head -c 30000000 /dev/zero");
-        assertThat(awaitEnd(launch(spec))).isEqualTo(new Life.Exited(0));
+        assertThat(awaitEnd(launch(spec))).isEqualTo(new WorkloadStatus.Exited(0));
         assertThat(Files.size(launcher.log(spec.id()))).isEqualTo(30_000_000);
     }
 
@@ -391,7 +394,7 @@ abstract class ProcessContract extends LauncherContract {
     }
 
     @Test
-    void usage_knows_a_session_that_began_a_moment_ago_and_one_that_lost_its_leader() throws Exception {
+    void usage_covers_a_newly_started_session_and_one_that_lost_its_leader() throws Exception {
         launcher.usage(launch(shell("sleep 60")));
         LaunchSpec young = shell("setsid sleep 60 & echo away; sleep 60");
         Handle handle = launch(young);
@@ -405,7 +408,7 @@ abstract class ProcessContract extends LauncherContract {
     }
 
     @Test
-    void usage_of_a_session_that_ended_a_moment_ago_is_nothing() throws Exception {
+    void usage_of_a_session_that_has_just_ended_is_zero() throws Exception {
         Handle handle = launch(shell("setsid sleep 60 & sleep 60"));
         Await.until("all of it is counted", () -> launcher.usage(handle).processes() == 4);
         launcher.signal(handle, Signal.KILL);
@@ -413,7 +416,7 @@ abstract class ProcessContract extends LauncherContract {
     }
 
     @Test
-    void a_program_that_is_not_there_is_said_so() {
+    void reports_a_missing_program() {
         assertThatThrownBy(() -> launch(spec(ADA, "no-such-program")))
                 .isInstanceOf(LaunchException.class)
                 .hasMessageContaining("the program no-such-program was not found");
@@ -423,20 +426,20 @@ abstract class ProcessContract extends LauncherContract {
     void a_session_survives_the_interrupt_of_its_launchers_group() throws Exception {
         Handle handle = launch(shell("sleep 60"));
         ProcStat own = Proc.stat(ProcessHandle.current().pid()).orElseThrow();
-        ProcStat leader = Proc.stat(Identity.of(handle).pid()).orElseThrow();
+        ProcStat leader = Proc.stat(SessionLeader.of(handle).pid()).orElseThrow();
         assertThat(leader.group()).isNotEqualTo(own.group());
         assertThat(leader.session()).isNotEqualTo(own.session());
     }
 
     @Test
-    void a_session_is_the_kernels_first_choice_when_memory_ends_and_its_files_are_bounded() throws Exception {
+    void a_session_has_a_raised_oom_score_and_limits_on_open_files_and_core_dumps() throws Exception {
         LaunchSpec spec = shell("cat /proc/self/oom_score_adj; ulimit -n; ulimit -c; echo up; exec sleep 60");
         launch(spec);
         awaitLog(spec, "up");
         long hard = Files.readAllLines(Path.of("/proc/self/limits")).stream()
                 .filter(line -> line.startsWith("Max open files"))
                 .map(line -> line.strip().split("\\s{2,}")[2])
-                .mapToLong(most -> most.equals("unlimited") ? Long.MAX_VALUE : Long.parseLong(most))
+                .mapToLong(limit -> limit.equals("unlimited") ? Long.MAX_VALUE : Long.parseLong(limit))
                 .findFirst()
                 .orElseThrow();
         long files = (int) Files.getAttribute(Path.of("/proc/self"), "unix:uid") == 0 ? 8192 : Math.min(8192, hard);
@@ -448,8 +451,8 @@ abstract class ProcessContract extends LauncherContract {
         LaunchSpec spec = shell("echo up; exec sleep 60");
         Handle handle = launch(spec);
         awaitLog(spec, "up");
-        launcher.settled(handle);
-        assertThat(nice(Identity.of(handle).pid()))
+        launcher.onReady(handle);
+        assertThat(nice(SessionLeader.of(handle).pid()))
                 .as("that of who started it")
                 .isEqualTo(nice(ProcessHandle.current().pid()));
     }
@@ -459,6 +462,6 @@ abstract class ProcessContract extends LauncherContract {
     }
 
     static Optional<String> variable(Handle handle, String name) {
-        return Proc.variable(Identity.of(handle).pid(), name);
+        return Proc.variable(SessionLeader.of(handle).pid(), name);
     }
 }

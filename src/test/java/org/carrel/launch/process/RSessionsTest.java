@@ -8,18 +8,20 @@ import java.util.Optional;
 import org.carrel.launch.Launcher.Activity;
 import org.junit.jupiter.api.Test;
 
-/// What an account's files say. Which processes are genuine is tested with processes, in `RSessionLauncherTest`.
+/// Tests parsing the RStudio session files of an account. `RSessionLauncherTest` uses real processes to test which ones
+/// are genuine.
 class RSessionsTest {
     private static final Instant NOON = Instant.parse("2026-11-21T12:00:00Z");
 
-    /// @param executing with the second of its file behind a slash
-    private static String line(String running, String executing, String began, String project) {
+    /// Returns the line for one session.
+    /// @param executing the flag, optionally followed by a slash and its file's modification time in epoch seconds
+    private static String line(String running, String executing, String startTime, String project) {
         String[] executed = executing.split("/");
         return String.join(
                 "\t",
                 running,
                 executed[0],
-                began,
+                startTime,
                 "running",
                 "not-a-date-time",
                 executed.length > 1 ? executed[1] : "",
@@ -32,7 +34,7 @@ class RSessionsTest {
     }
 
     @Test
-    void the_session_used_last_of_those_that_run_is_the_one() {
+    void selects_the_running_session_that_was_used_last() {
         String noon = NOON.toEpochMilli() + ".000000";
         String earlier = NOON.toEpochMilli() - 1000 + ".000000";
         assertThat(newest(
@@ -47,18 +49,18 @@ class RSessionsTest {
     }
 
     @Test
-    void it_was_used_when_it_last_did_what_it_was_told_and_never_in_the_future() {
-        String began = Long.toString(NOON.minusSeconds(7200).toEpochMilli());
-        assertThat(newest(line("1", "0/" + NOON.getEpochSecond(), began, "none"))
+    void the_last_use_is_the_last_execution_unless_that_is_in_the_future() {
+        String startTime = Long.toString(NOON.minusSeconds(7200).toEpochMilli());
+        assertThat(newest(line("1", "0/" + NOON.getEpochSecond(), startTime, "none"))
                         .flatMap(Activity::lastUse))
                 .contains(NOON);
-        assertThat(newest(line("1", "0/" + NOON.plusSeconds(86_400).getEpochSecond(), began, "none"))
+        assertThat(newest(line("1", "0/" + NOON.plusSeconds(86_400).getEpochSecond(), startTime, "none"))
                         .flatMap(Activity::lastUse))
                 .contains(NOON.minusSeconds(7200));
     }
 
     @Test
-    void nothing_is_made_of_what_no_rstudio_writes() {
+    void ignores_malformed_values() {
         assertThat(newest()).isEmpty();
         assertThat(newest("", "1", "1\t1", "1\t1\t1\t1\t1\t1\t1\t1\t1")).isEmpty();
         assertThat(newest(line("1", "yes/-1", "soon", "none"))).hasValueSatisfying(it -> {
@@ -73,7 +75,7 @@ class RSessionsTest {
     }
 
     @Test
-    void what_a_user_writes_into_a_name_is_bounded_and_printable() {
+    void truncates_project_names_and_replaces_control_characters() {
         assertThat(newest(line("1", "0", "1", "a\u001b[31m\u0007" + "x".repeat(400)))
                         .flatMap(Activity::project))
                 .hasValueSatisfying(

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Two machines' directories and the real rsync; only the way between them is shorter.
+/// Tests replication between the directories of two nodes with the real rsync, using pipes instead of a network.
 @Needs(RSYNC)
 class ReplicasTest {
     private static final UserId ADA = new UserId("ada");
@@ -91,7 +91,7 @@ class ReplicasTest {
         return copy(HomeLabel.NONE.with(Lineage.start(UUID.randomUUID())));
     }
 
-    /// @return which files are missing
+    /// Replicates the home directory and returns the description of any missing files.
     private String copy(HomeLabel label) throws Exception {
         return between((files, from, to) -> {
             files.receive(ADA, label.with(TRANSFER), FAST, from, to);
@@ -105,12 +105,12 @@ class ReplicasTest {
     }
 
     private boolean returned() throws Exception {
-        return between((files, from, to) -> files.receiveBeside(ADA, "from n1", FAST, from, to))
+        return between((files, from, to) -> files.receiveIntoFolder(ADA, "from n1", FAST, from, to))
                 .isPresent();
     }
 
     @Test
-    void a_replica_has_all_but_what_nobody_misses() throws Exception {
+    void a_replica_omits_only_caches_special_files_and_excluded_files() throws Exception {
         Files.createDirectories(home.resolve("a directory"));
         Files.writeString(home.resolve("a directory/ü\n'$x"), "dear");
         Files.createSymbolicLink(home.resolve("link"), Path.of("/nowhere/at all"));
@@ -136,7 +136,7 @@ class ReplicasTest {
     }
 
     @Test
-    void what_is_replaced_or_deleted_is_kept_beside_the_replica() throws Exception {
+    void replaced_and_deleted_files_are_kept_in_a_snapshot() throws Exception {
         Files.writeString(home.resolve("note"), "first");
         Files.writeString(home.resolve("gone"), "deleted by mistake");
         Files.writeString(home.resolve("same"), "stored once");
@@ -157,7 +157,7 @@ class ReplicasTest {
     }
 
     @Test
-    void the_replica_becomes_the_home_and_what_was_there_is_set_aside() throws Exception {
+    void a_restore_makes_the_replica_the_home_and_sets_the_old_directory_aside() throws Exception {
         Files.writeString(home.resolve("note"), "dear");
         copy();
         Path there = n2.home(ADA).orElseThrow();
@@ -173,7 +173,7 @@ class ReplicasTest {
     }
 
     @Test
-    void what_differs_on_a_machine_that_returned_comes_beside_the_present_files() throws Exception {
+    void differing_files_from_a_returning_node_are_placed_in_a_separate_folder() throws Exception {
         Files.writeString(home.resolve("same"), "the same");
         Files.writeString(home.resolve("large"), "left out of replicas");
         Files.writeString(home.resolve(".rsync-filter"), "- /large\n");
@@ -199,7 +199,7 @@ class ReplicasTest {
     }
 
     @Test
-    void a_transfer_that_breaks_off_says_so_and_leaves_the_replica() throws Exception {
+    void an_interrupted_transfer_fails_and_leaves_the_replica_intact() throws Exception {
         Files.writeString(home.resolve("note"), "first");
         copy();
         assertThatThrownBy(() -> n2.replicas()

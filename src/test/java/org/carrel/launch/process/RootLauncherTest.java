@@ -7,13 +7,13 @@ import org.carrel.support.Needs;
 class RootLauncherTest extends ProcessContract {
     @Override
     Launcher open(Directories directories) throws Exception {
-        java.nio.file.Files.createDirectories(directories.boxes().getParent());
+        java.nio.file.Files.createDirectories(directories.sessions().getParent());
         return ProcessLauncher.of(
                 directories,
                 LocalProcessControl.ofRoot(
                         directories,
                         SessionDirectory.FileOwner.self(),
-                        new Uids(directories.boxes().getParent().resolve("uids")),
+                        new Uids(directories.sessions().getParent().resolve("uids")),
                         Cgroups.none()));
     }
 }

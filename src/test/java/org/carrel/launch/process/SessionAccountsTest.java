@@ -8,8 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.carrel.domain.user.AccountRule;
 import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.launch.process.SystemAccounts.Account;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// As whom users' sessions run.
+/// Tests under which system account a user's sessions run.
 @Needs(Needs.Thing.ROOT)
 class SessionAccountsTest {
     private static final String ACCOUNT = "carrel-t-lovelace";
@@ -45,35 +45,36 @@ class SessionAccountsTest {
     private SessionAccounts with(Map<String, String> accounts) throws IOException {
         Uids uids = new Uids(temporary.resolve("uids"));
         uids.read();
-        return new SessionAccounts(new AccountRule(accounts), uids, homes);
+        return new SessionAccounts(new SystemAccountMapping(accounts), uids, homes);
     }
 
     @Test
-    void a_user_is_the_account_that_the_settings_name() throws Exception {
+    void a_user_gets_the_account_that_the_settings_specify() throws Exception {
         Account account = with(Map.of("ada", ACCOUNT)).of(ADA);
         assertThat(account.name()).isEqualTo(ACCOUNT);
-        assertThat(account.isPersons()).isTrue();
+        assertThat(account.isPersonal()).isTrue();
         assertThat(with(Map.of("ada", ACCOUNT)).home(ADA)).isEqualTo(homes.resolve(ACCOUNT));
         assertThat(temporary.resolve("uids")).doesNotExist();
     }
 
     @Test
-    void whoever_has_no_account_gets_a_uid_of_carrels_own() throws Exception {
+    void a_user_without_an_account_gets_a_uid_from_carrels_range() throws Exception {
         SessionAccounts everybody = with(Map.of("*", "*"));
-        assertThat(Uids.isOurs(everybody.of(ADA).uid())).isTrue();
+        assertThat(Uids.isInCarrelRange(everybody.of(ADA).uid())).isTrue();
         assertThat(everybody.home(ADA)).isEqualTo(homes.resolve("ada"));
-        assertThat(everybody.of(new UserId(ACCOUNT)).isPersons()).isTrue();
+        assertThat(everybody.of(new UserId(ACCOUNT)).isPersonal()).isTrue();
     }
 
-    /// An app may have the name of anybody.
+    /// An app may have the same name as a user.
     @Test
-    void what_belongs_to_an_app_is_no_person() throws Exception {
+    void a_service_never_gets_a_users_system_account() throws Exception {
         Owner app = Owner.Role.SERVICE.of("ada");
-        assertThat(Uids.isOurs(with(Map.of("*", ACCOUNT)).of(app).uid())).isTrue();
+        assertThat(Uids.isInCarrelRange(with(Map.of("*", ACCOUNT)).of(app).uid()))
+                .isTrue();
     }
 
     @Test
-    void who_had_a_uid_before_keeps_it_until_it_is_taken_out_of_the_file() throws Exception {
+    void a_user_keeps_an_allocated_uid_until_it_is_removed_from_the_file() throws Exception {
         int before = with(Map.of()).of(ADA).uid();
         SessionAccounts later = with(Map.of("ada", ACCOUNT));
         assertThat(later.of(ADA).uid()).isEqualTo(before);
@@ -82,27 +83,27 @@ class SessionAccountsTest {
     }
 
     @Test
-    void files_are_handed_over_and_others_among_them_are_not() throws Exception {
+    void a_handover_changes_the_owner_of_only_the_users_own_files() throws Exception {
         Path other = Files.createDirectory(temporary.resolve("homes"));
-        int before = 74_321; // of no other Carrel on this machine
+        int before = 74_321; // No other Carrel process on this machine uses this UID.
         Files.writeString(temporary.resolve("uids"), "ada " + before + "\n");
         Path home = Files.createDirectories(other.resolve("ada/deep"));
         Path strangers = Files.writeString(home.resolve("strangers"), "");
         Path outside = Files.writeString(temporary.resolve("outside"), "");
         Files.createSymbolicLink(home.resolve("link"), outside);
-        for (Path theirs : List.of(other.resolve("ada"), home, outside)) new FileOwner(before, before).take(theirs);
-        HomeHandover handover = new HomeHandover(
+        for (Path theirs : List.of(other.resolve("ada"), home, outside)) new FileOwner(before, before).chown(theirs);
+        HomeOwnershipTransfer handover = new HomeOwnershipTransfer(
                 Directories.below(temporary, temporary)
                         .withHomes(other)
-                        .withAccounts(new AccountRule(Map.of("ada", ACCOUNT))),
+                        .withAccounts(new SystemAccountMapping(Map.of("ada", ACCOUNT))),
                 temporary.resolve("uids"));
-        assertThat(handover.due()).hasSize(1);
-        handover.make(handover.due().getFirst());
+        assertThat(handover.pending()).hasSize(1);
+        handover.apply(handover.pending().getFirst());
         int now = SystemAccounts.named(ACCOUNT).orElseThrow().uid();
         assertThat(uid(home)).isEqualTo(uid(other.resolve("ada"))).isEqualTo(now);
         assertThat(uid(strangers)).isZero();
         assertThat(uid(outside)).isEqualTo(before);
-        assertThat(handover.due()).isEmpty();
+        assertThat(handover.pending()).isEmpty();
         assertThat(with(Map.of("ada", ACCOUNT)).of(ADA).uid()).isEqualTo(now);
     }
 
@@ -111,14 +112,15 @@ class SessionAccountsTest {
     }
 
     @Test
-    void nobody_is_the_system_and_a_missing_account_is_named() throws Exception {
+    void rejects_reserved_system_accounts_and_reports_a_missing_account() throws Exception {
         assertThatThrownBy(() -> with(Map.of("ada", "daemon")).of(ADA))
                 .hasMessageContaining("the account daemon has uid 1, which is outside the range for regular users");
         assertThatThrownBy(() -> with(Map.of("*", "*")).of(new UserId("daemon")))
                 .hasMessageContaining("outside the range for regular users");
         assertThatThrownBy(() -> with(Map.of("ada", "nobody-here")).of(ADA))
                 .hasMessageContainingAll("the system account nobody-here", "does not exist on this node");
-        assertThat(SessionAccounts.obstacles(new AccountRule(Map.of("ada", "nobody-here", "ben", ACCOUNT, "*", "*"))))
+        assertThat(SessionAccounts.problems(
+                        new SystemAccountMapping(Map.of("ada", "nobody-here", "ben", ACCOUNT, "*", "*"))))
                 .singleElement()
                 .asString()
                 .contains("the system account nobody-here", "does not exist");

@@ -24,13 +24,13 @@ import org.carrel.domain.user.UserId;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
-import org.carrel.launch.Launcher.Life;
+import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.support.HungDisk;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.Test;
 
-/// The whole contract again, through the privileged starter.
+/// Runs the process launcher contract through the privileged starter.
 @Needs(Needs.Thing.ROOT)
 class StarterLauncherTest extends ProcessContract {
     private Starter starter;
@@ -38,10 +38,11 @@ class StarterLauncherTest extends ProcessContract {
     @Override
     Launcher open(Directories directories) throws Exception {
         if (starter != null) starter.close();
-        Path state = Files.createDirectories(directories.boxes().resolve("..").normalize());
-        LocalProcessControl hands = LocalProcessControl.ofRoot(
+        Path state =
+                Files.createDirectories(directories.sessions().resolve("..").normalize());
+        LocalProcessControl processControl = LocalProcessControl.ofRoot(
                 directories, FileOwner.self(), new Uids(state.resolve("uids")), Cgroups.none());
-        starter = Starter.listen(hands, socket().resolveSibling("starts.lock"), socket(), FileOwner.self());
+        starter = Starter.listen(processControl, socket().resolveSibling("starts.lock"), socket(), FileOwner.self());
         return ProcessLauncher.of(directories, new StarterClient(socket()));
     }
 
@@ -54,9 +55,9 @@ class StarterLauncherTest extends ProcessContract {
         starter.close();
     }
 
-    /// As many as a class has that begins together: no queue on the way is too short for them.
+    /// Simulates a whole class of students starting at once, which must not overflow any queue.
     @Test
-    void a_burst_of_questions_is_answered_to_the_last() throws Exception {
+    void responds_to_every_request_of_a_burst() throws Exception {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> asked = new ArrayList<>();
             for (int i = 0; i < 1000; i++) asked.add(threads.submit(launcher::hungFiles));
@@ -65,7 +66,7 @@ class StarterLauncherTest extends ProcessContract {
     }
 
     @Test
-    void measurements_that_are_asked_for_together_are_all_answered() throws Exception {
+    void responds_to_all_concurrent_measurement_requests() throws Exception {
         Handle handle = launch(shell("exec sleep 60"));
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<Integer>> asked = new ArrayList<>();
@@ -77,18 +78,18 @@ class StarterLauncherTest extends ProcessContract {
 
     @Test
     void a_connection_serves_one_measurement_after_the_other() throws Exception {
-        var ask = new StarterWords.Ask.Measure(Identity.of(launch(shell("sleep 60"))));
+        var ask = new StarterMessages.Request.Measure(SessionLeader.of(launch(shell("sleep 60"))));
         try (StarterConnection connection = new StarterConnection(socket());
                 SocketChannel open = connection.connect()) {
             for (int i = 0; i < 3; i++)
-                assertThat(connection.exchange(open, ask)).isInstanceOf(StarterWords.Told.Used.class);
+                assertThat(connection.exchange(open, ask)).isInstanceOf(StarterMessages.Response.Measured.class);
         }
     }
 
-    /// More of them hang than this machine has processors.
+    /// The hung home directories outnumber the machine's processors.
     @Test
     @Needs(Needs.Thing.FUSE)
-    void homes_that_hang_hold_up_nobody_who_can_do_without_them() throws Exception {
+    void hung_homes_do_not_block_sessions_that_need_no_home() throws Exception {
         List<UserId> waiting = IntStream.rangeClosed(0, 2 * Runtime.getRuntime().availableProcessors())
                 .mapToObj(number -> new UserId("hal" + number))
                 .toList();
@@ -106,7 +107,7 @@ class StarterLauncherTest extends ProcessContract {
                         without,
                         "at home in " + launcher.directory(without.id()).resolve("tmp"));
                 launcher.signal(handle, Launcher.Signal.KILL);
-                assertThat(awaitEnd(handle)).isInstanceOf(Life.Exited.class);
+                assertThat(awaitEnd(handle)).isInstanceOf(WorkloadStatus.Exited.class);
                 assertThat(homes).noneMatch(Future::isDone);
             }
             for (Future<?> home : homes) home.get();
@@ -114,22 +115,23 @@ class StarterLauncherTest extends ProcessContract {
         assertThat(directories.homes().resolve("hal0")).isDirectory();
     }
 
-    /// @return what the starter answers to one message
-    private StarterWords.Told say(byte[] message) throws IOException {
-        return sayOnTheWire(ByteBuffer.allocate(4 + message.length)
+    /// Sends one message to the starter and returns its response.
+    private StarterMessages.Response send(byte[] message) throws IOException {
+        return sendRaw(ByteBuffer.allocate(4 + message.length)
                 .putInt(message.length)
                 .put(message)
                 .flip());
     }
 
-    private StarterWords.Told sayOnTheWire(ByteBuffer bytes) throws IOException {
+    private StarterMessages.Response sendRaw(ByteBuffer bytes) throws IOException {
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket()))) {
             while (bytes.hasRemaining()) channel.write(bytes);
-            return StarterWire.told(channel);
+            return StarterWire.readResponse(channel);
         }
     }
 
-    /// Words of a start, written here once more, since no `Job` can be made of most of them.
+    /// Encodes a start request independently of the production code, because `ProcessSpec` rejects most of the
+    /// values under test.
     private record Start(String id, String user, List<String> argv, String variable, String directory, String file) {
         byte[] bytes() throws IOException {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -164,10 +166,10 @@ class StarterLauncherTest extends ProcessContract {
     }
 
     @Test
-    void sessions_go_on_without_the_starter_and_are_found_by_the_next_one() throws Exception {
+    void sessions_survive_without_the_starter_and_are_found_by_the_next_one() throws Exception {
         Handle handle = launch(shell("sleep 60"));
         starter.close();
-        assertThat(launcher.look(handle)).isEqualTo(new Life.Alive());
+        assertThat(launcher.status(handle)).isEqualTo(new WorkloadStatus.Alive());
         assertThatThrownBy(() -> launcher.usage(handle)).hasMessageContaining("restart Carrel as root");
         assertThatThrownBy(() -> launch(shell("sleep 60"))).isInstanceOf(LaunchException.class);
         launcher = open(directories);
@@ -175,14 +177,14 @@ class StarterLauncherTest extends ProcessContract {
     }
 
     @Test
-    void a_process_that_is_no_session_is_never_touched() throws Exception {
+    void never_signals_a_process_that_is_not_a_session() throws Exception {
         Process stranger = new ProcessBuilder("sleep", "60").start();
         try {
             long start = Proc.stat(stranger.pid()).orElseThrow().start();
             for (int uid : List.of(0, 1000, Uids.FIRST)) {
-                Identity identity = new Identity(newId(), stranger.pid(), start, Proc.bootId(), uid);
-                say(StarterWire.asking(new StarterWords.Ask.Send(Launcher.Signal.KILL, identity)));
-                say(StarterWire.asking(new StarterWords.Ask.Clean(identity)));
+                SessionLeader identity = new SessionLeader(newId(), stranger.pid(), start, Proc.bootId(), uid);
+                send(StarterWire.encodeRequest(new StarterMessages.Request.SendSignal(Launcher.Signal.KILL, identity)));
+                send(StarterWire.encodeRequest(new StarterMessages.Request.Clean(identity)));
             }
             assertThat(stranger.isAlive()).isTrue();
         } finally {
@@ -191,7 +193,7 @@ class StarterLauncherTest extends ProcessContract {
     }
 
     @Test
-    void what_is_ill_formed_is_refused_and_starts_nothing() throws Exception {
+    void rejects_malformed_requests_without_starting_anything() throws Exception {
         String id = newId().value();
         List<String> touch =
                 List.of("/usr/bin/touch", temporary.resolve("trace").toString());
@@ -206,44 +208,46 @@ class StarterLauncherTest extends ProcessContract {
                 new Start(id, "ada", touch, "", "relative", ""),
                 new Start(id, "ada", touch, "", "", "../x=>y"),
                 new Start(id, "ada", touch, "", "", "log=>y")))
-            assertThat(say(start.bytes())).as("%s", start).isInstanceOf(StarterWords.Told.Failed.class);
+            assertThat(send(start.bytes())).as("%s", start).isInstanceOf(StarterMessages.Response.Failed.class);
         byte[] whole = new Start(id, "ada", touch, "A=>b", "", "file=>text").bytes();
         for (int length = 0; length < whole.length; length++)
-            assertThat(say(Arrays.copyOf(whole, length)))
+            assertThat(send(Arrays.copyOf(whole, length)))
                     .as("cut after %s bytes", length)
-                    .isInstanceOf(StarterWords.Told.Failed.class);
-        assertThat(say(Arrays.copyOf(whole, whole.length + 1))).isInstanceOf(StarterWords.Told.Failed.class);
-        assertThat(say("GET / HTTP/1.1".getBytes(StandardCharsets.UTF_8))).isInstanceOf(StarterWords.Told.Failed.class);
-        assertThat(directories.boxes()).isEmptyDirectory();
+                    .isInstanceOf(StarterMessages.Response.Failed.class);
+        assertThat(send(Arrays.copyOf(whole, whole.length + 1))).isInstanceOf(StarterMessages.Response.Failed.class);
+        assertThat(send("GET / HTTP/1.1".getBytes(StandardCharsets.UTF_8)))
+                .isInstanceOf(StarterMessages.Response.Failed.class);
+        assertThat(directories.sessions()).isEmptyDirectory();
         assertThat(temporary.resolve("trace")).doesNotExist();
-        assertThat(say(whole)).as("as it should be").isInstanceOf(StarterWords.Told.Began.class);
+        assertThat(send(whole)).as("as it should be").isInstanceOf(StarterMessages.Response.Started.class);
     }
 
     @Test
-    void a_message_without_end_is_refused_by_its_first_bytes() throws Exception {
-        for (int length : List.of(StarterWire.MOST_ASKED + 1, Integer.MAX_VALUE, -1)) {
+    void rejects_an_oversized_message_by_its_length_prefix() throws Exception {
+        for (int length : List.of(StarterWire.MAX_REQUEST_BYTES + 1, Integer.MAX_VALUE, -1)) {
             ByteBuffer claim = ByteBuffer.allocate(4).putInt(length).flip();
-            assertThat(sayOnTheWire(claim))
+            assertThat(sendRaw(claim))
                     .isInstanceOfSatisfying(
-                            StarterWords.Told.Failed.class,
-                            failed -> assertThat(failed.sentence()).contains("larger than"));
+                            StarterMessages.Response.Failed.class,
+                            failed -> assertThat(failed.message()).contains("larger than"));
         }
-        assertThat(say(StarterWire.asking(new StarterWords.Ask.Scan()))).isInstanceOf(StarterWords.Told.Found.class);
+        assertThat(send(StarterWire.encodeRequest(new StarterMessages.Request.Scan())))
+                .isInstanceOf(StarterMessages.Response.Found.class);
     }
 
     @Test
-    void nobody_but_its_own_user_is_served() throws Exception {
+    void serves_only_carrels_own_system_user() throws Exception {
         Files.setPosixFilePermissions(socket(), java.nio.file.attribute.PosixFilePermissions.fromString("rw-rw-rw-"));
         String ask = """
                 use Socket; $SIG{PIPE} = "IGNORE"; alarm 5; socket(S, AF_UNIX, SOCK_STREAM, 0);
                 connect(S, sockaddr_un($ARGV[0])) or die "not connected: $!"; syswrite(S, "GET / HTTP/1.0\\r\\n\\r\\n");
                 my $read = sysread(S, my $answer, 99); print $read ? $answer : "not a word"
                 """;
-        assertThat(as(Uids.LAST, "perl -e '" + ask + "' " + socket())).isEqualTo("not a word");
+        assertThat(runAs(Uids.LAST, "perl -e '" + ask + "' " + socket())).isEqualTo("not a word");
     }
 
     @Test
-    void what_was_asked_for_has_no_say_before_the_rights_are_dropped() throws Exception {
+    void the_requested_environment_has_no_effect_before_privileges_are_dropped() throws Exception {
         Path trap = Files.createDirectory(temporary.resolve("trap"));
         Path setpriv = Files.writeString(trap.resolve("setpriv"), "#!/bin/sh\nid -u > " + temporary + "/trace\n");
         setpriv.toFile().setExecutable(true, false);
@@ -268,15 +272,15 @@ class StarterLauncherTest extends ProcessContract {
     void a_directory_that_others_may_change_is_refused() throws Exception {
         Path open = Files.createDirectory(temporary.resolve("open"));
         Starter.requireOnlyRootWrites(open);
-        SessionDirectory.mode(open, 0777);
+        SessionDirectory.chmod(open, 0777);
         assertThatThrownBy(() -> Starter.requireOnlyRootWrites(open)).hasMessageContaining(open.toString());
-        SessionDirectory.mode(open, 0755);
-        new FileOwner(Uids.LAST, 0).take(open);
+        SessionDirectory.chmod(open, 0755);
+        new FileOwner(Uids.LAST, 0).chown(open);
         assertThatThrownBy(() -> Starter.requireOnlyRootWrites(open)).hasMessageContaining(open.toString());
-        new FileOwner(0, 0).take(open);
+        new FileOwner(0, 0).chown(open);
     }
 
-    static String as(int uid, String script) throws Exception {
+    static String runAs(int uid, String script) throws Exception {
         List<String> command = new java.util.ArrayList<>(Spawn.dropTo(uid));
         command.addAll(List.of("/bin/sh", "-c", script));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

@@ -23,21 +23,21 @@ import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
-import org.carrel.launch.Boxes;
-import org.carrel.launch.Forks.Child;
+import org.carrel.launch.ContainerHost;
+import org.carrel.launch.ForkingServers.Child;
 import org.carrel.launch.Launcher.Activity;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.Launcher.Usage;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
-import org.carrel.launch.process.StarterWords.Ask;
-import org.carrel.launch.process.StarterWords.Setting;
-import org.carrel.launch.process.StarterWords.Told;
+import org.carrel.launch.process.StarterMessages.Configuration;
+import org.carrel.launch.process.StarterMessages.Request;
+import org.carrel.launch.process.StarterMessages.Response;
 import org.junit.jupiter.api.Test;
 
 class StarterWireTest {
     private static final SessionId ID = new SessionId("aaaaaaaaaaaaaaaa");
     private static final UserId ADA = new UserId("ada");
-    private static final Identity IDENTITY = new Identity(ID, 4242, 987_654_321L, "a-boot-id", 70_000);
+    private static final SessionLeader IDENTITY = new SessionLeader(ID, 4242, 987_654_321L, "a-boot-id", 70_000);
     private static final RSession R = new RSession(4243, 987_654_322L, "a-boot-id", 1001);
     private static final AccountId ACCOUNT = new AccountId("ada~0");
     private static final HomeLabel LABEL = HomeLabel.NONE
@@ -46,7 +46,7 @@ class StarterWireTest {
             .with(new HomeLabel.Transfer(new NodeName("n1"), Instant.ofEpochMilli(5), Instant.EPOCH, "one file"));
     private static final StoredCopy HELD =
             new StoredCopy(ADA, StoredCopy.Kind.HELD, "20260102-100000-000", StoredCopy.Content.FILES, LABEL);
-    private static final Job JOB = new Job(
+    private static final ProcessSpec JOB = new ProcessSpec(
             ID,
             ADA,
             List.of("/usr/bin/R", "-e", "print(\"\u00e4\u20ac\ud83d\ude00\")", ""),
@@ -58,81 +58,85 @@ class StarterWireTest {
             false,
             Optional.of(ACCOUNT));
 
-    private static final List<Ask> ASKS = List.of(
-            new Ask.Start(JOB),
-            new Ask.Send(Signal.KILL, IDENTITY),
-            new Ask.Settle(IDENTITY),
-            new Ask.Measure(IDENTITY),
-            new Ask.Scan(),
-            new Ask.Clean(IDENTITY),
-            new Ask.Forget(ID),
-            new Ask.Pack(ADA, true),
-            new Ask.Homes(),
-            new Ask.Unpack(ADA),
-            new Ask.SetAside(ADA),
-            new Ask.ServeCopy(HELD, ADA),
-            new Ask.ReceiveReplica(ADA, LABEL, 1L << 40),
-            new Ask.ReceiveBeside(ADA, "from n3, 2026-12-23", 1L << 40),
-            new Ask.RestoreReplica(ADA),
-            new Ask.PruneReplica(ADA, true, Instant.ofEpochMilli(1234)),
-            new Ask.Copies(),
-            new Ask.FindCopy(ADA, StoredCopy.Kind.REPLICA),
-            new Ask.Relabel(HELD, HomeLabel.NONE),
-            new Ask.Hold(HELD, true),
-            new Ask.BringBack(HELD, ADA, ACCOUNT, "from n1"),
-            new Ask.RSessions(),
-            new Ask.Whereabouts(),
-            new Ask.MeasureR(R),
-            new Ask.SendR(Signal.USR2, R),
-            new Ask.Children(IDENTITY),
-            new Ask.EndChild(IDENTITY, 77),
-            new Ask.Sweep(IDENTITY, "rserve/conn"),
-            new Ask.Furnish(ID, new HomeRequest(ADA, Optional.of(ACCOUNT), true), Map.of("note", "text")),
-            new Ask.ReplaceFile(ID, "note", "text"),
-            new Ask.Empty(ID),
-            new Ask.Engine(),
-            new Ask.AwaitHome(new HomeRequest(ADA, Optional.empty(), false)),
-            new Ask.HungFiles());
+    private static final List<Request> REQUESTS = List.of(
+            new Request.Start(JOB),
+            new Request.SendSignal(Signal.KILL, IDENTITY),
+            new Request.MarkReady(IDENTITY),
+            new Request.Measure(IDENTITY),
+            new Request.Scan(),
+            new Request.Clean(IDENTITY),
+            new Request.Forget(ID),
+            new Request.Pack(ADA, true),
+            new Request.Homes(),
+            new Request.Unpack(ADA),
+            new Request.SetAside(ADA),
+            new Request.ServeCopy(HELD, ADA),
+            new Request.ReceiveReplica(ADA, LABEL, 1L << 40),
+            new Request.ReceiveBeside(ADA, "from n3, 2026-12-23", 1L << 40),
+            new Request.RestoreReplica(ADA),
+            new Request.PruneReplica(ADA, true, Instant.ofEpochMilli(1234)),
+            new Request.Copies(),
+            new Request.FindCopy(ADA, StoredCopy.Kind.REPLICA),
+            new Request.Relabel(HELD, HomeLabel.NONE),
+            new Request.Hold(HELD, true),
+            new Request.BringBack(HELD, ADA, ACCOUNT, "from n1"),
+            new Request.RSessions(),
+            new Request.LocateRSessions(),
+            new Request.MeasureRSession(R),
+            new Request.SignalRSession(Signal.USR2, R),
+            new Request.Children(IDENTITY),
+            new Request.EndChild(IDENTITY, 77),
+            new Request.Sweep(IDENTITY, "rserve/conn"),
+            new Request.CreateDirectories(ID, new HomeRequest(ADA, Optional.of(ACCOUNT), true), Map.of("note", "text")),
+            new Request.ReplaceFile(ID, "note", "text"),
+            new Request.DeleteAllButLog(ID),
+            new Request.Engine(),
+            new Request.AwaitHome(new HomeRequest(ADA, Optional.empty(), false)),
+            new Request.HungFiles());
 
-    private static final List<Told> TOLD = List.of(
-            new Told.Done(),
-            new Told.Began(IDENTITY),
-            new Told.Used(new Usage(Long.MAX_VALUE, 1L << 40, 17)),
-            new Told.Found(List.of()),
-            new Told.Found(List.of(IDENTITY, IDENTITY)),
-            new Told.FoundCopies(List.of(HELD)),
-            new Told.Changed(true),
-            new Told.Folder(Optional.of("from n1")),
-            new Told.Packed(List.of("locked: Cannot open: Permission denied")),
-            new Told.FoundHomes(List.of(ADA)),
-            new Told.FoundR(List.of()),
-            new Told.FoundR(List.of(R, R)),
-            new Told.FoundAt(
-                    List.of(new RSession.At(R, "/home/ada/w\u00f6rk", "/usr/lib/rstudio-server/bin/rsession"))),
-            new Told.UsedR(new RSession.Use(new Usage(1, 2, 3), Optional.empty())),
-            new Told.UsedR(new RSession.Use(
+    private static final List<Response> RESPONSES = List.of(
+            new Response.Done(),
+            new Response.Started(IDENTITY),
+            new Response.Measured(new Usage(Long.MAX_VALUE, 1L << 40, 17)),
+            new Response.Found(List.of()),
+            new Response.Found(List.of(IDENTITY, IDENTITY)),
+            new Response.FoundCopies(List.of(HELD)),
+            new Response.Changed(true),
+            new Response.Folder(Optional.of("from n1")),
+            new Response.Packed(List.of("locked: Cannot open: Permission denied")),
+            new Response.FoundHomes(List.of(ADA)),
+            new Response.FoundRSessions(List.of()),
+            new Response.FoundRSessions(List.of(R, R)),
+            new Response.FoundLocations(
+                    List.of(new RSession.Location(R, "/home/ada/w\u00f6rk", "/usr/lib/rstudio-server/bin/rsession"))),
+            new Response.MeasuredRSession(new RSession.Use(new Usage(1, 2, 3), Optional.empty())),
+            new Response.MeasuredRSession(new RSession.Use(
                     new Usage(0, 0, 1), Optional.of(new Activity(false, true, Optional.empty(), Optional.empty())))),
-            new Told.UsedR(new RSession.Use(
+            new Response.MeasuredRSession(new RSession.Use(
                     new Usage(0, 0, 1),
                     Optional.of(
                             new Activity(true, false, Optional.of(Instant.ofEpochMilli(1)), Optional.of("~/wörk"))))),
-            new Told.FoundChildren(List.of()),
-            new Told.FoundChildren(List.of(new Child(7, 0, 4244, Duration.ofMillis(12_345), new Usage(1, 2, 3)))),
-            new Told.Furnished(new Boxes.Box(70_000, 70_001, List.of(5, 7), true, "lovelace", "/srv/homes/ada")),
-            new Told.HungFiles(List.of("/srv/homes/ada")),
-            new Told.Refused("no such program: R"),
-            new Told.Failed(""));
+            new Response.FoundChildren(List.of()),
+            new Response.FoundChildren(List.of(new Child(7, 0, 4244, Duration.ofMillis(12_345), new Usage(1, 2, 3)))),
+            new Response.DirectoriesCreated(
+                    new ContainerHost.RunAs(70_000, 70_001, List.of(5, 7), true, "lovelace", "/srv/homes/ada")),
+            new Response.HungFiles(List.of("/srv/homes/ada")),
+            new Response.Refused("no such program: R"),
+            new Response.Failed(""));
 
     @Test
-    void every_word_arrives_as_it_was_said() throws Exception {
-        for (Ask ask : ASKS)
-            assertThat(StarterWire.asked(ByteBuffer.wrap(StarterWire.asking(ask))))
-                    .isEqualTo(ask);
-        for (Told told : TOLD)
-            assertThat(StarterWire.told(ByteBuffer.wrap(StarterWire.telling(told))))
-                    .isEqualTo(told);
-        assertThat(ASKS).extracting(Object::getClass).doesNotHaveDuplicates().hasSize(kinds(Ask.class));
-        assertThat(TOLD).extracting(Object::getClass).hasSizeGreaterThanOrEqualTo(kinds(Told.class));
+    void every_message_survives_a_round_trip() throws Exception {
+        for (Request request : REQUESTS)
+            assertThat(StarterWire.readRequest(ByteBuffer.wrap(StarterWire.encodeRequest(request))))
+                    .isEqualTo(request);
+        for (Response response : RESPONSES)
+            assertThat(StarterWire.readResponse(ByteBuffer.wrap(StarterWire.encodeResponse(response))))
+                    .isEqualTo(response);
+        assertThat(REQUESTS)
+                .extracting(Object::getClass)
+                .doesNotHaveDuplicates()
+                .hasSize(kinds(Request.class));
+        assertThat(RESPONSES).extracting(Object::getClass).hasSizeGreaterThanOrEqualTo(kinds(Response.class));
     }
 
     private static int kinds(Class<?> sealed) {
@@ -140,8 +144,8 @@ class StarterWireTest {
     }
 
     @Test
-    void a_setting_arrives_and_what_stands_behind_it_is_left_there() throws Exception {
-        Setting setting = new Setting(
+    void reading_the_settings_consumes_no_further_bytes() throws Exception {
+        Configuration setting = new Configuration(
                 "/b",
                 "/h",
                 "/r",
@@ -162,21 +166,22 @@ class StarterWireTest {
     }
 
     @Test
-    void nothing_is_understood_that_is_cut_or_goes_on() throws Exception {
+    void rejects_truncated_messages_and_trailing_bytes() throws Exception {
         for (byte[] message : messages()) {
             for (int length = 0; length < message.length; length++) {
                 byte[] cut = Arrays.copyOf(message, length);
-                assertThatThrownBy(() -> StarterWire.asked(ByteBuffer.wrap(cut)))
+                assertThatThrownBy(() -> StarterWire.readRequest(ByteBuffer.wrap(cut)))
                         .isInstanceOf(IOException.class);
             }
             byte[] longer = Arrays.copyOf(message, message.length + 1);
-            assertThatThrownBy(() -> StarterWire.asked(ByteBuffer.wrap(longer))).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> StarterWire.readRequest(ByteBuffer.wrap(longer)))
+                    .isInstanceOf(IOException.class);
         }
     }
 
-    /// What is no message is said to be none by an exception that both sides expect, whatever it claims to hold.
+    /// Invalid input must cause one of the exceptions that both processes expect, whatever content it declares.
     @Test
-    void whatever_the_bytes_are_they_are_understood_or_refused() throws Exception {
+    void random_bytes_are_either_parsed_or_rejected() throws Exception {
         Random random = new Random(20_261_123);
         int refused = 0;
         for (int round = 0; round < 20_000; round++) {
@@ -185,14 +190,14 @@ class StarterWireTest {
                 bytes = new byte[random.nextInt(200)];
                 random.nextBytes(bytes);
             } else {
-                bytes = messages().get(random.nextInt(ASKS.size())).clone();
+                bytes = messages().get(random.nextInt(REQUESTS.size())).clone();
                 for (int changes = random.nextInt(4); changes >= 0; changes--)
                     bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(256);
             }
             try {
-                Ask ask = StarterWire.asked(ByteBuffer.wrap(bytes));
-                assertThat(StarterWire.asked(ByteBuffer.wrap(StarterWire.asking(ask))))
-                        .isEqualTo(ask);
+                Request request = StarterWire.readRequest(ByteBuffer.wrap(bytes));
+                assertThat(StarterWire.readRequest(ByteBuffer.wrap(StarterWire.encodeRequest(request))))
+                        .isEqualTo(request);
             } catch (IOException | IllegalArgumentException expected) {
                 refused++;
             }
@@ -201,18 +206,18 @@ class StarterWireTest {
     }
 
     @Test
-    void a_list_is_not_believed_to_be_longer_than_what_came() {
+    void rejects_a_declared_length_that_exceeds_the_message() {
         byte[] found = {3, 0x7f, (byte) 0xff, (byte) 0xff, (byte) 0xff};
-        assertThatThrownBy(() -> StarterWire.told(ByteBuffer.wrap(found)))
+        assertThatThrownBy(() -> StarterWire.readResponse(ByteBuffer.wrap(found)))
                 .hasMessageContaining("bad list length 2147483647");
         byte[] text = {6, 0x7f, (byte) 0xff, (byte) 0xff, (byte) 0xff};
-        assertThatThrownBy(() -> StarterWire.asked(ByteBuffer.wrap(text)))
+        assertThatThrownBy(() -> StarterWire.readRequest(ByteBuffer.wrap(text)))
                 .hasMessageContaining("bad string length 2147483647");
     }
 
     private static List<byte[]> messages() throws IOException {
         List<byte[]> all = new ArrayList<>();
-        for (Ask ask : ASKS) all.add(StarterWire.asking(ask));
+        for (Request request : REQUESTS) all.add(StarterWire.encodeRequest(request));
         return all;
     }
 }

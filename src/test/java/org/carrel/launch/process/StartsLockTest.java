@@ -18,7 +18,7 @@ import org.carrel.support.ChildJvm;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Between two processes, as two starters are.
+/// Tests the lock between two processes, which represent two privileged starters.
 class StartsLockTest {
     @TempDir
     Path directory;
@@ -26,11 +26,11 @@ class StartsLockTest {
     private final AtomicReference<Boolean> found = new AtomicReference<>();
 
     @Test
-    void a_look_waits_for_a_start_of_another_process() throws Exception {
+    void a_scan_waits_for_a_start_in_another_process() throws Exception {
         Process other = starting();
-        Thread look = look();
-        try (OutputStream tell = other.getOutputStream()) {
-            tell.write('\n');
+        Thread look = startScan();
+        try (OutputStream input = other.getOutputStream()) {
+            input.write('\n');
         }
         look.join();
         assertThat(found).hasValue(true);
@@ -38,9 +38,9 @@ class StartsLockTest {
     }
 
     @Test
-    void a_process_that_dies_in_a_start_holds_nobody_up() throws Exception {
+    void a_process_that_dies_during_a_start_releases_the_lock() throws Exception {
         Process other = starting();
-        Thread look = look();
+        Thread look = startScan();
         other.destroyForcibly();
         look.join();
         assertThat(found).hasValue(false);
@@ -50,25 +50,25 @@ class StartsLockTest {
     void starts_do_not_wait_for_each_other() throws Exception {
         Process other = starting();
         try (StartsLock lock = StartsLock.open(file())) {
-            assertThat(lock.<String, IOException>starting(() -> "done")).isEqualTo("done");
+            assertThat(lock.<String, IOException>runStart(() -> "done")).isEqualTo("done");
         } finally {
             other.destroyForcibly();
         }
     }
 
-    /// As when Carrel is killed, and its starter ends because of it, in the middle of a start.
+    /// This happens when Carrel is killed during a start, which makes its starter exit.
     @Test
     void closing_waits_for_a_start_that_is_under_way() throws Exception {
         StartsLock lock = StartsLock.open(file());
-        CountDownLatch begun = new CountDownLatch(1);
+        CountDownLatch started = new CountDownLatch(1);
         CountDownLatch finish = new CountDownLatch(1);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            Future<Path> start = threads.submit(() -> lock.<Path, IOException>starting(() -> {
-                begun.countDown();
+            Future<Path> start = threads.submit(() -> lock.<Path, IOException>runStart(() -> {
+                started.countDown();
                 finish.await();
                 return Files.createFile(directory.resolve("finished"));
             }));
-            begun.await();
+            started.await();
             Thread closing = Thread.ofPlatform().start(() -> {
                 try {
                     lock.close();
@@ -88,11 +88,12 @@ class StartsLockTest {
         }
     }
 
-    /// Looks whether the other has finished, and waits for it by now.
-    private Thread look() throws Exception {
+    /// Starts a thread that checks under the lock whether the other process has finished. Returns once that thread
+    /// is blocked or done.
+    private Thread startScan() throws Exception {
         Thread look = Thread.ofPlatform().start(() -> {
             try (StartsLock lock = StartsLock.open(file())) {
-                found.set(lock.<Boolean, IOException>looking(() -> Files.exists(directory.resolve("finished"))));
+                found.set(lock.<Boolean, IOException>runScan(() -> Files.exists(directory.resolve("finished"))));
             } catch (IOException | InterruptedException failed) {
                 throw new IllegalStateException(failed);
             }
@@ -113,14 +114,14 @@ class StartsLockTest {
         return other;
     }
 
-    /// A start that lasts until it is told to finish.
+    /// A process that holds the lock for a start until it receives input.
     static final class Other {
         private Other() {}
 
-        public static void main(String[] words) throws Exception {
-            Path directory = Path.of(words[0]);
+        public static void main(String[] arguments) throws Exception {
+            Path directory = Path.of(arguments[0]);
             try (StartsLock lock = StartsLock.open(directory.resolve("starts.lock"))) {
-                lock.<Path, IOException>starting(() -> {
+                lock.<Path, IOException>runStart(() -> {
                     System.out.println("starting");
                     System.in.read();
                     return Files.createFile(directory.resolve("finished"));

@@ -7,10 +7,10 @@ import org.junit.jupiter.api.Test;
 
 class SystemAccountsTest {
     @Test
-    void nobody_sits_down_as_the_system_or_as_nobody() {
+    void root_daemon_and_nobody_are_not_personal_accounts() {
         for (String name : new String[] {"root", "daemon", "nobody"}) {
             Account account = SystemAccounts.named(name).orElseThrow();
-            assertThat(account.isPersons()).as(name).isFalse();
+            assertThat(account.isPersonal()).as(name).isFalse();
             assertThat(SystemAccounts.of(account.uid())).map(Account::uid).contains(account.uid());
         }
         assertThat(SystemAccounts.named("no-such-account")).isEmpty();

@@ -18,14 +18,14 @@ import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
-import org.carrel.session.kind.KindDriver;
-import org.carrel.session.kind.WebDriver;
+import org.carrel.feature.publishing.build.DirectoryLauncher;
 import org.carrel.launch.LaunchSpec;
-import org.carrel.launch.Launcher.Life;
 import org.carrel.launch.Launcher.Signal;
+import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.launch.LauncherContract;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
-import org.carrel.feature.publishing.build.DirectoryLauncher;
+import org.carrel.session.kind.KindDriver;
+import org.carrel.session.kind.WebDriver;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.AfterEach;
@@ -33,12 +33,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What ben's session can do to ada's: nothing. Through the real starter in its own JVM; ada's is a Shiny app or a
-/// small server, ben's is a shell. Every attempt is also made by ada herself or by the gateway, where it must
-/// succeed: else the test would prove nothing.
+/// Verifies that ben's session cannot access or disturb ada's session.
+///
+/// The tests use the real starter in its own JVM. Ada's session is a small server, and ben's session is a shell. As a
+/// control, ada or the gateway makes each attempt too, and must succeed.
 @Needs({Needs.Thing.ROOT, Needs.Thing.PERL})
 class TwoUsersTest {
-    /// any uid that is neither root nor a session's: stands for the unprivileged part of Carrel
+    /// The uid of the unprivileged part of Carrel. Any uid that belongs to neither root nor a session is suitable.
     private static final int GATEWAY = 69_999;
 
     private static final UserId ADA = new UserId("ada");
@@ -60,11 +61,11 @@ class TwoUsersTest {
 
     @BeforeEach
     void start() throws Exception {
-        SessionDirectory.mode(temporary, 0711);
+        SessionDirectory.chmod(temporary, 0711);
         directories = Directories.below(temporary.resolve("state"), temporary.resolve("run"));
-        starter = StarterProcess.begin();
-        starter.tell(directories, temporary.resolve("state/uids"), GATEWAY, GATEWAY);
-        // this test is root and not the gateway, so it works with hands of its own on the same directories
+        starter = StarterProcess.start();
+        starter.configure(directories, temporary.resolve("state/uids"), GATEWAY, GATEWAY);
+        // This test runs as root and not as the gateway, so it uses its own launcher on the same directories.
         starter.close();
         launcher = ProcessLauncher.of(
                 directories,
@@ -86,7 +87,7 @@ class TwoUsersTest {
     }
 
     @AfterEach
-    void leaveNothing() throws Exception {
+    void cleanUp() throws Exception {
         if (ada != null) launcher.clean(id, ada);
         launcher.close();
         starter.close();
@@ -97,11 +98,11 @@ class TwoUsersTest {
     }
 
     private String pid() {
-        return Long.toString(Identity.of(ada).pid());
+        return Long.toString(SessionLeader.of(ada).pid());
     }
 
     private int adasUid() {
-        return Identity.of(ada).uid();
+        return SessionLeader.of(ada).uid();
     }
 
     private int bensUid() throws Exception {
@@ -110,123 +111,126 @@ class TwoUsersTest {
         return uid;
     }
 
-    private void onlyAdaMay(String script) throws Exception {
-        assertThat(StarterLauncherTest.as(adasUid(), script + " && echo MAY"))
+    private void assertOnlyAdaCanRun(String script) throws Exception {
+        assertThat(StarterLauncherTest.runAs(adasUid(), script + " && echo MAY"))
                 .as("ada: %s", script)
                 .contains("MAY");
-        assertThat(StarterLauncherTest.as(bensUid(), script + " && echo MAY"))
+        assertThat(StarterLauncherTest.runAs(bensUid(), script + " && echo MAY"))
                 .as("ben: %s", script)
                 .doesNotContain("MAY");
     }
 
     @Test
-    void the_socket_is_reached_by_the_gateway_and_not_by_ben() throws Exception {
+    void the_gateway_can_connect_to_the_socket_but_ben_cannot() throws Exception {
         String ask = "curl -sS --max-time 5 --unix-socket " + socket() + " http://x/";
-        assertThat(StarterLauncherTest.as(GATEWAY, ask)).contains("ada's page");
-        onlyAdaMay(ask);
+        assertThat(StarterLauncherTest.runAs(GATEWAY, ask)).contains("ada's page");
+        assertOnlyAdaCanRun(ask);
     }
 
     @Test
-    void ben_reads_neither_environment_nor_memory_nor_descriptors() throws Exception {
-        onlyAdaMay("cat /proc/" + pid() + "/environ >/dev/null");
-        onlyAdaMay("ls /proc/" + pid() + "/fd");
-        onlyAdaMay("head -c 1 /proc/" + pid() + "/maps >/dev/null");
+    void ben_cannot_read_the_environment_memory_or_file_descriptors() throws Exception {
+        assertOnlyAdaCanRun("cat /proc/" + pid() + "/environ >/dev/null");
+        assertOnlyAdaCanRun("ls /proc/" + pid() + "/fd");
+        assertOnlyAdaCanRun("head -c 1 /proc/" + pid() + "/maps >/dev/null");
     }
 
     @Test
-    void ben_reads_neither_log_nor_temporary_files_nor_secrets() throws Exception {
+    void ben_cannot_read_the_log_temporary_files_or_secrets() throws Exception {
         Path box = launcher.directory(id);
-        onlyAdaMay("cat " + box + "/tmp/work");
-        onlyAdaMay("cat " + box + "/token");
-        onlyAdaMay("ls " + directories.homes() + "/ada");
-        assertThat(StarterLauncherTest.as(bensUid(), "cat " + launcher.log(id))).contains("Permission denied");
-        assertThat(StarterLauncherTest.as(GATEWAY, "cat " + launcher.log(id))).contains("serving");
-        assertThat(StarterLauncherTest.as(bensUid(), "ls " + directories.boxes() + " " + directories.run()))
+        assertOnlyAdaCanRun("cat " + box + "/tmp/work");
+        assertOnlyAdaCanRun("cat " + box + "/token");
+        assertOnlyAdaCanRun("ls " + directories.homes() + "/ada");
+        assertThat(StarterLauncherTest.runAs(bensUid(), "cat " + launcher.log(id)))
+                .contains("Permission denied");
+        assertThat(StarterLauncherTest.runAs(GATEWAY, "cat " + launcher.log(id)))
+                .contains("serving");
+        assertThat(StarterLauncherTest.runAs(bensUid(), "ls " + directories.sessions() + " " + directories.run()))
                 .contains("Permission denied")
                 .doesNotContain(id.value());
     }
 
     @Test
-    void the_gateway_alone_empties_a_log_and_the_session_writes_on_in_it() throws Exception {
+    void only_the_gateway_can_truncate_a_log_and_the_session_keeps_writing_to_it() throws Exception {
         Path log = launcher.log(id);
         for (int uid : List.of(adasUid(), bensUid()))
-            assertThat(StarterLauncherTest.as(uid, ": > " + log)).contains("Permission denied");
-        assertThat(StarterLauncherTest.as(GATEWAY, ": > " + log + " && echo emptied"))
+            assertThat(StarterLauncherTest.runAs(uid, ": > " + log)).contains("Permission denied");
+        assertThat(StarterLauncherTest.runAs(GATEWAY, ": > " + log + " && echo emptied"))
                 .isEqualTo("emptied\n");
         assertThat(log).isEmptyFile();
-        assertThat(StarterLauncherTest.as(GATEWAY, "curl -sS --max-time 5 --unix-socket " + socket() + " http://x/"))
+        assertThat(StarterLauncherTest.runAs(GATEWAY, "curl -sS --max-time 5 --unix-socket " + socket() + " http://x/"))
                 .contains("ada's page");
         Await.until("new lines", () -> Files.readString(log).equals("asked\n"));
     }
 
     @Test
-    void ben_can_neither_signal_nor_put_anything_in_the_way() throws Exception {
-        onlyAdaMay("kill -0 " + pid());
-        onlyAdaMay("touch " + directories.socketDirectory(id) + "/x");
-        assertThat(StarterLauncherTest.as(bensUid(), "touch " + directories.boxes() + "/x " + directories.run() + "/x"))
+    void ben_cannot_signal_the_session_or_create_files_in_its_directories() throws Exception {
+        assertOnlyAdaCanRun("kill -0 " + pid());
+        assertOnlyAdaCanRun("touch " + directories.socketDirectory(id) + "/x");
+        assertThat(StarterLauncherTest.runAs(
+                        bensUid(), "touch " + directories.sessions() + "/x " + directories.run() + "/x"))
                 .contains("Permission denied");
-        assertThat(launcher.look(ada)).isEqualTo(new Life.Alive());
+        assertThat(launcher.status(ada)).isEqualTo(new WorkloadStatus.Alive());
     }
 
     @Test
-    void nobody_gets_more_rights_in_a_session() throws Exception {
-        assertThat(StarterLauncherTest.as(
+    void a_session_cannot_gain_privileges() throws Exception {
+        assertThat(StarterLauncherTest.runAs(
                         adasUid(), "grep -E '^(NoNewPrivs|CapBnd|CapEff|Groups)' /proc/" + pid() + "/status"))
                 .contains("NoNewPrivs:\t1", "CapBnd:\t0000000000000000", "CapEff:\t0000000000000000", "Groups:\t \n");
     }
 
     @Test
-    void a_users_uid_is_the_same_ever_after() throws Exception {
+    void a_user_keeps_the_same_uid() throws Exception {
         int uid = new Uids(temporary.resolve("state/uids")).of(ADA);
         assertThat(uid).isEqualTo(adasUid());
-        assertThat(Uids.isOurs(uid)).isTrue();
+        assertThat(Uids.isInCarrelRange(uid)).isTrue();
     }
 
     @Test
-    void the_starter_serves_the_gateway_in_a_process_of_its_own() throws Exception {
-        starter = StarterProcess.begin();
-        starter.tell(directories, temporary.resolve("state/uids"), 0, 0);
+    void the_starter_serves_the_gateway_from_a_separate_process() throws Exception {
+        starter = StarterProcess.start();
+        starter.configure(directories, temporary.resolve("state/uids"), 0, 0);
         try (ProcessLauncher remote = starter.launcher(directories)) {
             assertThat(remote.scan()).extracting("handle").containsExactly(ada);
             assertThat(remote.usage(ada).processes()).isEqualTo(2);
             starter.close();
-            assertThat(remote.look(ada)).isEqualTo(new Life.Alive());
+            assertThat(remote.status(ada)).isEqualTo(new WorkloadStatus.Alive());
         }
     }
 
     @Test
     void a_starter_that_refuses_a_directory_reports_the_reason_and_the_remedy() throws Exception {
         Path open = Files.createDirectory(temporary.resolve("open"));
-        SessionDirectory.mode(open, 0777);
+        SessionDirectory.chmod(open, 0777);
         Directories below = Directories.below(open.resolve("state"), temporary.resolve("run"));
-        starter = StarterProcess.begin();
-        starter.tell(below, open.resolve("state/uids"), 0, 0);
+        starter = StarterProcess.start();
+        starter.configure(below, open.resolve("state/uids"), 0, 0);
         assertThatThrownBy(() -> starter.launcher(below)).hasMessageContaining("chmod 755 " + open);
     }
 
     @Test
-    void a_starter_that_was_killed_is_begun_again_and_goes_on_as_it_was_told() throws Exception {
-        starter = StarterProcess.begin();
-        starter.tell(directories, temporary.resolve("state/uids"), 0, 0);
+    void a_killed_starter_is_restarted_with_the_same_configuration() throws Exception {
+        starter = StarterProcess.start();
+        starter.configure(directories, temporary.resolve("state/uids"), 0, 0);
         try (ProcessLauncher remote = starter.launcher(directories)) {
-            ProcessHandle first = program();
+            ProcessHandle first = starterJvm();
             first.destroyForcibly();
             first.onExit().join();
             assertThat(remote.scan()).extracting("handle").containsExactly(ada);
-            assertThat(program()).isNotEqualTo(first);
-            ProcessHandle second = program();
+            assertThat(starterJvm()).isNotEqualTo(first);
+            ProcessHandle second = starterJvm();
             starter.close();
             second.onExit().join();
         }
     }
 
-    /// The JVM of the starter, below the shell that begins it again.
-    private ProcessHandle program() {
+    /// Returns the starter's JVM, which is a child of the shell that restarts it.
+    private ProcessHandle starterJvm() {
         return starter.process().children().findFirst().orElseThrow();
     }
 
     @Test
-    void a_port_in_a_network_of_its_own_is_reached_by_nobody_else() throws Exception {
+    void a_port_in_a_network_namespace_is_reachable_only_through_the_relay() throws Exception {
         String serve = """
                 use Socket; socket(S,AF_INET,SOCK_STREAM,0); bind(S,sockaddr_in(8000,INADDR_LOOPBACK)) or die $!; listen(S,9);
                 $|=1; print "port open\\n"; while(accept(C,S)){ sysread(C,$b,4096); print C "HTTP/1.0 200 OK\\r\\n\\r\\nhi"; close C }""";
@@ -267,13 +271,13 @@ class TwoUsersTest {
         try {
             Await.until("the port", () -> Files.readString(launcher.log(other)).contains("port open"));
             Await.until("the relay", () -> Files.exists(Path.of(path)));
-            assertThat(StarterLauncherTest.as(GATEWAY, "curl -sS --max-time 5 --unix-socket " + path + " http://x/"))
+            assertThat(StarterLauncherTest.runAs(GATEWAY, "curl -sS --max-time 5 --unix-socket " + path + " http://x/"))
                     .contains("hi");
-            assertThat(StarterLauncherTest.as(adasUid(), "curl -sS --max-time 5 http://127.0.0.1:8000/"))
+            assertThat(StarterLauncherTest.runAs(adasUid(), "curl -sS --max-time 5 http://127.0.0.1:8000/"))
                     .doesNotContain("hi");
             launcher.signal(handle, Signal.TERM);
-            Await.until("its end", () -> !(launcher.look(handle) instanceof Life.Alive));
-            assertThat(launcher.look(handle)).isEqualTo(new Life.Exited(143));
+            Await.until("its end", () -> !(launcher.status(handle) instanceof WorkloadStatus.Alive));
+            assertThat(launcher.status(handle)).isEqualTo(new WorkloadStatus.Exited(143));
         } finally {
             launcher.clean(other, handle);
         }

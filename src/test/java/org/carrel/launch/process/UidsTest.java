@@ -22,7 +22,7 @@ class UidsTest {
     Path temporary;
 
     @Test
-    void nobody_waits_while_what_a_visitor_left_is_removed() throws Exception {
+    void removing_a_visitors_files_does_not_block_uid_allocation() throws Exception {
         Uids uids = new Uids(temporary.resolve("uids"));
         int left = uids.of(VISITOR);
         List<Integer> meanwhile = new ArrayList<>();
@@ -35,7 +35,7 @@ class UidsTest {
             } catch (Exception waited) {
                 throw new IOException("ada's session can't start", waited);
             }
-            // else the second could end processes of whoever has the uid next
+            // A second release must fail, because it could kill the processes of the uid's next owner.
             assertThatThrownBy(() -> uids.release(VISITOR, _ -> {})).hasMessageContaining("already");
         });
         assertThat(meanwhile).hasSize(1).doesNotContain(left);
@@ -45,16 +45,16 @@ class UidsTest {
     }
 
     @Test
-    void a_uid_that_may_own_files_somewhere_is_given_to_nobody_else() throws Exception {
+    void a_uid_that_may_still_own_files_is_not_reused() throws Exception {
         Uids uids = new Uids(temporary.resolve("uids"));
         int before = uids.of(new UserId("ada"));
         uids.retire(new UserId("ada"));
-        assertThat(uids.known(new UserId("ada"))).isEmpty();
+        assertThat(uids.cached(new UserId("ada"))).isEmpty();
         assertThat(uids.of(new UserId("ben"))).isNotEqualTo(before);
     }
 
     @Test
-    void ending_a_visitors_processes_ends_none_of_another_carrels_users() throws Exception {
+    void visitor_uids_do_not_overlap_with_the_user_uids_of_another_installation() throws Exception {
         Uids uids = new Uids(temporary.resolve("uids"));
         Uids anothers = new Uids(temporary.resolve("anothers"));
         for (int i = 0; i < 20; i++)

@@ -20,15 +20,15 @@ import org.carrel.support.Needs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Of who comes once nothing stays: neither files nor a uid, of which there are 10,000.
+/// Verifies that a visitor leaves no files behind and does not keep a uid. Only 10,000 uids are available.
 @Needs(Needs.Thing.ROOT)
 class VisitorWorkloadTest {
     @TempDir
     Path temporary;
 
     @Test
-    void a_visitors_home_goes_with_the_session_and_the_uid_is_free_again() throws Exception {
-        SessionDirectory.mode(temporary, 0711);
+    void ending_a_visitors_session_deletes_the_home_and_releases_the_uid() throws Exception {
+        SessionDirectory.chmod(temporary, 0711);
         Directories directories = Directories.below(temporary.resolve("state"), temporary.resolve("run"));
         Files.createDirectories(temporary.resolve("state"));
         Path uids = temporary.resolve("state/uids");

@@ -13,15 +13,15 @@ import picocli.CommandLine;
 @Needs(Needs.Thing.ROOT)
 class AccountsCommandTest {
     private static final String ACCOUNT = "carrel-t-heir";
-    /// of no other Carrel on this machine
-    private static final int BEFORE = 74_322;
+    /// A UID that no other Carrel instance on this machine uses.
+    private static final int OLD_UID = 74_322;
 
     @Test
-    void files_are_handed_over_only_after_a_yes(@TempDir Path directory) throws Exception {
+    void file_ownership_changes_only_after_confirmation(@TempDir Path directory) throws Exception {
         Path home = Files.createDirectories(directory.resolve("state/homes/ada"));
-        Files.setAttribute(home, "unix:uid", BEFORE);
-        Files.setAttribute(home, "unix:gid", BEFORE);
-        Files.writeString(directory.resolve("state/uids"), "ada " + BEFORE + "\n");
+        Files.setAttribute(home, "unix:uid", OLD_UID);
+        Files.setAttribute(home, "unix:gid", OLD_UID);
+        Files.writeString(directory.resolve("state/uids"), "ada " + OLD_UID + "\n");
         Path settings = Files.writeString(
                 directory.resolve("carrel.yaml"),
                 "{state-directory: state, sessions: {accounts: {ada: " + ACCOUNT + "}}}");
@@ -31,7 +31,7 @@ class AccountsCommandTest {
             assertThat(accounts("--config=" + settings, "--adopt"))
                     .as("where nobody can be asked")
                     .isOne();
-            assertThat(Files.getAttribute(home, "unix:uid")).isEqualTo(BEFORE);
+            assertThat(Files.getAttribute(home, "unix:uid")).isEqualTo(OLD_UID);
 
             assertThat(accounts("--config=" + settings, "--adopt", "--yes")).isZero();
             assertThat(Files.getOwner(home)).hasToString(ACCOUNT);
@@ -40,9 +40,9 @@ class AccountsCommandTest {
         }
     }
 
-    private static int accounts(String... words) {
+    private static int accounts(String... arguments) {
         return new CommandLine(new AccountsCommand())
                 .setExecutionExceptionHandler((_, _, _) -> 1)
-                .execute(words);
+                .execute(arguments);
     }
 }

@@ -21,7 +21,7 @@ import org.carrel.support.ProgramJar;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What the install guide promises of a machine with systemd and control groups of version 2, on one that boots.
+/// Boots a Linux machine with systemd and cgroup v2, and checks the behavior that the installation guide describes.
 @Needs({BOOT, PERL})
 @Tag("slow")
 class BootedMachineTest {
@@ -29,7 +29,7 @@ class BootedMachineTest {
     private static final String MEMORY = "32M";
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /// What the script `carrel` would do, with the caches that tests have made already.
+    /// Replaces the `carrel` launcher script, and uses the startup caches that the tests have already built.
     private static final String PROGRAM = """
             #!/bin/sh
             case $1 in
@@ -38,8 +38,9 @@ class BootedMachineTest {
             esac
             """;
 
-    /// What users make belongs to them there, unlike on files of the host; and it is there after a restart.
-    private static final String DISK = """
+    /// A unit that mounts a virtual disk as the state directory. Unlike the host's file system, the disk records
+    /// which user created a file. Its contents survive a restart.
+    private static final String DISK_UNIT = """
             [Unit]
             DefaultDependencies=no
             [Service]
@@ -48,8 +49,9 @@ class BootedMachineTest {
             ExecStart=/bin/mount /dev/ubda /var/lib/carrel
             """;
 
-    /// Each start costs a page fault for each page of the cache unless that lies where it was made for.
-    private static final List<String> QUICKER =
+    /// JVM options that map the startup cache at its original address. Relocating the cache costs one page fault
+    /// per page on every start.
+    private static final List<String> FAST_START_OPTIONS =
             List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0");
 
     private static final String SETTINGS = """
@@ -58,7 +60,7 @@ class BootedMachineTest {
               taker: {kind: web, command: [perl, /srv/taker.pl, "{socket}"], memory: %s}
             """.formatted(MEMORY);
 
-    /// The same with a session of PAM around each of Carrel's, by systemd's own module: only when asked for.
+    /// Whether to wrap each Carrel session in a PAM session, using systemd's PAM module. This is off by default.
     private static final boolean WITH_PAM = Boolean.getBoolean("carrel.pam");
 
     private static final String UNITS =
@@ -73,11 +75,12 @@ class BootedMachineTest {
     private static final Map<String, String> ACCOUNT =
             Map.of("passwd", "ada:x:1234:1234::/:/bin/sh\n", "group", "ada:x:1234:\n", "shadow", "ada:*:19000::::::\n");
 
-    /// the other ways in which a Carrel ends that another follows: minutes for each, so only when asked for
-    private static final List<String> ENDS = List.of(
+    /// Additional ways to replace the running Carrel process. Each takes minutes, so they run only with
+    /// `-Dcarrel.ends=true`.
+    private static final List<String> RESTART_COMMANDS = List.of(
             "systemctl reload carrel",
             "systemctl stop carrel && systemctl start carrel",
-            // systemd brings it back
+            // After the kill, systemd restarts the service.
             "old=$(systemctl show -P MainPID carrel); kill -9 $old && tail --pid=$old -f /dev/null");
 
     @Test
@@ -85,7 +88,7 @@ class BootedMachineTest {
         try (BootedLinux machine = BootedLinux.boot(UNITS, BootedMachineTest::install)) {
             machine.run(". /srv/user.sh; carrel_is_ready; sign_in ada:" + PASSWORD);
             List<String> sessions = new ArrayList<>();
-            for (int number = 1; number <= 5; number++) sessions.add(begin(machine, "s" + number, "true"));
+            for (int number = 1; number <= 5; number++) sessions.add(startSession(machine, "s" + number, "true"));
             for (String session : sessions) awaitState(machine, session, "ready");
 
             if (WITH_PAM)
@@ -96,15 +99,15 @@ class BootedMachineTest {
             List<String> five = List.copyOf(sessions);
             String before = processes(machine, five);
 
-            // its launch and Carrel's end are under way at once
-            sessions.add(begin(machine, "s6", "systemctl restart carrel"));
+            // Restart Carrel while this session is being launched.
+            sessions.add(startSession(machine, "s6", "systemctl restart carrel"));
             machine.run("carrel_is_ready");
             for (String session : sessions) awaitState(machine, session, "ready");
 
             assertThat(processes(machine, five)).as("the very same ones").isEqualTo(before);
             String processes = processes(machine, sessions);
             assertThat(processes.lines()).hasSizeGreaterThanOrEqualTo(sessions.size());
-            for (String end : Boolean.getBoolean("carrel.ends") ? ENDS : List.<String>of()) {
+            for (String end : Boolean.getBoolean("carrel.ends") ? RESTART_COMMANDS : List.<String>of()) {
                 assertThat(machine.run(end + " && echo done")).endsWith("done");
                 machine.run("carrel_is_ready");
                 for (String session : sessions) awaitState(machine, session, "ready");
@@ -118,7 +121,7 @@ class BootedMachineTest {
             assertThat(awaitState(machine, hungry, "ended").path("reason").asText())
                     .contains("it exceeded its memory limit");
 
-            String group = groupOf(forking);
+            String group = cgroupOf(forking);
             assertThat(machine.run("cat " + group + "/pids.max")).isEqualTo("2048");
             machine.run("ask /s/" + forking + "/forks -m 1; until [ $(cat " + group + "/pids.current) -gt 50 ]; do"
                     + " sleep 1; done");
@@ -128,7 +131,7 @@ class BootedMachineTest {
                         .isEqualTo("ok");
             machine.run("ask /api/v1/sessions/" + forking + " -X DELETE");
             awaitState(machine, forking, "ended");
-            // what is left of it is killed once it counts as ended
+            // The session's remaining processes are killed after the session is marked as ended.
             machine.run("while [ -e " + group + " ]; do sleep 1; done");
             assertThat(processes(machine, sessions)).isEqualTo(others);
         }
@@ -137,14 +140,14 @@ class BootedMachineTest {
     private static void install(Path root) throws Exception {
         Path program = Files.createDirectories(root.resolve("opt/carrel")).resolve("carrel");
         List<String> server = new ArrayList<>(ProgramJar.java());
-        server.addAll(1, QUICKER);
+        server.addAll(1, FAST_START_OPTIONS);
         Files.writeString(program, PROGRAM.formatted(String.join(" ", server), String.join(" ", ProgramJar.command())));
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
         Path units = root.resolve("etc/systemd/system");
         Files.writeString(
                 units.resolve("carrel.service"),
                 new ServiceUnit(Path.of("/opt/carrel/carrel"), Optional.empty(), Optional.empty()).systemd());
-        Files.writeString(units.resolve("disk.service"), DISK);
+        Files.writeString(units.resolve("disk.service"), DISK_UNIT);
         Path more = Files.createDirectory(units.resolve("carrel.service.d"));
         Files.writeString(more.resolve("disk.conf"), "[Unit]\nRequires=disk.service\nAfter=disk.service\n");
         Files.createDirectories(root.resolve("var/lib/carrel"));
@@ -166,11 +169,11 @@ class BootedMachineTest {
                     Files.readString(Path.of("/etc", file.getKey())) + file.getValue());
     }
 
-    /// @param then what is done as soon as it was asked for; says nothing
-    /// @return its id
-    private static String begin(BootedLinux machine, String name, String then) throws Exception {
+    /// Starts a session and returns its ID.
+    /// @param nextCommand a shell command to run immediately after the request; it must print nothing
+    private static String startSession(BootedLinux machine, String name, String nextCommand) throws Exception {
         String body = "{\"app\":\"taker\",\"name\":\"" + name + "\"}";
-        return JSON.readTree(machine.run("ask /api/v1/sessions -d '" + body + "'; " + then))
+        return JSON.readTree(machine.run("ask /api/v1/sessions -d '" + body + "'; " + nextCommand))
                 .path("id")
                 .asText();
     }
@@ -181,13 +184,13 @@ class BootedMachineTest {
 
     private static String processes(BootedLinux machine, List<String> sessions) throws Exception {
         String processes = machine.run(sessions.stream()
-                .map(session -> groupOf(session) + "/cgroup.procs")
+                .map(session -> cgroupOf(session) + "/cgroup.procs")
                 .collect(Collectors.joining(" ", "cat ", "")));
         assertThat(processes.lines()).as("each has a group").allMatch(line -> line.matches("[0-9]+"));
         return processes;
     }
 
-    private static String groupOf(String session) {
+    private static String cgroupOf(String session) {
         return "/sys/fs/cgroup/carrel.slice/carrel-" + session + ".scope";
     }
 }

@@ -13,18 +13,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.carrel.base.json.Json;
 import org.carrel.auth.file.PasswordHash;
-import org.carrel.auth.registry.NamesElsewhere;
 import org.carrel.auth.registry.ProviderEnrolments;
-import org.carrel.auth.registry.UserDesk;
-import org.carrel.auth.registry.UserRegister;
+import org.carrel.auth.registry.RemoteUserNames;
+import org.carrel.auth.registry.UserRegistry;
+import org.carrel.auth.registry.UserService;
+import org.carrel.base.json.Json;
+import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.GroupMapping;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.Subject;
 import org.carrel.domain.user.UserId;
-import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.Test;
@@ -42,16 +42,16 @@ class CheckCommandTest {
     @TempDir
     private Path directory;
 
-    /// of the last check
+    /// The exit code of the last check.
     private int exit;
 
     private String check(String settings, String... more) throws Exception {
         Path users = directory.resolve("users");
         if (Files.notExists(users)) Files.writeString(users, "");
         Path file = Files.writeString(directory.resolve("carrel.yaml"), settings);
-        ByteArrayOutputStream said = new ByteArrayOutputStream();
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
         PrintStream before = System.out;
-        System.setOut(new PrintStream(said, true, StandardCharsets.UTF_8));
+        System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
         try {
             exit = new CommandLine(new CheckCommand())
                     .execute(Stream.concat(Stream.of(file.toString()), Stream.of(more))
@@ -59,11 +59,11 @@ class CheckCommandTest {
         } finally {
             System.setOut(before);
         }
-        return said.toString(StandardCharsets.UTF_8);
+        return output.toString(StandardCharsets.UTF_8);
     }
 
     @Test
-    void editors_get_places_and_sentences_as_json() throws Exception {
+    void prints_findings_with_positions_as_json() throws Exception {
         JsonNode found = Json.readTree(check("log: plain\nidel: 1h\n", "--json").getBytes(StandardCharsets.UTF_8));
         assertThat(found.at("/items/0/severity").asText()).isEqualTo("error");
         assertThat(found.at("/items/0/line").asInt()).isEqualTo(2);
@@ -71,13 +71,13 @@ class CheckCommandTest {
     }
 
     @Test
-    void a_name_that_nobody_has_is_told() throws Exception {
+    void reports_an_unknown_user() throws Exception {
         assertThat(check("log: plain\n", "--user", "ada")).isEqualTo("user not found: ada\n");
     }
 
-    /// Else a missing account would look like a fault of the app.
+    /// Without this report, a missing Linux account would look like a bug in the app.
     @Test
-    void whoever_sets_it_up_sees_what_a_user_would_have() throws Exception {
+    void shows_a_users_groups_apps_and_linux_account() throws Exception {
         Files.writeString(
                 directory.resolve("users"), "ada:" + PasswordHash.of("pw").text() + ":stats\n");
         assertThat(check("""
@@ -90,28 +90,28 @@ class CheckCommandTest {
                         "Linux account on this node: none: the account daemon", "outside the range for regular users");
     }
 
-    private UserRegister register() throws Exception {
-        return new UserRegister(
+    private UserRegistry openRegistry() throws Exception {
+        return new UserRegistry(
                 ReplicatedStore.open(directory.resolve("state/store"), InstantSource.system()), InstantSource.system());
     }
 
     @Test
-    void who_was_added_here_is_known_too() throws Exception {
-        UserRegister register = register();
-        UserDesk desk = new UserDesk(register, _ -> Optional.empty(), NamesElsewhere.NONE, Set.of());
-        desk.add(new UserId("ada"), Optional.empty(), Set.of("stats"));
-        desk.disable(new UserId("ada"));
+    void finds_a_user_added_by_an_administrator() throws Exception {
+        UserRegistry registry = openRegistry();
+        UserService userService = new UserService(registry, _ -> Optional.empty(), RemoteUserNames.NONE, Set.of());
+        userService.add(new UserId("ada"), Optional.empty(), Set.of("stats"));
+        userService.disable(new UserId("ada"));
         assertThat(check(WITH_PROVIDER, "--user", "ada"))
                 .startsWith("ada was added by an administrator\n  cannot sign in: disabled in Carrel")
                 .contains("apps: for-stats\n", "group limits: stats (");
     }
 
     @Test
-    void of_a_provider_that_cannot_be_asked_counts_what_it_said_last() throws Exception {
+    void uses_the_last_known_data_if_the_provider_cannot_be_queried() throws Exception {
         ProviderId uni = new ProviderId("uni");
         var groups = Map.of(uni, new GroupMapping(Map.of("stats", Set.of("staff"))));
-        UserRegister register = register();
-        new ProviderEnrolments(register, _ -> Optional.empty(), NamesElsewhere.NONE, groups, InstantSource.system())
+        UserRegistry registry = openRegistry();
+        new ProviderEnrolments(registry, _ -> Optional.empty(), RemoteUserNames.NONE, groups, InstantSource.system())
                 .enrol(new Claims(new Subject(uni, "4711"), "Ada", Optional.of(Set.of("staff", "admin"))));
         assertThat(check(WITH_PROVIDER, "--user", "ada"))
                 .contains("ada has signed in through uni (4711)", "groups: stats\n", "apps: for-stats\n");
@@ -119,13 +119,13 @@ class CheckCommandTest {
     }
 
     @Test
-    void scripts_hear_that_nobody_knows_a_name_also_where_there_are_providers() throws Exception {
+    void an_unknown_user_exits_with_1_even_if_providers_are_configured() throws Exception {
         assertThat(check(WITH_PROVIDER, "--user", "ada")).startsWith("uni could not look up the user");
         assertThat(exit).isOne();
     }
 
     @Test
-    void pam_needs_a_service_of_this_name() throws Exception {
+    void reports_a_missing_pam_service_file() throws Exception {
         assertThat(check("sign-in: {providers: {machine: {kind: pam, service: carrel-t-unwritten}}}\n"))
                 .contains(
                         "users cannot sign in with sign-in.providers.machine",
@@ -143,7 +143,7 @@ class CheckCommandTest {
 
     @Test
     @Needs(Thing.ROOT)
-    void files_that_only_root_may_read_are_told() throws Exception {
+    void reports_app_files_that_only_root_can_read() throws Exception {
         Path app = Files.createDirectories(directory.resolve("apps/mine"));
         Files.writeString(app.resolve("carrel.yaml"), "kind: web\ncommand: [sh, \"{port}\"]\n");
         Files.setAttribute(directory, "unix:mode", 0711);

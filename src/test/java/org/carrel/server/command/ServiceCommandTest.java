@@ -19,11 +19,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/// The command as root types it, below a directory of the test; what it writes is read by systemd and by a shell.
+/// Runs `carrel service` with a temporary root directory, and checks the generated files with systemd and a shell.
 class ServiceCommandTest {
     private static final Path ANALYZE = Path.of("/usr/bin/systemd-analyze");
 
-    /// Stands for the program: `up` lives until it is ended, `upgrade` puts another `up` in its place.
+    /// A script that replaces Carrel. Its `up` command runs until it is killed, and its `upgrade` command replaces
+    /// the running process with a new one.
     private static final String PROGRAM = """
             #!/bin/sh
             here=$(dirname "$0")
@@ -50,7 +51,7 @@ class ServiceCommandTest {
     private Path program = Path.of("/");
 
     @BeforeEach
-    void a_machine() throws IOException {
+    void setUp() throws IOException {
         unit = temp.resolve("root/etc/systemd/system/carrel.service");
         script = temp.resolve("root/etc/init.d/carrel");
         program = executable("opt/carrel", PROGRAM);
@@ -59,15 +60,15 @@ class ServiceCommandTest {
     }
 
     @AfterEach
-    void as_before() {
+    void tearDown() {
         System.setOut(console);
         System.clearProperty("carrel.program");
     }
 
     @Test
-    void a_unit_is_written_and_the_next_command_said() throws IOException {
+    void writes_a_unit_and_prints_the_next_command() throws IOException {
         assertThat(run("install", "--init", "systemd")).isZero();
-        assertThat(said())
+        assertThat(output())
                 .contains("wrote " + unit, "Next: systemctl --root=" + temp.resolve("root") + " enable carrel");
         assertThat(Files.readAllLines(unit))
                 .contains(
@@ -79,27 +80,27 @@ class ServiceCommandTest {
                 .isEqualTo("rw-r--r--");
         out.reset();
         assertThat(run("install", "--init", "systemd")).isZero();
-        assertThat(said()).contains("nothing to do");
+        assertThat(output()).contains("nothing to do");
     }
 
     @Test
     @Needs(Needs.Thing.SYSTEMD)
-    void systemd_finds_no_fault_with_it() throws Exception {
+    void the_unit_passes_systemd_verification() throws Exception {
         run("install", "--init", "systemd", "--config", "/etc/carrel/carrel.yaml");
-        assertThat(verified()).isEmpty();
+        assertThat(verifyUnit()).isEmpty();
         Files.writeString(unit, Files.readString(unit).replace("KillMode=process", "KillMode=proces"));
-        assertThat(verified()).as("it would have said so").contains("kill mode");
+        assertThat(verifyUnit()).as("it would have said so").contains("kill mode");
     }
 
     @Test
-    void somebody_elses_file_stays_unless_it_is_forced_away() throws IOException {
+    void a_file_not_written_by_carrel_is_replaced_only_with_force() throws IOException {
         Files.createDirectories(unit.getParent());
         Files.writeString(unit, "[Unit]\n");
         assertThat(run("install", "--init", "systemd")).isNotZero();
         assertThat(run("uninstall", "--init", "systemd")).isNotZero();
         assertThat(Files.readString(unit)).isEqualTo("[Unit]\n");
         assertThat(run("install", "--init", "systemd", "--force")).isZero();
-        assertThat(Files.readString(unit)).startsWith(ServiceUnit.MARK);
+        assertThat(Files.readString(unit)).startsWith(ServiceUnit.MARKER);
     }
 
     @Test
@@ -111,12 +112,12 @@ class ServiceCommandTest {
     }
 
     @Test
-    void looking_first_changes_nothing() throws IOException {
+    void dry_run_and_print_change_nothing() throws IOException {
         assertThat(run("install", "--init", "systemd", "--dry-run")).isZero();
-        assertThat(said()).contains("would write " + unit);
+        assertThat(output()).contains("would write " + unit);
         out.reset();
         assertThat(run("install", "--init", "systemd", "--print")).isZero();
-        assertThat(said()).startsWith(ServiceUnit.MARK).endsWith("WantedBy=multi-user.target\n");
+        assertThat(output()).startsWith(ServiceUnit.MARKER).endsWith("WantedBy=multi-user.target\n");
         assertThat(temp.resolve("root")).doesNotExist();
         run("install", "--init", "systemd");
         assertThat(run("uninstall", "--init", "systemd", "--dry-run")).isZero();
@@ -124,7 +125,7 @@ class ServiceCommandTest {
     }
 
     @Test
-    void what_was_written_is_taken_away_with_the_link_that_enables_it() throws IOException {
+    void uninstall_removes_the_unit_and_the_link_that_enables_it() throws IOException {
         run("install", "--init", "systemd");
         Path link = unit.resolveSibling("multi-user.target.wants/carrel.service");
         Files.createDirectories(link.getParent());
@@ -133,11 +134,11 @@ class ServiceCommandTest {
         assertThat(unit).doesNotExist();
         assertThat(Files.exists(link, LinkOption.NOFOLLOW_LINKS)).isFalse();
         assertThat(run("uninstall", "--init", "systemd")).isZero();
-        assertThat(said()).contains("nothing to do");
+        assertThat(output()).contains("nothing to do");
     }
 
     @Test
-    void without_systemd_it_is_an_init_script() throws IOException {
+    void installs_an_init_script_if_systemd_is_absent() throws IOException {
         assertThat(run("install")).isZero();
         assertThat(script).isExecutable().content().contains("# Provides:          carrel", "### END INIT INFO");
         assertThat(unit).doesNotExist();
@@ -149,41 +150,41 @@ class ServiceCommandTest {
     @Test
     void the_init_script_starts_upgrades_and_stops() throws Exception {
         run("install", "--init", "lsb");
-        assertThat(init("status")).isEqualTo(3);
-        assertThat(init("reload")).isEqualTo(7);
+        assertThat(runInitScript("status")).isEqualTo(3);
+        assertThat(runInitScript("reload")).isEqualTo(7);
         try {
-            assertThat(init("start")).isZero();
-            String first = Files.readString(pid());
-            assertThat(init("start")).as("a second time").isZero();
-            assertThat(Files.readString(pid())).isEqualTo(first);
-            assertThat(init("reload")).isZero();
-            assertThat(Files.readString(pid())).isNotEqualTo(first);
-            assertThat(init("status")).isZero();
+            assertThat(runInitScript("start")).isZero();
+            String first = Files.readString(pidFile());
+            assertThat(runInitScript("start")).as("a second time").isZero();
+            assertThat(Files.readString(pidFile())).isEqualTo(first);
+            assertThat(runInitScript("reload")).isZero();
+            assertThat(Files.readString(pidFile())).isNotEqualTo(first);
+            assertThat(runInitScript("status")).isZero();
         } finally {
-            assertThat(init("stop")).isZero();
+            assertThat(runInitScript("stop")).isZero();
         }
-        assertThat(init("status")).isEqualTo(3);
-        assertThat(init("sing")).isEqualTo(2);
+        assertThat(runInitScript("status")).isEqualTo(3);
+        assertThat(runInitScript("sing")).isEqualTo(2);
     }
 
     @Test
-    void a_start_that_fails_late_is_told_with_its_reason() throws Exception {
+    void reports_the_reason_for_a_delayed_startup_failure() throws Exception {
         run("install", "--init", "lsb");
         Files.createFile(program.resolveSibling("wrong"));
         Files.writeString(temp.resolve("log"), "Carrel is at http://of-yesterday/\n");
-        assertThat(init("start")).isEqualTo(1);
+        assertThat(runInitScript("start")).isEqualTo(1);
         assertThat(Files.readString(temp.resolve("said"))).endsWith("carrel: not started: no users\n");
-        assertThat(init("status")).isEqualTo(3);
+        assertThat(runInitScript("status")).isEqualTo(3);
     }
 
     @Test
-    void a_number_that_another_program_got_is_not_ended() throws Exception {
+    void does_not_kill_another_process_that_reused_the_pid() throws Exception {
         run("install", "--init", "lsb");
         Process other = new ProcessBuilder("sleep", "60").start();
         try {
-            Files.writeString(pid(), other.pid() + "\n");
-            assertThat(init("status")).isEqualTo(3);
-            assertThat(init("stop")).isZero();
+            Files.writeString(pidFile(), other.pid() + "\n");
+            assertThat(runInitScript("status")).isEqualTo(3);
+            assertThat(runInitScript("stop")).isZero();
             assertThat(other.isAlive()).isTrue();
         } finally {
             other.destroy();
@@ -192,26 +193,26 @@ class ServiceCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a b", "a%n", "a$HOME", "a\"", "a\nExecStart=", "ä"})
-    void a_place_that_would_have_to_be_quoted_is_refused(String name) {
+    void rejects_a_program_path_that_needs_quoting(String name) {
         System.setProperty(
                 "carrel.program", temp.resolve(name).resolve("carrel").toString());
         assertThat(run("install", "--init", "systemd")).isNotZero();
         assertThat(unit).doesNotExist();
     }
 
-    private Path pid() {
+    private Path pidFile() {
         return program.resolveSibling("pid");
     }
 
-    private int init(String word) throws IOException, InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder("/bin/sh", script.toString(), word)
+    private int runInitScript(String action) throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder("/bin/sh", script.toString(), action)
                 .redirectError(temp.resolve("said").toFile());
-        builder.environment().put("CARREL_PIDFILE", pid().toString());
+        builder.environment().put("CARREL_PIDFILE", pidFile().toString());
         builder.environment().put("CARREL_LOGFILE", temp.resolve("log").toString());
         return builder.start().waitFor();
     }
 
-    private String verified() throws IOException, InterruptedException {
+    private String verifyUnit() throws IOException, InterruptedException {
         Process process = new ProcessBuilder(ANALYZE.toString(), "verify", "--man=no", unit.toString())
                 .redirectErrorStream(true)
                 .start();
@@ -220,18 +221,18 @@ class ServiceCommandTest {
         return all.lines().filter(line -> line.contains("carrel.service")).reduce("", String::concat);
     }
 
-    private int run(String action, String... words) {
+    private int run(String action, String... arguments) {
         CommandLine line = new CommandLine(new ServiceCommand());
         line.setExecutionExceptionHandler((_, _, _) -> 1);
-        String[] all = new String[words.length + 3];
+        String[] all = new String[arguments.length + 3];
         all[0] = action;
         all[1] = "--root";
         all[2] = temp.resolve("root").toString();
-        System.arraycopy(words, 0, all, 3, words.length);
+        System.arraycopy(arguments, 0, all, 3, arguments.length);
         return line.execute(all);
     }
 
-    private String said() {
+    private String output() {
         return out.toString(StandardCharsets.UTF_8);
     }
 

@@ -24,12 +24,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The unit under a real systemd, the first process of namespaces of its own. It sees no units but the test's; in the
-/// place of Carrel there are a few lines of shell with one session.
+/// Tests the service unit under a real systemd, which runs as PID 1 in separate namespaces and sees only the test's
+/// units. A short shell script with one session replaces Carrel.
 @Needs({ROOT, NAMESPACES, SYSTEMD})
 @Tag("slow")
 class SystemdServiceTest {
-    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final String PROGRAM = """
             #!/bin/sh
@@ -51,30 +51,30 @@ class SystemdServiceTest {
             esac
             """;
 
-    /// A group of its own in the second version's hierarchy, so that nothing of this machine is touched.
-    private static final String GROUPS = "mount --make-rprivate / && mount -t tmpfs tmpfs /sys/fs/cgroup"
+    /// Mounts the cgroup v2 hierarchy privately. The test uses its own cgroup, so that it does not affect the host.
+    private static final String MOUNT_CGROUPS = "mount --make-rprivate / && mount -t tmpfs tmpfs /sys/fs/cgroup"
             + " && mount -t cgroup2 none /sys/fs/cgroup && ";
 
-    private static final String OUTSIDE = GROUPS + """
+    private static final String ENTER_NAMESPACES = MOUNT_CGROUPS + """
             mkdir "/sys/fs/cgroup/$1" && echo $$ >"/sys/fs/cgroup/$1/cgroup.procs" && shift && exec unshare --cgroup \
                 --pid --mount --uts --net --ipc --fork --kill-child=KILL "$@"
             """;
 
-    /// $1: the directory of the test
-    private static final String MACHINE = GROUPS + """
+    /// A script that starts systemd. Its first argument is the test's directory.
+    private static final String START_SYSTEMD = MOUNT_CGROUPS + """
             mount -t tmpfs tmpfs /run && mkdir /run/systemd && mount -t proc proc /proc && hostname machine || exit
             export container=test SYSTEMD_PROC_CMDLINE=systemd.unified_cgroup_hierarchy=1
             export SYSTEMD_UNIT_PATH="$1/units" SYSTEMD_GENERATOR_PATH="$1/none"
             exec /usr/lib/systemd/systemd --unit=test.target --show-status=0 --default-standard-output=null
             """;
 
-    private static final String AFTERWARDS = GROUPS + """
+    private static final String REMOVE_CGROUPS = MOUNT_CGROUPS + """
             cd "/sys/fs/cgroup/$1" && while [ -n "$(find . -name cgroup.procs -exec cat {} +)" ]; do sleep 0.1; done
             cd .. && find "$1" -depth -type d -exec rmdir {} +
             """;
 
-    /// A session says that it is the service.
-    private static final String LIE = """
+    /// A script in which a session falsely claims to be the service's main process.
+    private static final String SPOOF_MAIN_PID = """
             echo $$ >/sys/fs/cgroup/system.slice/carrel.service/cgroup.procs || exit 9
             NOTIFY_SOCKET=/run/systemd/notify systemd-notify MAINPID=$$
             """;
@@ -83,7 +83,7 @@ class SystemdServiceTest {
     private Optional<Process> machine = Optional.empty();
 
     @BeforeEach
-    void a_machine_starts() throws Exception {
+    void startSystemd() throws Exception {
         directory = Files.createTempDirectory(Path.of("/tmp"), "c");
         Path program = directory.resolve("carrel");
         Files.writeString(program, PROGRAM);
@@ -96,23 +96,24 @@ class SystemdServiceTest {
         Files.writeString(
                 units.resolve("carrel.service"),
                 new ServiceUnit(program, Optional.empty(), Optional.empty()).systemd());
-        List<String> command = new ArrayList<>(List.of("unshare", "--mount", "sh", "-c", OUTSIDE, "sh", group()));
-        command.addAll(List.of("sh", "-c", MACHINE, "sh", directory.toString()));
+        List<String> command =
+                new ArrayList<>(List.of("unshare", "--mount", "sh", "-c", ENTER_NAMESPACES, "sh", group()));
+        command.addAll(List.of("sh", "-c", START_SYSTEMD, "sh", directory.toString()));
         machine = Optional.of(new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("console").toFile())
                 .start());
-        Await.until("the service runs", LONG, () -> main() > 0 && isSessionAlive());
+        Await.until("the service runs", TIMEOUT, () -> mainPid() > 0 && isSessionAlive());
     }
 
     @AfterEach
-    void the_machine_ends() throws Exception {
+    void stopSystemd() throws Exception {
         if (machine.isEmpty()) return;
         machine.get().destroyForcibly().waitFor();
-        Process after = new ProcessBuilder("unshare", "--mount", "sh", "-c", AFTERWARDS, "sh", group())
+        Process after = new ProcessBuilder("unshare", "--mount", "sh", "-c", REMOVE_CGROUPS, "sh", group())
                 .inheritIO()
                 .start();
-        assertThat(after.waitFor(LONG.toSeconds(), TimeUnit.SECONDS))
+        assertThat(after.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .as("its processes are gone")
                 .isTrue();
         try (Stream<Path> all = Files.walk(directory)) {
@@ -122,54 +123,59 @@ class SystemdServiceTest {
 
     @Test
     void a_session_outlives_crash_upgrade_and_stop_of_its_service() throws Exception {
-        long first = main();
-        inside("kill", "-9", Long.toString(first));
-        Await.until("it is started again", LONG, () -> main() > 0 && main() != first);
+        long first = mainPid();
+        runInside("kill", "-9", Long.toString(first));
+        Await.until("it is started again", TIMEOUT, () -> mainPid() > 0 && mainPid() != first);
         assertThat(isSessionAlive()).as("after a crash").isTrue();
 
-        long second = main();
-        inside("systemctl", "reload", "carrel");
-        assertThat(main()).as("the one that took over is the service").isNotEqualTo(second);
-        assertThat(Files.readString(directory.resolve("current")).strip()).isEqualTo(Long.toString(main()));
-        assertThat(shown("NRestarts")).as("only the crash").isEqualTo("1");
+        long second = mainPid();
+        runInside("systemctl", "reload", "carrel");
+        assertThat(mainPid()).as("the one that took over is the service").isNotEqualTo(second);
+        assertThat(Files.readString(directory.resolve("current")).strip()).isEqualTo(Long.toString(mainPid()));
+        assertThat(unitProperty("NRestarts")).as("only the crash").isEqualTo("1");
 
-        long third = main();
-        inside("kill", "-9", Long.toString(third));
-        Await.until("that one is watched, too", LONG, () -> main() > 0 && main() != third);
+        long third = mainPid();
+        runInside("kill", "-9", Long.toString(third));
+        Await.until("that one is watched, too", TIMEOUT, () -> mainPid() > 0 && mainPid() != third);
 
-        long fourth = main();
-        assertThat(inside("sh", "-c", LIE + "echo sent")).isEqualTo("sent");
-        assertThat(main()).as("a session says that it is the service").isEqualTo(fourth);
+        long fourth = mainPid();
+        assertThat(runInside("sh", "-c", SPOOF_MAIN_PID + "echo sent")).isEqualTo("sent");
+        assertThat(mainPid()).as("a session says that it is the service").isEqualTo(fourth);
 
-        inside("systemctl", "stop", "carrel");
-        assertThat(shown("ActiveState")).isEqualTo("inactive");
+        runInside("systemctl", "stop", "carrel");
+        assertThat(unitProperty("ActiveState")).isEqualTo("inactive");
         assertThat(isSessionAlive()).as("after a stop").isTrue();
     }
 
-    /// its number inside, 0: none
-    private long main() throws IOException, InterruptedException {
-        String shown = shown("MainPID");
+    /// Returns the service's main PID in the test's namespace, or 0 if the service is not running.
+    private long mainPid() throws IOException, InterruptedException {
+        String shown = unitProperty("MainPID");
         return shown.isEmpty() ? 0 : Long.parseLong(shown);
     }
 
-    private String shown(String property) throws IOException, InterruptedException {
-        return inside("systemctl", "show", "carrel", "--value", "-p", property);
+    private String unitProperty(String property) throws IOException, InterruptedException {
+        return runInside("systemctl", "show", "carrel", "--value", "-p", property);
     }
 
     private boolean isSessionAlive() throws IOException, InterruptedException {
         Path session = directory.resolve("session");
         return Files.exists(session)
-                && inside("ps", "-o", "args=", "-p", Files.readString(session).strip())
+                && runInside(
+                                "ps",
+                                "-o",
+                                "args=",
+                                "-p",
+                                Files.readString(session).strip())
                         .startsWith("sleep 1000");
     }
 
-    private String inside(String... words) throws IOException, InterruptedException {
+    private String runInside(String... arguments) throws IOException, InterruptedException {
         Optional<ProcessHandle> init = machine.orElseThrow().children().findFirst();
         if (init.isEmpty()) return "";
         List<String> command = new ArrayList<>(
                 List.of("nsenter", "-t", Long.toString(init.get().pid())));
         command.addAll(List.of("-m", "-u", "-i", "-n", "-p", "-C", "--"));
-        command.addAll(List.of(words));
+        command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();

@@ -10,12 +10,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 class AgentSessionsTest extends SessionsContract {
-    private AgentBench bench;
+    private AgentFixture bench;
     private Agent agent;
 
     @BeforeEach
     void open(@TempDir Path root) throws IOException {
-        bench = new AgentBench(root).app("desk", "slow");
+        bench = new AgentFixture(root).app("desk", "slow");
         agent = bench.open();
     }
 
@@ -31,8 +31,8 @@ class AgentSessionsTest extends SessionsContract {
     }
 
     @Override
-    protected SessionId begun() throws Exception {
-        return bench.placed(agent, ADA.value(), "desk").id();
+    protected SessionId startSession() throws Exception {
+        return bench.placeSession(agent, ADA.value(), "desk").id();
     }
 
     @Override

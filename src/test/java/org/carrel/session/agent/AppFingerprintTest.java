@@ -35,12 +35,12 @@ class AppFingerprintTest {
                 IdlePolicy.DEFAULT,
                 App.DEFAULT_START_TIMEOUT);
         return AppFingerprint.digest(
-                new NodeName("n1"), app, new FakeKind(), Optional.empty(), AppFingerprint.files(app));
+                new NodeName("n1"), app, new FakeKind(), Optional.empty(), AppFingerprint.listFiles(app));
     }
 
-    /// A library or a virtual environment may lie beside it.
+    /// The app's directory may also contain a package library or a virtual environment.
     @Test
-    void a_change_of_the_app_counts_beside_thousands_of_other_files() throws IOException {
+    void detects_an_app_change_among_thousands_of_other_files() throws IOException {
         for (String library : List.of("a/b", "b/c")) {
             Path deep = Files.createDirectories(directory.resolve(library));
             for (int i = 0; i < 3000; i++) Files.createFile(deep.resolve("f" + i));
@@ -53,7 +53,7 @@ class AppFingerprintTest {
     }
 
     @Test
-    void a_linked_file_counts_and_a_hidden_one_does_not(@TempDir Path elsewhere) throws IOException {
+    void includes_linked_files_but_not_hidden_files(@TempDir Path elsewhere) throws IOException {
         Path app = Files.writeString(elsewhere.resolve("real.R"), "1");
         Files.createSymbolicLink(directory.resolve("app.R"), app);
         String before = digest();

@@ -4,22 +4,22 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.base.http.Header;
 import org.carrel.domain.app.App;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.user.Owner;
-import org.carrel.base.http.Header;
-import org.carrel.session.kind.KindDriver;
 import org.carrel.launch.Launcher.Signal;
+import org.carrel.session.kind.KindDriver;
 
-/// The kind of apps a fake machine runs. Apps whose command ends in `port` listen on a port.
+/// The driver for the apps that [FakeMachine] runs. An app listens on a TCP port if its last argument is "port".
 final class FakeKind implements KindDriver {
     static final KindId ID = new KindId("fake");
     volatile boolean working;
-    /// whose sessions run in, where that isn't their user's
+    /// The account under which sessions run, or empty to use the owner's account.
     volatile Optional<Owner> account = Optional.empty();
     volatile boolean showsPages = true;
-    /// what the last app that was planned was told
+    /// The path prefix that was passed to the latest call of `plan`.
     volatile String prefix = "none yet";
 
     @Override
@@ -38,8 +38,8 @@ final class FakeKind implements KindDriver {
     }
 
     @Override
-    public Listening listening(App app) {
-        return app.command().getLast().equals("port") ? Listening.PORT : Listening.SOCKET;
+    public EndpointType endpointType(App app) {
+        return app.command().getLast().equals("port") ? EndpointType.PORT : EndpointType.SOCKET;
     }
 
     @Override
@@ -57,22 +57,22 @@ final class FakeKind implements KindDriver {
     }
 
     @Override
-    public Optional<String> obstacle(App app) {
+    public Optional<String> startProblem(App app) {
         return Optional.empty();
     }
 
     @Override
-    public boolean showsPages(Served served) {
+    public boolean supportsViewers(RunningSession served) {
         return showsPages;
     }
 
     @Override
-    public boolean isWorking(Served served) {
+    public boolean isWorking(RunningSession served) {
         return working;
     }
 
     @Override
-    public List<StopStep> stopSteps(Served served) {
+    public List<StopStep> stopSteps(RunningSession served) {
         return List.of(
                 new StopStep.Send(Signal.INT, Duration.ofMillis(100)),
                 new StopStep.Send(Signal.TERM, Duration.ofMillis(100)));

@@ -30,29 +30,37 @@ import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
 
-/// A machine whose programs are scripts of one word, and which outlives every agent opened on it. Their sockets are
-/// real. The word is the first of the command: `answers`, `slow` (answers after `slowness`), `silent` (listens,
-/// never answers), `deaf` (never listens), `exits` (with the status that follows), `unlaunchable`, `stubborn`
-/// (answers, ends only by KILL), `squatted` (a stranger holds its port), `failing` (answers 500), `saving` (asked
-/// to end it saves itself until a test ends it).
+/// A fake launcher whose simulated programs survive agent restarts and listen on real sockets. The first argument of
+/// the command selects the behavior:
+///
+/// - "answers" responds normally.
+/// - "slow" responds after `startupDelayMillis`.
+/// - "silent" listens but never responds.
+/// - "deaf" never listens.
+/// - "exits" exits with the status in the second argument.
+/// - "unlaunchable" fails to launch.
+/// - "stubborn" responds, and ignores every signal except KILL.
+/// - "squatted" has its port taken by another process.
+/// - "failing" responds with status 500.
+/// - "saving" reacts to a stop by saving its state until the test ends the program.
 final class FakeMachine implements Launcher {
-    static final class Work {
+    static final class FakeProcess {
         final SessionId id;
         final LaunchSpec spec;
         final long pid;
         final AtomicLong cpuNanos = new AtomicLong();
         final List<Signal> signals = new ArrayList<>();
         final AtomicBoolean answers = new AtomicBoolean();
-        volatile Optional<Life> end = Optional.empty();
+        volatile Optional<WorkloadStatus> end = Optional.empty();
         Optional<ServerSocketChannel> listening = Optional.empty();
 
-        Work(SessionId id, LaunchSpec spec, long pid) {
+        FakeProcess(SessionId id, LaunchSpec spec, long pid) {
             this.id = id;
             this.spec = spec;
             this.pid = pid;
         }
 
-        String word() {
+        String behavior() {
             return spec.argv().getFirst();
         }
 
@@ -61,21 +69,22 @@ final class FakeMachine implements Launcher {
         }
     }
 
-    final Map<Long, Work> works = new ConcurrentHashMap<>();
+    final Map<Long, FakeProcess> processes = new ConcurrentHashMap<>();
     final AtomicInteger launches = new AtomicInteger();
     final AtomicInteger running = new AtomicInteger();
-    final AtomicInteger askedWhileSaving = new AtomicInteger();
-    final AtomicInteger mostRunning = new AtomicInteger();
+    final AtomicInteger checksWhileSaving = new AtomicInteger();
+    final AtomicInteger maxRunning = new AtomicInteger();
     final List<SessionId> cleaned = new java.util.concurrent.CopyOnWriteArrayList<>();
-    final List<SessionId> order = new java.util.concurrent.CopyOnWriteArrayList<>();
-    /// so many times nothing can be forgotten
-    final AtomicInteger holding = new AtomicInteger();
-    volatile long slownessMillis = 200;
-    /// what new sessions start from
+    final List<SessionId> launchOrder = new java.util.concurrent.CopyOnWriteArrayList<>();
+    /// The number of calls to `forget` that will still fail.
+    final AtomicInteger forgetFailures = new AtomicInteger();
+    volatile long startupDelayMillis = 200;
+    /// The version of the image or files from which new sessions start.
     volatile Optional<String> edition = Optional.empty();
-    /// A server's workloads: so many times another process follows at once on the one that was asked to end.
-    volatile Optional<AtomicInteger> followers = Optional.empty();
-    /// half of that is there until it opens
+    /// If present, simulates an attached server. The value is the number of times that a signaled process is
+    /// immediately replaced by a new process.
+    volatile Optional<AtomicInteger> respawns = Optional.empty();
+    /// Holds the simulated download at 50 percent until the latch opens.
     volatile CountDownLatch fetching = new CountDownLatch(0);
     private final AtomicLong pids = new AtomicLong(100);
     private final Path root;
@@ -90,19 +99,19 @@ final class FakeMachine implements Launcher {
     }
 
     @Override
-    public boolean takes(App app) {
+    public boolean supports(App app) {
         return app.attachment().isPresent() == attaches();
     }
 
     @Override
-    public Optional<String> edition(App app) {
+    public Optional<String> contentVersion(App app) {
         return edition;
     }
 
     @Override
-    public void prepare(App app, Fetched told) throws InterruptedException {
+    public void prepare(App app, ProgressListener progress) throws InterruptedException {
         if (fetching.getCount() == 0) return;
-        told.say(50);
+        progress.onProgress(50);
         fetching.await();
     }
 
@@ -110,29 +119,29 @@ final class FakeMachine implements Launcher {
     public Handle launch(LaunchSpec spec) throws LaunchException {
         launches.incrementAndGet();
         if (spec.argv().getFirst().equals("unlaunchable")) throw new LaunchException("there is no such program");
-        Work work = new Work(spec.id(), spec, pids.incrementAndGet());
+        FakeProcess work = new FakeProcess(spec.id(), spec, pids.incrementAndGet());
         try {
             Files.createDirectories(directory(spec.id()));
             print(spec.id(), "hello from " + spec.argv());
-            switch (work.word()) {
+            switch (work.behavior()) {
                 case "deaf" -> {}
                 case "exits" -> {
                     print(spec.id(), "Error: no such package");
-                    work.end = Optional.of(
-                            new Life.Exited(Integer.parseInt(spec.argv().get(1))));
+                    work.end = Optional.of(new WorkloadStatus.Exited(
+                            Integer.parseInt(spec.argv().get(1))));
                 }
                 default -> listen(work);
             }
         } catch (IOException e) {
             throw new LaunchException("the fake machine broke: " + e, e);
         }
-        works.put(work.pid, work);
-        order.add(spec.id());
-        if (work.isAlive()) mostRunning.accumulateAndGet(running.incrementAndGet(), Math::max);
+        processes.put(work.pid, work);
+        launchOrder.add(spec.id());
+        if (work.isAlive()) maxRunning.accumulateAndGet(running.incrementAndGet(), Math::max);
         return handle(work);
     }
 
-    private void listen(Work work) throws IOException {
+    private void listen(FakeProcess work) throws IOException {
         ServerSocketChannel server;
         switch (work.spec.endpoint()) {
             case Endpoint.Unix(var path) -> {
@@ -146,42 +155,43 @@ final class FakeMachine implements Launcher {
             }
         }
         work.listening = Optional.of(server);
-        long began = System.nanoTime();
+        long startedAt = System.nanoTime();
         Thread.ofVirtual().start(() -> {
             try {
                 while (true) {
                     SocketChannel client = server.accept();
-                    Thread.ofVirtual().start(() -> answer(work, client, began));
+                    Thread.ofVirtual().start(() -> answer(work, client, startedAt));
                 }
             } catch (IOException e) {
-                // closed: the work has ended
+                // The socket was closed because the program ended.
             }
         });
     }
 
-    private void answer(Work work, SocketChannel client, long began) {
+    private void answer(FakeProcess work, SocketChannel client, long startedAt) {
         try (client) {
             client.read(ByteBuffer.allocate(4096));
-            if (work.word().equals("silent")) {
+            if (work.behavior().equals("silent")) {
                 client.read(ByteBuffer.allocate(1));
                 return;
             }
-            if (work.word().equals("slow") && System.nanoTime() - began < slownessMillis * 1_000_000) return;
-            String status = work.word().equals("failing") ? "500 Broken" : "200 OK";
+            if (work.behavior().equals("slow") && System.nanoTime() - startedAt < startupDelayMillis * 1_000_000)
+                return;
+            String status = work.behavior().equals("failing") ? "500 Broken" : "200 OK";
             String answer = "HTTP/1.1 " + status + "\r\nContent-Length: 0\r\n\r\n";
             client.write(ByteBuffer.wrap(answer.getBytes(StandardCharsets.US_ASCII)));
             work.answers.set(true);
         } catch (IOException e) {
-            // the prober hung up
+            // The probe closed the connection.
         }
     }
 
-    /// The program ends by itself.
-    void end(SessionId id, Life how) {
+    /// Simulates the program ending without a signal from the agent.
+    void end(SessionId id, WorkloadStatus how) {
         of(id).ifPresent(work -> end(work, how));
     }
 
-    private synchronized void end(Work work, Life how) {
+    private synchronized void end(FakeProcess work, WorkloadStatus how) {
         if (!work.isAlive()) return;
         work.end = Optional.of(how);
         running.decrementAndGet();
@@ -194,12 +204,12 @@ final class FakeMachine implements Launcher {
         });
     }
 
-    Optional<Work> of(SessionId id) {
-        return works.values().stream().filter(work -> work.id.equals(id)).findFirst();
+    Optional<FakeProcess> of(SessionId id) {
+        return processes.values().stream().filter(work -> work.id.equals(id)).findFirst();
     }
 
     long alive(SessionId id) {
-        return works.values().stream()
+        return processes.values().stream()
                 .filter(work -> work.id.equals(id) && work.isAlive())
                 .count();
     }
@@ -208,12 +218,12 @@ final class FakeMachine implements Launcher {
         Files.writeString(log(id), line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
-    private static Handle handle(Work work) {
+    private static Handle handle(FakeProcess work) {
         return new Handle("fake", 1, Map.of("pid", Long.toString(work.pid)));
     }
 
-    private Optional<Work> of(Handle handle) {
-        return Optional.ofNullable(works.get(Long.parseLong(handle.fields().get("pid"))));
+    private Optional<FakeProcess> of(Handle handle) {
+        return Optional.ofNullable(processes.get(Long.parseLong(handle.fields().get("pid"))));
     }
 
     @Override
@@ -234,12 +244,12 @@ final class FakeMachine implements Launcher {
     @Override
     public OptionalLong pid(Handle handle) {
         long first = Long.parseLong(handle.fields().getOrDefault("pid", "0"));
-        return OptionalLong.of(first + 1000 * followers.map(AtomicInteger::get).orElse(0));
+        return OptionalLong.of(first + 1000 * respawns.map(AtomicInteger::get).orElse(0));
     }
 
     @Override
     public boolean attaches() {
-        return followers.isPresent();
+        return respawns.isPresent();
     }
 
     @Override
@@ -248,66 +258,69 @@ final class FakeMachine implements Launcher {
     }
 
     @Override
-    public Life look(Handle handle) {
-        return of(handle).map(work -> work.end.orElseGet(Life.Alive::new)).orElseGet(Life.Vanished::new);
+    public WorkloadStatus status(Handle handle) {
+        return of(handle)
+                .map(work -> work.end.orElseGet(WorkloadStatus.Alive::new))
+                .orElseGet(WorkloadStatus.Vanished::new);
     }
 
     @Override
     public List<Found> scan() {
-        return works.values().stream()
-                .filter(Work::isAlive)
+        return processes.values().stream()
+                .filter(FakeProcess::isAlive)
                 .map(work -> new Found(work.id, handle(work)))
                 .toList();
     }
 
     @Override
     public void signal(Handle handle, Signal signal) {
-        Work work = of(handle).orElseThrow();
+        FakeProcess work = of(handle).orElseThrow();
         synchronized (work.signals) {
             work.signals.add(signal);
         }
-        if (List.of("stubborn", "saving").contains(work.word()) && signal != Signal.KILL) return;
-        if (followers.isPresent() && followers.get().getAndUpdate(left -> Math.max(0, left - 1)) > 0) return;
-        end(work, new Life.Exited(128 + (signal == Signal.KILL ? 9 : signal == Signal.TERM ? 15 : 2)));
+        if (List.of("stubborn", "saving").contains(work.behavior()) && signal != Signal.KILL) return;
+        if (respawns.isPresent() && respawns.get().getAndUpdate(left -> Math.max(0, left - 1)) > 0) return;
+        end(work, new WorkloadStatus.Exited(128 + (signal == Signal.KILL ? 9 : signal == Signal.TERM ? 15 : 2)));
     }
 
     @Override
     public Usage usage(Handle handle) {
-        Work work = of(handle).orElseThrow();
+        FakeProcess work = of(handle).orElseThrow();
         return new Usage(work.cpuNanos.get(), 50L << 20, 1);
     }
 
     @Override
     public Optional<Activity> activity(Handle handle) {
-        Work work = of(handle).orElseThrow();
+        FakeProcess work = of(handle).orElseThrow();
         synchronized (work.signals) {
-            boolean saving = work.word().equals("saving") && !work.signals.isEmpty();
-            if (saving) askedWhileSaving.incrementAndGet();
+            boolean saving = work.behavior().equals("saving") && !work.signals.isEmpty();
+            if (saving) checksWhileSaving.incrementAndGet();
             return Optional.of(new Activity(false, saving, Optional.empty(), Optional.empty()));
         }
     }
 
     @Override
     public Listener listener(Handle handle, Endpoint.Tcp endpoint) {
-        boolean own = of(handle).filter(work -> !work.word().equals("squatted")).isPresent();
+        boolean own =
+                of(handle).filter(work -> !work.behavior().equals("squatted")).isPresent();
         return own ? Listener.WORKLOAD : Listener.STRANGER;
     }
 
     @Override
     public void clean(SessionId id, Handle handle) throws IOException {
-        of(handle).ifPresent(work -> end(work, new Life.Exited(137)));
+        of(handle).ifPresent(work -> end(work, new WorkloadStatus.Exited(137)));
         cleaned.add(id);
     }
 
     @Override
     public void forget(SessionId id) throws IOException {
-        if (holding.getAndDecrement() > 0) throw new IOException("something holds on to " + id);
+        if (forgetFailures.getAndDecrement() > 0) throw new IOException("something holds on to " + id);
         Files.deleteIfExists(log(id));
         Files.deleteIfExists(directory(id));
     }
 
     @Override
     public void close() {
-        for (Work work : works.values()) end(work, new Life.Exited(137));
+        for (FakeProcess work : processes.values()) end(work, new WorkloadStatus.Exited(137));
     }
 }

@@ -18,12 +18,12 @@ import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ended;
+import org.carrel.feature.publishing.build.DirectoryLauncher;
+import org.carrel.session.StartResult;
 import org.carrel.session.kind.KindDriver;
 import org.carrel.session.kind.ShinyDriver;
 import org.carrel.session.kind.WebDriver;
 import org.carrel.session.kind.WithoutPrograms;
-import org.carrel.session.Begun;
-import org.carrel.feature.publishing.build.DirectoryLauncher;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
@@ -33,24 +33,24 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What can go wrong with an app or its machine, with everything real: each gives the cause and the last lines of the
-/// log, and leaves nothing behind.
+/// Tests app and machine failures with real processes. Each failure must report its cause and the last log lines, and
+/// must leave nothing behind.
 @Needs(Thing.PERL)
 class RealFailuresTest {
-    private static final Duration PATIENT = Duration.ofSeconds(60);
-    private static final Duration SHORT = Duration.ofSeconds(6);
+    private static final Duration LONG_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(6);
 
     private Path root;
-    private RealBench bench;
+    private RealAgentFixture bench;
 
     @BeforeEach
-    void set(@TempDir Path directory) throws IOException {
+    void setUp(@TempDir Path directory) throws IOException {
         root = directory;
-        bench = new RealBench(root.resolve("state"));
+        bench = new RealAgentFixture(root.resolve("state"));
     }
 
     @AfterEach
-    void away() throws IOException {
+    void tearDown() throws IOException {
         bench.close();
     }
 
@@ -61,12 +61,12 @@ class RealFailuresTest {
     }
 
     @Test
-    void without_R_a_start_is_refused_with_how_to_get_it() throws Exception {
-        bench.app("desk", WithoutPrograms.shiny(), Optional.of(shinyApp("stop()")), PATIENT);
+    void without_R_a_start_is_rejected_with_installation_instructions() throws Exception {
+        bench.app("desk", WithoutPrograms.shiny(), Optional.of(shinyApp("stop()")), LONG_TIMEOUT);
         try (Agent agent = bench.open()) {
-            assertThat(bench.begin(agent, "ada", "desk"))
+            assertThat(bench.start(agent, "ada", "desk"))
                     .isEqualTo(
-                            new Begun.Impossible(
+                            new StartResult.Impossible(
                                     "R is not installed; run apt-get install r-base-core r-cran-shiny, or install your system's R packages"));
             assertThat(bench.run).isEmptyDirectory();
         }
@@ -74,27 +74,28 @@ class RealFailuresTest {
 
     @Test
     @Needs({Thing.PERL, Thing.R})
-    void an_app_that_crashes_at_its_start_shows_what_R_said() throws Exception {
-        bench.app("desk", new ShinyDriver(false), Optional.of(shinyApp("stop('the data are not there')")), PATIENT);
+    void an_app_that_crashes_at_startup_shows_the_R_error() throws Exception {
+        bench.app(
+                "desk", new ShinyDriver(false), Optional.of(shinyApp("stop('the data are not there')")), LONG_TIMEOUT);
         try (Agent agent = bench.open()) {
-            End.Failed end = bench.failure(agent, "ada", "desk");
+            End.Failed end = bench.startAndAwaitFailure(agent, "ada", "desk");
             assertThat(end.cause()).isEqualTo("the process exited with status 1 before the app was ready");
             assertThat(end.lastLines()).anyMatch(line -> line.contains("the data are not there"));
         }
     }
 
     @Test
-    void an_app_that_never_answers_is_stopped_in_time_and_shows_what_it_did_instead() throws Exception {
+    void an_app_that_never_responds_times_out_and_shows_its_output() throws Exception {
         bench.app(
                 "mute",
                 new WebDriver(new DirectoryLauncher(), false),
                 Optional.empty(),
-                SHORT,
+                SHORT_TIMEOUT,
                 "sh",
                 "-c",
                 "echo reading all the data; sleep 60; : {socket}");
         try (Agent agent = bench.open()) {
-            End.Failed end = bench.failure(agent, "ada", "mute");
+            End.Failed end = bench.startAndAwaitFailure(agent, "ada", "mute");
             assertThat(end.cause())
                     .isEqualTo("the app was not ready within 6 s: the app is not listening for connections");
             assertThat(end.lastLines()).containsExactly("reading all the data");
@@ -102,29 +103,29 @@ class RealFailuresTest {
     }
 
     @Test
-    void nobody_on_the_port_of_an_app_is_no_stranger() throws Exception {
+    void an_unused_app_port_is_not_reported_as_taken() throws Exception {
         bench.app(
                 "deaf",
                 new WebDriver(new DirectoryLauncher(), false),
                 Optional.empty(),
-                SHORT,
+                SHORT_TIMEOUT,
                 "sh",
                 "-c",
                 "sleep 60; : {port}");
         try (Agent agent = bench.open()) {
-            assertThat(bench.failure(agent, "ada", "deaf").cause())
+            assertThat(bench.startAndAwaitFailure(agent, "ada", "deaf").cause())
                     .isEqualTo("the app was not ready within 6 s: the app is not listening for connections");
         }
     }
 
     @Test
-    void an_app_that_finds_its_port_taken_shows_it() throws Exception {
+    void an_app_whose_port_is_taken_shows_the_bind_error() throws Exception {
         String bind = "use Socket; socket(S,AF_INET,SOCK_STREAM,0);"
                 + " bind(S,sockaddr_in($ARGV[0],INADDR_LOOPBACK)) or die \"bind: $!\"";
-        try (PortThief thief = new PortThief()) {
-            bench.app("dies", thief, Optional.empty(), PATIENT, "perl", "-e", bind, "{port}");
+        try (PortOccupyingDriver thief = new PortOccupyingDriver()) {
+            bench.app("dies", thief, Optional.empty(), LONG_TIMEOUT, "perl", "-e", bind, "{port}");
             try (Agent agent = bench.open()) {
-                End.Failed end = bench.failure(agent, "ada", "dies");
+                End.Failed end = bench.startAndAwaitFailure(agent, "ada", "dies");
                 assertThat(end.cause()).startsWith("the process exited with status ");
                 assertThat(end.lastLines()).anyMatch(line -> line.contains("Address already in use"));
             }
@@ -132,11 +133,18 @@ class RealFailuresTest {
     }
 
     @Test
-    void a_stranger_on_the_port_of_an_app_gets_nobody() throws Exception {
-        try (PortThief thief = new PortThief()) {
-            bench.app("waits", thief, Optional.empty(), SHORT, "sh", "-c", "echo no port yet; sleep 60; : {port}");
+    void a_start_fails_if_another_process_listens_on_the_apps_port() throws Exception {
+        try (PortOccupyingDriver thief = new PortOccupyingDriver()) {
+            bench.app(
+                    "waits",
+                    thief,
+                    Optional.empty(),
+                    SHORT_TIMEOUT,
+                    "sh",
+                    "-c",
+                    "echo no port yet; sleep 60; : {port}");
             try (Agent agent = bench.open()) {
-                End.Failed end = bench.failure(agent, "ada", "waits");
+                End.Failed end = bench.startAndAwaitFailure(agent, "ada", "waits");
                 assertThat(end.cause()).contains("port ", " is in use by another process");
                 assertThat(end.lastLines()).containsExactly("no port yet");
             }
@@ -144,23 +152,23 @@ class RealFailuresTest {
     }
 
     @Test
-    void a_wrong_directory_is_named_before_a_start_and_when_it_went_away_since() throws Exception {
+    void a_wrong_or_missing_app_directory_is_named_in_the_error() throws Exception {
         Path empty = Files.createDirectory(root.resolve("empty"));
-        bench.app("desk", new ShinyDriver(false), Optional.of(empty), PATIENT);
+        bench.app("desk", new ShinyDriver(false), Optional.of(empty), LONG_TIMEOUT);
         bench.app(
                 "lost",
                 new WebDriver(new DirectoryLauncher(), false),
                 Optional.of(root.resolve("lost")),
-                PATIENT,
+                LONG_TIMEOUT,
                 "true",
                 "{socket}");
         try (Agent agent = bench.open()) {
-            assertThat(bench.begin(agent, "ada", "desk"))
-                    .isEqualTo(new Begun.Impossible("wrong directory: " + empty
+            assertThat(bench.start(agent, "ada", "desk"))
+                    .isEqualTo(new StartResult.Impossible("wrong directory: " + empty
                             + " contains neither app.R, nor ui.R and server.R, nor an R Markdown document"
                             + " with `runtime: shiny` in its header"));
-            bench.noObstacle("lost");
-            assertThat(bench.failure(agent, "ada", "lost").cause()).contains(root.resolve("lost") + "");
+            bench.clearProblem("lost");
+            assertThat(bench.startAndAwaitFailure(agent, "ada", "lost").cause()).contains(root.resolve("lost") + "");
         }
     }
 
@@ -170,15 +178,15 @@ class RealFailuresTest {
                 "flood",
                 new WebDriver(new DirectoryLauncher(), false),
                 Optional.empty(),
-                PATIENT,
+                LONG_TIMEOUT,
                 "sh",
                 "-c",
                 "(while :; do head -c 30000 /dev/zero | tr '\\0' x; echo; echo last words; sleep 0.01; done) &"
-                        + " exec perl -e '" + RealBench.SERVE + "' {socket}");
+                        + " exec perl -e '" + RealAgentFixture.PERL_HTTP_SERVER + "' {socket}");
         try (Agent agent = bench.open()) {
-            Session session = bench.granted(agent, "ada", "flood");
-            AgentBench.await(agent, session.id(), "ready");
-            Path copies = bench.copies(session.id());
+            Session session = bench.startGranted(agent, "ada", "flood");
+            AgentFixture.await(agent, session.id(), "ready");
+            Path copies = bench.rotatedLogDirectory(session.id());
             Await.until("two rotations", () -> Files.exists(copies.resolve("log.2")));
             assertThat(Files.size(copies.resolve("log.1"))).isLessThanOrEqualTo(bench.logBytes);
             assertThat(Files.size(copies.resolve("log.2"))).isLessThanOrEqualTo(bench.logBytes);
@@ -197,34 +205,34 @@ class RealFailuresTest {
 
     @Test
     @Needs({Thing.PERL, Thing.NAMESPACES})
-    void a_full_disk_refuses_new_sessions_keeps_the_old_and_needs_nobody_to_recover() throws Exception {
+    void a_node_with_a_full_disk_rejects_only_new_sessions_and_recovers_automatically() throws Exception {
         try (SmallDisk disk = new SmallDisk(root.resolve("disk"));
-                RealBench small = new RealBench(disk.at().resolve("state"))) {
+                RealAgentFixture small = new RealAgentFixture(disk.at().resolve("state"))) {
             small.app(
                     "serve",
                     new WebDriver(new DirectoryLauncher(), false),
                     Optional.empty(),
-                    PATIENT,
+                    LONG_TIMEOUT,
                     "perl",
                     "-e",
-                    RealBench.SERVE,
+                    RealAgentFixture.PERL_HTTP_SERVER,
                     "{socket}");
             try (Agent agent = small.open()) {
-                SessionId old = small.granted(agent, "ada", "serve").id();
-                Session running = AgentBench.await(agent, old, "ready");
+                SessionId old = small.startGranted(agent, "ada", "serve").id();
+                Session running = AgentFixture.await(agent, old, "ready");
 
                 disk.fill();
-                assertThat(small.begin(agent, "ben", "serve"))
-                        .isEqualTo(new Begun.Impossible(
+                assertThat(small.start(agent, "ben", "serve"))
+                        .isEqualTo(new StartResult.Impossible(
                                 "the disk of n1 is full: 0 MiB is free and at least 1 MiB is required;"
                                         + " free up space in " + disk.at().resolve("state/agent")));
-                assertThat(small.begin(agent, "ada", "serve")).isInstanceOf(Begun.Existing.class);
-                assertThat(ReadinessProbe.ask("GET", RealBench.endpoint(running), "/", List.of()))
+                assertThat(small.start(agent, "ada", "serve")).isInstanceOf(StartResult.Existing.class);
+                assertThat(ReadinessProbe.requestStatus("GET", RealAgentFixture.endpoint(running), "/", List.of()))
                         .isEqualTo(200);
 
                 disk.free();
-                SessionId next = small.granted(agent, "ben", "serve").id();
-                AgentBench.await(agent, next, "ready");
+                SessionId next = small.startGranted(agent, "ben", "serve").id();
+                AgentFixture.await(agent, next, "ready");
                 assertThat(small.launcher.scan()).extracting("id").containsExactlyInAnyOrder(old, next);
             }
         }
@@ -232,40 +240,40 @@ class RealFailuresTest {
 
     @Test
     @Needs({Thing.PERL, Thing.NAMESPACES})
-    void how_a_session_ended_on_a_full_disk_is_known_to_the_next_agent_when_there_was_room_again() throws Exception {
+    void a_session_end_on_a_full_disk_is_recorded_once_space_is_free() throws Exception {
         try (SmallDisk disk = new SmallDisk(root.resolve("disk"));
-                RealBench small = new RealBench(disk.at().resolve("state"))) {
+                RealAgentFixture small = new RealAgentFixture(disk.at().resolve("state"))) {
             small.diskReserve = 0;
             small.app(
                     "serve",
                     new WebDriver(new DirectoryLauncher(), false),
                     Optional.empty(),
-                    PATIENT,
+                    LONG_TIMEOUT,
                     "perl",
                     "-e",
-                    RealBench.SERVE,
+                    RealAgentFixture.PERL_HTTP_SERVER,
                     "{socket}");
             End why = new End.Stopped("ada");
             SessionId id;
             try (Agent agent = small.open()) {
-                id = small.granted(agent, "ada", "serve").id();
-                AgentBench.await(agent, id, "ready");
+                id = small.startGranted(agent, "ada", "serve").id();
+                AgentFixture.await(agent, id, "ready");
                 disk.fill();
                 agent.stop(id, why);
-                AgentBench.await(agent, id, "ended");
+                AgentFixture.await(agent, id, "ended");
                 disk.free();
                 Path record = disk.at()
                         .resolve("state/agent/journal")
                         .resolve(id.value())
-                        .resolve(Journal.RECORD);
+                        .resolve(SessionJournal.RECORD);
                 Await.until(
                         "its end is written",
-                        () -> RecordFormat.read(Files.readAllBytes(record))
+                        () -> SessionRecordFormat.read(Files.readAllBytes(record))
                                 .endedAt()
                                 .isPresent());
             }
             try (Agent next = small.open()) {
-                assertThat(AgentBench.await(next, id, "ended").state())
+                assertThat(AgentFixture.await(next, id, "ended").state())
                         .isInstanceOfSatisfying(
                                 Ended.class, ended -> assertThat(ended.end()).isEqualTo(why));
             }
@@ -274,35 +282,36 @@ class RealFailuresTest {
 
     @Test
     @Needs({Thing.PERL, Thing.NAMESPACES})
-    void a_disk_that_fills_while_a_session_starts_leaves_nothing_of_it() throws Exception {
+    void a_start_that_fails_on_a_full_disk_leaves_nothing_behind() throws Exception {
         try (SmallDisk disk = new SmallDisk(root.resolve("disk"));
-                RealBench small = new RealBench(disk.at().resolve("state"))) {
+                RealAgentFixture small = new RealAgentFixture(disk.at().resolve("state"))) {
             small.diskReserve = 0;
             small.app(
                     "serve",
                     new WebDriver(new DirectoryLauncher(), false),
                     Optional.empty(),
-                    PATIENT,
+                    LONG_TIMEOUT,
                     "perl",
                     "-e",
-                    RealBench.SERVE,
+                    RealAgentFixture.PERL_HTTP_SERVER,
                     "{socket}");
             try (Agent agent = small.open()) {
                 disk.fill();
-                assertThat(small.failure(agent, "ada", "serve").cause())
+                assertThat(small.startAndAwaitFailure(agent, "ada", "serve").cause())
                         .startsWith("could not write to the disk of n1: ")
                         .endsWith("contact an administrator");
                 assertThat(small.run).isEmptyDirectory();
-                assertThat(small.begin(agent, "ada", "serve")).isInstanceOf(Begun.Impossible.class);
+                assertThat(small.start(agent, "ada", "serve")).isInstanceOf(StartResult.Impossible.class);
 
                 disk.free();
-                AgentBench.await(agent, small.granted(agent, "ada", "serve").id(), "ready");
+                AgentFixture.await(
+                        agent, small.startGranted(agent, "ada", "serve").id(), "ready");
             }
         }
     }
 
-    /// Listens on every port an app is to get, before the app can.
-    private static final class PortThief implements KindDriver, AutoCloseable {
+    /// A driver that binds the app's assigned port before the app can bind it.
+    private static final class PortOccupyingDriver implements KindDriver, AutoCloseable {
         private final WebDriver web = new WebDriver(new DirectoryLauncher(), false);
         private Optional<ServerSocket> taken = Optional.empty();
 
@@ -328,22 +337,22 @@ class RealFailuresTest {
         }
 
         @Override
-        public Listening listening(App app) {
-            return web.listening(app);
+        public EndpointType endpointType(App app) {
+            return web.endpointType(app);
         }
 
         @Override
-        public Optional<String> obstacle(App app) {
-            return web.obstacle(app);
+        public Optional<String> startProblem(App app) {
+            return web.startProblem(app);
         }
 
         @Override
-        public boolean isWorking(Served served) {
+        public boolean isWorking(RunningSession served) {
             return false;
         }
 
         @Override
-        public List<StopStep> stopSteps(Served served) {
+        public List<StopStep> stopSteps(RunningSession served) {
             return web.stopSteps(served);
         }
 

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.carrel.base.http.RequestId;
+import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
@@ -23,12 +25,10 @@ import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ready;
-import org.carrel.base.http.RequestId;
-import org.carrel.session.kind.ShinyDriver;
 import org.carrel.launch.process.Directories;
 import org.carrel.launch.process.ProcessLauncher;
-import org.carrel.config.catalog.AppCatalog;
-import org.carrel.session.Begun;
+import org.carrel.session.StartResult;
+import org.carrel.session.kind.ShinyDriver;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.AfterEach;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The agent with the parts it really has: a process launcher, R, Shiny.
+/// Tests the agent with the real process launcher, R and Shiny.
 @Needs(Thing.R)
 class RealSessionTest {
     private static final AppId APP = new AppId("desk");
@@ -46,14 +46,14 @@ class RealSessionTest {
     private ProcessLauncher launcher;
 
     @BeforeEach
-    void set(@TempDir Path directory) throws IOException {
+    void setUp(@TempDir Path directory) throws IOException {
         root = directory;
         run = Files.createTempDirectory(Path.of("/tmp"), "cr");
         launcher = ProcessLauncher.ofOneUid(Directories.below(root.resolve("state"), run));
     }
 
     @AfterEach
-    void away() throws IOException {
+    void tearDown() throws IOException {
         launcher.close();
         try (var left = Files.walk(run)) {
             for (Path path : left.sorted(Comparator.reverseOrder()).toList()) Files.deleteIfExists(path);
@@ -68,9 +68,9 @@ class RealSessionTest {
         SessionId id;
         OptionalLong pid;
         try (Agent agent = open(app)) {
-            Begun begun = agent.begin(AgentBench.key("ada", "desk"), new RequestId("click"));
-            id = ((Begun.Granted) begun).session().id();
-            AgentBench.await(agent, id, "ready", AgentBench.R_PATIENCE);
+            StartResult result = agent.start(AgentFixture.key("ada", "desk"), new RequestId("click"));
+            id = ((StartResult.Granted) result).session().id();
+            AgentFixture.await(agent, id, "ready", AgentFixture.R_START_TIMEOUT);
             pid = pidOf(agent, id);
         }
         try (Agent agent = open(app)) {
@@ -85,7 +85,7 @@ class RealSessionTest {
     }
 
     private static OptionalLong pidOf(Agent agent, SessionId id) throws InterruptedException {
-        Session session = AgentBench.await(
+        Session session = AgentFixture.await(
                         agent,
                         view -> view.session(id)
                                 .filter(it -> it.state() instanceof Ready)

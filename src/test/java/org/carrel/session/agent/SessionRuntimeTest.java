@@ -9,17 +9,17 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 class SessionRuntimeTest {
-    /// what its record says is of no matter here
+    /// The session record is null because these tests do not read it.
     private final SessionRuntime runtime = new SessionRuntime(null, Instant.EPOCH);
 
     @Test
-    void a_record_that_is_being_written_does_not_wait_for_room() throws IOException {
+    void a_record_is_not_marked_unwritten_during_a_write() throws IOException {
         runtime.change(
                 UnaryOperator.identity(), _ -> assertThat(runtime.isUnwritten()).isFalse());
     }
 
     @Test
-    void a_record_that_the_disk_refused_waits_until_it_is_written() throws IOException {
+    void a_record_is_marked_unwritten_after_a_failed_write_until_a_write_succeeds() throws IOException {
         assertThatIOException()
                 .isThrownBy(() -> runtime.change(UnaryOperator.identity(), _ -> {
                     throw new IOException("No space left on device");

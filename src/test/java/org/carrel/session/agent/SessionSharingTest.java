@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.base.http.Header;
+import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
@@ -19,10 +21,8 @@ import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.http.Header;
 import org.carrel.session.access.AccessRequest;
 import org.carrel.session.access.Admission.Verdict;
-import org.carrel.config.catalog.AppCatalog;
 import org.carrel.session.access.Lease;
 import org.carrel.session.sharing.SharingAnswer;
 import org.junit.jupiter.api.AfterEach;
@@ -35,23 +35,23 @@ class SessionSharingTest {
     private static final UserId BEN = new UserId("ben");
     private static final String CODE = "c".repeat(64);
 
-    private AgentBench bench;
+    private AgentFixture bench;
 
     @BeforeEach
-    void set(@TempDir Path root) throws IOException {
-        bench = new AgentBench(root);
+    void setUp(@TempDir Path root) throws IOException {
+        bench = new AgentFixture(root);
         bench.app("desk", "answers");
     }
 
     @AfterEach
-    void away() throws IOException {
+    void tearDown() throws IOException {
         bench.close();
     }
 
     @Test
-    void a_participant_is_let_in_and_the_app_is_told_their_role() throws Exception {
+    void a_participant_is_admitted_and_the_app_receives_their_role() throws Exception {
         try (Agent agent = bench.open()) {
-            Session session = invited(agent, ShareRole.VIEW);
+            Session session = startSharedSession(agent, ShareRole.VIEW);
             assertThat(request(agent, session, ADA))
                     .isInstanceOfSatisfying(
                             Verdict.Open.class,
@@ -66,13 +66,13 @@ class SessionSharingTest {
     }
 
     @Test
-    void who_is_sent_away_holds_nothing_any_more_and_no_restart_changes_that() throws Exception {
+    void a_removed_participant_has_no_access_even_after_a_restart() throws Exception {
         Session session;
         try (Agent agent = bench.open()) {
-            session = invited(agent, ShareRole.WORK);
+            session = startSharedSession(agent, ShareRole.WORK);
             Lease lease = ((Verdict.Open) request(agent, session, BEN)).lease();
             assertThat(lease.stillAllowed()).isTrue();
-            done(agent, session, ADA, new SharingChange.Dismiss(BEN));
+            applyChange(agent, session, ADA, new SharingChange.Dismiss(BEN));
             assertThat(lease.stillAllowed()).isFalse();
         }
         try (Agent agent = bench.open()) {
@@ -82,10 +82,10 @@ class SessionSharingTest {
     }
 
     @Test
-    void a_participant_stays_one_over_a_restart_but_not_by_a_damaged_file() throws Exception {
+    void a_participant_keeps_access_after_a_restart_unless_the_sharing_file_is_damaged() throws Exception {
         Session session;
         try (Agent agent = bench.open()) {
-            session = invited(agent, ShareRole.WORK);
+            session = startSharedSession(agent, ShareRole.WORK);
         }
         Path file;
         try (Agent agent = bench.open()) {
@@ -100,13 +100,13 @@ class SessionSharingTest {
     }
 
     @Test
-    void another_role_ends_what_was_open_by_the_old_one() throws Exception {
+    void a_role_change_revokes_the_leases_of_the_old_role() throws Exception {
         try (Agent agent = bench.open()) {
-            Session session = invited(agent, ShareRole.WORK);
+            Session session = startSharedSession(agent, ShareRole.WORK);
             Lease lease = ((Verdict.Open) request(agent, session, BEN)).lease();
-            done(agent, session, ADA, new SharingChange.EndAll());
-            done(agent, session, ADA, offer(ShareRole.VIEW));
-            done(agent, session, BEN, new SharingChange.Join(CODE));
+            applyChange(agent, session, ADA, new SharingChange.EndAll());
+            applyChange(agent, session, ADA, offer(ShareRole.VIEW));
+            applyChange(agent, session, BEN, new SharingChange.Join(CODE));
             assertThat(lease.stillAllowed()).isFalse();
         }
     }
@@ -114,45 +114,45 @@ class SessionSharingTest {
     @Test
     void the_owner_sees_who_has_a_page_open() throws Exception {
         try (Agent agent = bench.open()) {
-            Session session = invited(agent, ShareRole.WORK);
+            Session session = startSharedSession(agent, ShareRole.WORK);
             Lease lease = ((Verdict.Open) request(agent, session, BEN)).lease();
             lease.connections(1);
-            AgentBench.await(agent, view -> isHere(view.session(session.id()), true));
+            AgentFixture.await(agent, view -> isHere(view.session(session.id()), true));
             lease.close();
-            AgentBench.await(agent, view -> isHere(view.session(session.id()), false));
+            AgentFixture.await(agent, view -> isHere(view.session(session.id()), false));
         }
     }
 
     @Test
-    void an_app_may_forbid_links_and_let_administrators_in() throws Exception {
+    void an_app_can_forbid_links_and_admit_administrators() throws Exception {
         try (Agent agent = bench.open()) {
-            Session session = bench.ready(agent, "ada", "desk");
-            rules(new SharingRules(false, true));
+            Session session = bench.startAndAwaitReady(agent, "ada", "desk");
+            setRules(new SharingRules(false, true));
             assertThat(agent.share(session.id(), ADA, offer(ShareRole.WORK)))
                     .isInstanceOfSatisfying(
                             SharingAnswer.Refused.class,
-                            no -> assertThat(no.why()).contains("share: false"));
-            done(agent, session, BEN, new SharingChange.Ask(ShareRole.WORK, false));
+                            no -> assertThat(no.reason()).contains("share: false"));
+            applyChange(agent, session, BEN, new SharingChange.Ask(ShareRole.WORK, false));
             assertThat(request(agent, session, BEN)).isInstanceOf(Verdict.Open.class);
         }
     }
 
     @Test
-    void nobody_is_promised_to_be_let_in_because_they_say_so() throws Exception {
+    void a_requester_cannot_approve_their_own_access() throws Exception {
         try (Agent agent = bench.open()) {
-            Session session = bench.ready(agent, "ada", "desk");
-            done(agent, session, BEN, new SharingChange.Ask(ShareRole.WORK, true));
+            Session session = bench.startAndAwaitReady(agent, "ada", "desk");
+            applyChange(agent, session, BEN, new SharingChange.Ask(ShareRole.WORK, true));
             assertThat(request(agent, session, BEN)).isInstanceOf(Verdict.Absent.class);
         }
     }
 
     @Test
-    void nobody_only_looks_at_what_cant_hold_them_to_that() throws Exception {
+    void rejects_view_only_sharing_if_the_app_cannot_enforce_it() throws Exception {
         bench.kind.showsPages = false;
         try (Agent agent = bench.open()) {
-            Session session = bench.ready(agent, "ada", "desk");
+            Session session = bench.startAndAwaitReady(agent, "ada", "desk");
             assertThat(agent.share(session.id(), ADA, offer(ShareRole.VIEW))).isInstanceOf(SharingAnswer.Refused.class);
-            done(agent, session, ADA, offer(ShareRole.WORK));
+            applyChange(agent, session, ADA, offer(ShareRole.WORK));
         }
     }
 
@@ -162,10 +162,10 @@ class SessionSharingTest {
                 .equals(Optional.of(here));
     }
 
-    private Session invited(Agent agent, ShareRole role) throws Exception {
-        Session session = bench.ready(agent, "ada", "desk");
-        done(agent, session, ADA, offer(role));
-        done(agent, session, BEN, new SharingChange.Join(CODE));
+    private Session startSharedSession(Agent agent, ShareRole role) throws Exception {
+        Session session = bench.startAndAwaitReady(agent, "ada", "desk");
+        applyChange(agent, session, ADA, offer(role));
+        applyChange(agent, session, BEN, new SharingChange.Join(CODE));
         return session;
     }
 
@@ -173,7 +173,7 @@ class SessionSharingTest {
         return new SharingChange.Offer(CODE, role, Duration.ofHours(1), 1);
     }
 
-    private static void done(Agent agent, Session session, UserId by, SharingChange change) throws Exception {
+    private static void applyChange(Agent agent, Session session, UserId by, SharingChange change) throws Exception {
         assertThat(agent.share(session.id(), by, change)).isInstanceOf(SharingAnswer.Done.class);
     }
 
@@ -182,7 +182,7 @@ class SessionSharingTest {
         return agent.admit(new AccessRequest(session.id(), principal, AccessRequest.Traffic.HTTP));
     }
 
-    private void rules(SharingRules rules) {
+    private void setRules(SharingRules rules) {
         bench.apps.computeIfPresent(new AppId("desk"), (_, entry) -> {
             App app = entry.app();
             App ruled = new App(

@@ -10,6 +10,8 @@ import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.carrel.cluster.view.View;
+import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Launching;
 import org.carrel.domain.app.Warm;
@@ -18,8 +20,6 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.user.Owner.Role;
-import org.carrel.config.catalog.AppCatalog;
-import org.carrel.cluster.view.View;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,42 +28,43 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Users who share a session, over a fake machine: with a warm one, and over deaths of Carrel while somebody sits down.
+/// Tests shared sessions on a fake machine, including warm sessions and crashes while a seat is being assigned.
 @Timeout(120)
 class SharedSessionTest {
-    private AgentBench bench;
+    private AgentFixture bench;
 
     @BeforeEach
-    void set(@TempDir Path root) throws IOException {
-        bench = new AgentBench(root).app("desk", "answers");
+    void setUp(@TempDir Path root) throws IOException {
+        bench = new AgentFixture(root).app("desk", "answers");
         launch(Launching.ORDINARY.withSeats(2));
     }
 
     @AfterEach
-    void away() throws IOException {
+    void tearDown() throws IOException {
         bench.close();
     }
 
     private void launch(Launching launching) {
         bench.apps.computeIfPresent(
                 new AppId("desk"),
-                (_, entry) -> new AppCatalog.Entry(entry.app().launched(launching), entry.obstacle()));
+                (_, entry) -> new AppCatalog.Entry(entry.app().withLaunching(launching), entry.problem()));
     }
 
     private static SessionId sharedBy(Session seat) {
-        return Seats.sharedBy(((Ready) seat.state()).workload()).orElseThrow();
+        return Seats.sharedSessionOf(((Ready) seat.state()).workload()).orElseThrow();
     }
 
     @Test
-    void a_warm_one_is_shared_by_the_first_and_the_next() throws Exception {
+    void a_warm_session_is_shared_until_its_seats_are_full() throws Exception {
         launch(Launching.ORDINARY.withSeats(2).with(new Warm(1, 100, Duration.ofHours(1))));
         try (Agent agent = bench.open()) {
             agent.keepWarm(_ -> OptionalInt.of(1));
-            SessionId warm = warm(AgentBench.await(agent, view -> warm(view).isPresent()))
+            SessionId warm = warm(AgentFixture.await(agent, view -> warm(view).isPresent()))
                     .orElseThrow();
-            assertThat(sharedBy(bench.ready(agent, "ada", "desk"))).isEqualTo(warm);
-            assertThat(sharedBy(bench.ready(agent, "ben", "desk"))).isEqualTo(warm);
-            assertThat(sharedBy(bench.ready(agent, "cleo", "desk"))).isNotEqualTo(warm);
+            assertThat(sharedBy(bench.startAndAwaitReady(agent, "ada", "desk"))).isEqualTo(warm);
+            assertThat(sharedBy(bench.startAndAwaitReady(agent, "ben", "desk"))).isEqualTo(warm);
+            assertThat(sharedBy(bench.startAndAwaitReady(agent, "cleo", "desk")))
+                    .isNotEqualTo(warm);
         }
     }
 
@@ -74,7 +75,7 @@ class SharedSessionTest {
                 .findFirst();
     }
 
-    /// Stands for `kill -9`: the errand gets no further.
+    /// Simulates `kill -9` by aborting the agent's current task.
     private static final class Killed extends Error {
         Killed(String step) {
             super(step, null, false, false);
@@ -83,7 +84,7 @@ class SharedSessionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"before claim", "after claim"})
-    void a_death_while_one_sits_down_harms_nobody_who_sits(String step) throws Exception {
+    void a_crash_while_assigning_a_seat_does_not_affect_existing_seats(String step) throws Exception {
         CountDownLatch reached = new CountDownLatch(1);
         AtomicInteger sitting = new AtomicInteger();
         SessionId shared;
@@ -94,42 +95,43 @@ class SharedSessionTest {
             reached.countDown();
             throw new Killed(step);
         })) {
-            Session first = bench.ready(agent, "ada", "desk");
+            Session first = bench.startAndAwaitReady(agent, "ada", "desk");
             ada = first.id();
             shared = sharedBy(first);
-            ben = bench.granted(agent, "ben", "desk").id();
+            ben = bench.startGranted(agent, "ben", "desk").id();
             assertThat(reached.await(60, TimeUnit.SECONDS)).isTrue();
         }
         try (Agent agent = bench.open()) {
             assertThat(sharedBy(agent.current().session(ada).orElseThrow())).isEqualTo(shared);
             if (step.equals("before claim")) {
                 assertThat(agent.current().session(ben)).isEmpty();
-                assertThat(sharedBy(bench.ready(agent, "ben", "desk"))).isEqualTo(shared);
-            } else assertThat(sharedBy(AgentBench.await(agent, ben, "ready"))).isEqualTo(shared);
+                assertThat(sharedBy(bench.startAndAwaitReady(agent, "ben", "desk")))
+                        .isEqualTo(shared);
+            } else assertThat(sharedBy(AgentFixture.await(agent, ben, "ready"))).isEqualTo(shared);
         }
     }
 
     @Test
-    void who_waits_for_the_start_gets_a_seat_though_carrel_dies_meanwhile() throws Exception {
+    void users_waiting_for_the_start_keep_their_seats_after_a_restart() throws Exception {
         bench.app("desk", "slow");
         launch(Launching.ORDINARY.withSeats(2));
-        bench.machine.slownessMillis = 600_000;
+        bench.machine.startupDelayMillis = 600_000;
         CountDownLatch written = new CountDownLatch(2);
         SessionId ada;
         SessionId ben;
         try (Agent agent = bench.open(step -> {
             if (step.equals("after claim")) written.countDown();
         })) {
-            ada = bench.granted(agent, "ada", "desk").id();
-            ben = bench.granted(agent, "ben", "desk").id();
+            ada = bench.startGranted(agent, "ada", "desk").id();
+            ben = bench.startGranted(agent, "ben", "desk").id();
             assertThat(written.await(60, TimeUnit.SECONDS)).isTrue();
             assertThat(agent.current().session(ada).orElseThrow().state().word())
                     .isEqualTo("starting");
         }
-        bench.machine.slownessMillis = 0;
+        bench.machine.startupDelayMillis = 0;
         try (Agent agent = bench.open()) {
-            assertThat(sharedBy(AgentBench.await(agent, ada, "ready")))
-                    .isEqualTo(sharedBy(AgentBench.await(agent, ben, "ready")));
+            assertThat(sharedBy(AgentFixture.await(agent, ada, "ready")))
+                    .isEqualTo(sharedBy(AgentFixture.await(agent, ben, "ready")));
         }
     }
 }

@@ -7,16 +7,16 @@ import org.junit.jupiter.api.Test;
 
 class StartPauseTest {
     @Test
-    void a_pause_between_two_probes_adds_little_to_what_the_start_took() {
+    void the_probe_interval_is_small_relative_to_the_elapsed_time() {
         for (long millis : new long[] {500, 1_000, 3_000, 10_000}) {
             Duration waited = Duration.ofMillis(millis);
-            assertThat(SessionStart.pause(waited).multipliedBy(50)).isLessThan(waited);
+            assertThat(SessionStartup.pause(waited).multipliedBy(50)).isLessThan(waited);
         }
     }
 
     @Test
-    void it_has_a_least_and_a_most() {
-        assertThat(SessionStart.pause(Duration.ZERO)).isEqualTo(SessionStart.SHORTEST_PAUSE);
-        assertThat(SessionStart.pause(Duration.ofMinutes(10))).isEqualTo(SessionStart.LONGEST_PAUSE);
+    void the_probe_interval_has_a_minimum_and_a_maximum() {
+        assertThat(SessionStartup.pause(Duration.ZERO)).isEqualTo(SessionStartup.MIN_PAUSE);
+        assertThat(SessionStartup.pause(Duration.ofMinutes(10))).isEqualTo(SessionStartup.MAX_PAUSE);
     }
 }

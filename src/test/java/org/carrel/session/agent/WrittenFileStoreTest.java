@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import org.carrel.web.api.WrittenFilesInfo;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.NodeName;
@@ -26,11 +25,12 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.WrittenFiles;
+import org.carrel.web.api.WrittenFilesInfo;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs shell commands in a working copy, and follows the written files into the store.
+/// Runs shell commands in a working copy and checks how the files that they write are stored.
 class WrittenFileStoreTest {
     private static final Path SCRIPTS =
             Path.of("src/main/resources/workingcopy").toAbsolutePath();
@@ -166,7 +166,7 @@ class WrittenFileStoreTest {
         return output.contains("/carrel-app/");
     }
 
-    /// @return the session's log
+    /// Runs the commands in a working copy, stores the written files and returns the session's log.
     private String run(String name, String mode, String commands) throws Exception {
         Path tmp = Files.createDirectory(directory.resolve(name));
         Path log = perl(tmp, "copy.pl", mode, "sh", "-ec", commands);
@@ -178,7 +178,7 @@ class WrittenFileStoreTest {
                 new NodeName("n1"),
                 ENDED,
                 new SessionState.Ended(new End.Stopped("ada"), ENDED));
-        store.keep(session, ENDED, perl(tmp, "collect.pl", tmp.toString(), "" + maxFiles, "" + maxBytes));
+        store.save(session, ENDED, perl(tmp, "collect.pl", tmp.toString(), "" + maxFiles, "" + maxBytes));
         String text = Files.readString(log);
         // JUnit would warn about each link that leaves its temporary directory.
         new ProcessBuilder("sh", "-c", "chmod -R u+w \"$0\"; rm -r \"$0\"", tmp.toString())

@@ -10,6 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.ViewPublisher;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.kind.KindId;
@@ -26,8 +28,6 @@ import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.domain.user.UserId;
-import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.ViewBoard;
 import org.carrel.support.Await;
 import org.carrel.support.FakeUsers;
 import org.junit.jupiter.api.Test;
@@ -35,15 +35,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SessionHistoryTest {
     private final FakeUsers users = new FakeUsers();
-    private static final Instant BEGAN = Instant.parse("2026-12-01T08:00:00Z");
+    private static final Instant STARTED = Instant.parse("2026-12-01T08:00:00Z");
     private static final HistoryQuery ALL = query(Optional.empty());
 
     @TempDir
     Path directory;
 
-    private final ViewBoard views = new ViewBoard();
+    private final ViewPublisher views = new ViewPublisher();
     private final Map<SessionId, Session> present = new HashMap<>();
-    private Instant now = BEGAN;
+    private Instant now = STARTED;
     private long version;
 
     private SessionHistory history() {
@@ -64,7 +64,7 @@ class SessionHistoryTest {
                         new KindId("shiny"),
                         new Resources(100, 1L << 20),
                         new NodeName("n1"),
-                        BEGAN,
+                        STARTED,
                         new SessionState.Ended(how, now),
                         Sharing.NONE,
                         Selection.parse("size=large"),
@@ -77,7 +77,7 @@ class SessionHistoryTest {
     }
 
     @Test
-    void who_had_which_session_and_why_it_ended_is_known_after_a_restart_the_newest_first() throws Exception {
+    void the_history_survives_a_restart_and_lists_the_newest_session_first() throws Exception {
         SessionId first;
         SessionId second;
         try (SessionHistory history = history()) {
@@ -88,7 +88,7 @@ class SessionHistoryTest {
             Await.until("so is the other", () -> history.find(ALL).size() == 2);
         }
         present.clear();
-        byte[] cutOff = {'{', '"', (byte) 0xc3}; // half an umlaut
+        byte[] cutOff = {'{', '"', (byte) 0xc3}; // The line ends in the middle of a UTF-8 character.
         Files.write(directory.resolve("history.jsonl"), cutOff, StandardOpenOption.APPEND);
         try (SessionHistory history = history()) {
             assertThat(history.find(ALL)).extracting(Session::id).containsExactly(second, first);
@@ -99,13 +99,13 @@ class SessionHistoryTest {
     }
 
     @Test
-    void what_was_nobodys_is_left_out_and_what_is_old_is_forgotten() throws Exception {
+    void omits_warm_sessions_and_expires_old_entries() throws Exception {
         try (SessionHistory history = history()) {
             end("c", Role.WARM.of("faithful"), new End.Stopped("this node"));
             end("a", new UserId("ada"), new End.Stopped("ada"));
             Await.until("it is noted", () -> !history.find(ALL).isEmpty());
             assertThat(history.find(ALL)).hasSize(1);
-            now = now.plus(SessionHistory.KEPT).plusSeconds(1);
+            now = now.plus(SessionHistory.RETENTION).plusSeconds(1);
             assertThat(history.find(ALL)).isEmpty();
         }
     }

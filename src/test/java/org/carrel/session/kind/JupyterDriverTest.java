@@ -31,17 +31,17 @@ class JupyterDriverTest extends KindContract {
     }
 
     @Test
-    void lab_comes_first_and_an_app_may_say_otherwise(@TempDir Path prefix) throws Exception {
+    void prefers_jupyterlab_unless_the_app_specifies_a_command(@TempDir Path prefix) throws Exception {
         Path places = Files.createDirectory(prefix.resolve("bin"));
         installed(prefix, "jupyterlab-4.4.0.dist-info", "jupyter_server-2.14.2.dist-info");
         JupyterDriver driver = new JupyterDriver(new InstalledPrograms(List.of(places.toString())));
         String notebook = program(places, "jupyter-notebook");
-        assertThat(begins(driver, List.of())).isEqualTo(notebook);
+        assertThat(executable(driver, List.of())).isEqualTo(notebook);
         String lab = program(places, "jupyter-lab");
-        assertThat(begins(driver, List.of())).isEqualTo(lab);
-        assertThat(begins(driver, List.of("jupyter-notebook"))).isEqualTo(notebook);
-        assertThat(begins(driver, List.of("/opt/course/bin/jupyter-lab"))).isEqualTo("/opt/course/bin/jupyter-lab");
-        assertThat(driver.obstacle(app(driver, Optional.empty(), List.of("jupyter-labb"))))
+        assertThat(executable(driver, List.of())).isEqualTo(lab);
+        assertThat(executable(driver, List.of("jupyter-notebook"))).isEqualTo(notebook);
+        assertThat(executable(driver, List.of("/opt/course/bin/jupyter-lab"))).isEqualTo("/opt/course/bin/jupyter-lab");
+        assertThat(driver.startProblem(app(driver, Optional.empty(), List.of("jupyter-labb"))))
                 .hasValueSatisfying(text -> assertThat(text).contains("the program jupyter-labb was not found"));
     }
 
@@ -53,15 +53,15 @@ class JupyterDriverTest extends KindContract {
         "jupyterlab-4.0.11.egg-info, jupyter_server-1.23.3.egg-info, true",
         "jupyterlab-4.4.0.dist-info, jupyter_server_terminals-2.0.dist-info, false"
     })
-    void lab_is_passed_over_where_its_server_has_no_sockets(
+    void skips_jupyterlab_if_its_server_does_not_support_unix_sockets(
             String lab, String server, boolean fits, @TempDir Path prefix) throws Exception {
         Path places = Files.createDirectory(prefix.resolve("bin"));
         JupyterDriver driver = new JupyterDriver(new InstalledPrograms(List.of(places.toString())));
         installed(prefix, lab, server);
         String program = program(places, "jupyter-lab");
-        assertThat(begins(driver, List.of())).as("the only one").isEqualTo(program);
+        assertThat(executable(driver, List.of())).as("the only one").isEqualTo(program);
         String notebook = program(places, "jupyter-notebook");
-        assertThat(begins(driver, List.of())).isEqualTo(fits ? program : notebook);
+        assertThat(executable(driver, List.of())).isEqualTo(fits ? program : notebook);
     }
 
     @Test
@@ -72,9 +72,9 @@ class JupyterDriverTest extends KindContract {
         String lab = program(places, "jupyter-lab");
         Files.writeString(Path.of(lab), "#!" + system + "/bin/python3\nimport jupyterlab\n");
         installed(local, "jupyterlab-4.4.0.dist-info");
-        assertThat(begins(driver, List.of())).isNotEqualTo(lab);
+        assertThat(executable(driver, List.of())).isNotEqualTo(lab);
         installed(system, "jupyter_server-2.14.2.dist-info");
-        assertThat(begins(driver, List.of())).isEqualTo(lab);
+        assertThat(executable(driver, List.of())).isEqualTo(lab);
     }
 
     private static void installed(Path prefix, String... packages) throws IOException {
@@ -89,25 +89,25 @@ class JupyterDriverTest extends KindContract {
         return program.toString();
     }
 
-    private String begins(KindDriver driver, List<String> command) {
+    private String executable(KindDriver driver, List<String> command) {
         return driver.plan(app(driver, Optional.empty(), command), site(endpoint()))
                 .argv()
                 .getFirst();
     }
 
     @Test
-    void kernels_speak_over_sockets() {
+    void kernels_use_the_ipc_transport() {
         assertThat(plan().files().get(JupyterDriver.CONFIGURATION)).contains("KernelManager.transport = 'ipc'");
     }
 
     @Test
-    void a_hostile_directory_stays_a_text() {
-        assertThat(JupyterDriver.python("a'\\\n")).isEqualTo("'a\\u0027\\u005c\\u000a'");
+    void escapes_special_characters_in_python_strings() {
+        assertThat(JupyterDriver.pythonLiteral("a'\\\n")).isEqualTo("'a\\u0027\\u005c\\u000a'");
     }
 
     @Test
-    void without_jupyter_the_obstacle_says_how_to_install_it() {
-        assertThat(new JupyterDriver(new InstalledPrograms(List.of("/nowhere"))).obstacle(app()))
+    void explains_how_to_install_a_missing_jupyter() {
+        assertThat(new JupyterDriver(new InstalledPrograms(List.of("/nowhere"))).startProblem(app()))
                 .hasValueSatisfying(text -> assertThat(text).contains("apt-get install jupyter-notebook"));
     }
 }

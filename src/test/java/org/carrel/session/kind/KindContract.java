@@ -13,14 +13,14 @@ import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.SessionId;
-import org.carrel.session.kind.KindDriver.Listening;
+import org.carrel.session.kind.KindDriver.EndpointType;
 import org.carrel.session.kind.KindDriver.Plan;
 import org.carrel.session.kind.KindDriver.Probe;
 import org.carrel.session.kind.KindDriver.Secret;
 import org.carrel.session.kind.KindDriver.Site;
 import org.junit.jupiter.api.Test;
 
-/// What every kind promises.
+/// Defines the tests that every [KindDriver] must pass.
 abstract class KindContract {
     static final SessionId ID = new SessionId("abcdefghijklmnop");
     static final Secret SECRET = new Secret("0123456789abcdef0123456789abcdef");
@@ -49,7 +49,7 @@ abstract class KindContract {
     }
 
     Endpoint endpoint() {
-        return driver().listening(app()) == Listening.SOCKET
+        return driver().endpointType(app()) == EndpointType.SOCKET
                 ? new Endpoint.Unix("/run/carrel/" + ID + "/s")
                 : new Endpoint.Tcp(40123);
     }
@@ -94,10 +94,10 @@ abstract class KindContract {
     }
 
     @Test
-    void the_way_to_the_end_is_short_and_every_step_has_its_patience() {
-        var steps = driver().stopSteps(new KindDriver.Served(endpoint(), SECRET, Optional.empty()));
-        assertThat(steps).isNotEmpty().allMatch(step -> step.patience().isPositive());
-        Duration all = steps.stream().map(KindDriver.StopStep::patience).reduce(Duration.ZERO, Duration::plus);
+    void every_stop_step_has_a_timeout_and_the_total_is_under_30_seconds() {
+        var steps = driver().stopSteps(new KindDriver.RunningSession(endpoint(), SECRET, Optional.empty()));
+        assertThat(steps).isNotEmpty().allMatch(step -> step.timeout().isPositive());
+        Duration all = steps.stream().map(KindDriver.StopStep::timeout).reduce(Duration.ZERO, Duration::plus);
         assertThat(all).isLessThan(Duration.ofSeconds(30));
     }
 }

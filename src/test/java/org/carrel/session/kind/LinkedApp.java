@@ -18,18 +18,19 @@ import org.carrel.session.kind.KindDriver.Plan;
 import org.carrel.session.kind.KindDriver.Site;
 import org.carrel.support.Await;
 
-/// A Shiny app of the test's, started by the words of `ShinyDriver` and with nothing between it and the test. By
-/// another R with `-Dcarrel.r=PROGRAM` (`src/test/link/matrix`).
+/// Runs a Shiny test app with the command from `ShinyDriver`, for direct access without a gateway. Use
+/// `-Dcarrel.r=PROGRAM` to select another R (see `src/test/link/matrix`).
 final class LinkedApp implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Path directory;
     private final Path socket;
     private final Process process;
 
-    /// @param directory a new one, with a short name
-    /// @param app       a directory with an `app.R`
-    /// @param more      variables that win over the plan's
+    /// Starts the app.
+    /// @param directory a new directory with a short path
+    /// @param app a directory that contains `app.R`
+    /// @param more environment variables that override those of the launch plan
     LinkedApp(Path directory, Path app, Map<String, String> more) throws Exception {
         this.directory = directory;
         this.socket = directory.resolve("s");
@@ -53,13 +54,13 @@ final class LinkedApp implements AutoCloseable {
         builder.environment().putAll(plan.environment());
         builder.environment().putAll(more);
         process = builder.start();
-        Await.until("the app listens: " + log(), PATIENCE, () -> {
+        Await.until("the app listens: " + log(), TIMEOUT, () -> {
             if (!process.isAlive()) throw new AssertionError(logText());
             return accepts(socket);
         });
     }
 
-    /// Its file is there a moment before connections are taken.
+    /// Tries to connect, because the socket file exists shortly before the app accepts connections.
     private static boolean accepts(Path socket) throws IOException {
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
             return channel.isConnected();
@@ -80,22 +81,22 @@ final class LinkedApp implements AutoCloseable {
         return Files.readString(log());
     }
 
-    void awaitLog(String words) throws Exception {
-        Await.until("in the log: " + words, PATIENCE, () -> logText().contains(words));
+    void awaitLog(String text) throws Exception {
+        Await.until("in the log: " + text, TIMEOUT, () -> logText().contains(text));
     }
 
     boolean isAlive() {
         return process.isAlive();
     }
 
-    /// A page that has said hello.
+    /// Returns a simulated page that has completed the handshake.
     LinkedPage page() throws IOException {
         LinkedPage page = new LinkedPage(dial());
         page.hello();
         return page;
     }
 
-    /// A connection that is marked as a link's and has said nothing.
+    /// Opens a WebSocket for the resumable link protocol, without sending a message.
     UnixWebSocket dial(String... headers) throws IOException {
         return new UnixWebSocket(socket, "/websocket/?carrel-link=1", headers);
     }
@@ -104,8 +105,9 @@ final class LinkedApp implements AutoCloseable {
         return new UnixWebSocket(socket, "/websocket/");
     }
 
-    /// @param head more lines of the head, each with its end
-    /// @return head and body
+    /// Sends an HTTP request.
+    /// @param head additional header lines, each ending with CRLF
+    /// @return the response headers and body
     String http(String method, String path, String head, String body) throws IOException {
         return UnixWebSocket.http(socket, method, path, head, body);
     }

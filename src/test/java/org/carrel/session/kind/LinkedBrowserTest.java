@@ -27,18 +27,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// The page's end of a link in a real browser, with nothing but a line that can be cut between it and R.
+/// Tests the browser end of the resumable Shiny link in a real browser, connected to R only through a
+/// [InterruptibleProxy].
 @Tag("browser")
 @Tag("slow")
 @Needs({Thing.R, Thing.CHROMIUM})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LinkedBrowserTest {
     private static final int ROUNDS = Integer.getInteger("carrel.rounds", 5);
-    private static final double PATIENCE = 60_000;
+    private static final double TIMEOUT_MILLIS = 60_000;
     private static final Path APP = Path.of("src/test/resources/link/desk");
 
-    /// what the page's end knows of itself; Shiny lets go of a socket that is closed
-    private static final String STANDING = """
+    /// A script that returns the link's state in the browser. The socket may be missing, because Shiny discards it
+    /// once it is closed.
+    private static final String LINK_STATE_SCRIPT = """
             () => {
               const { dialled, carrier, away, over, sent, received } = Shiny.shinyapp.$socket?.link ?? {};
               const state = (ws) => ws && ws.readyState;
@@ -50,7 +52,7 @@ class LinkedBrowserTest {
     private Browser browser;
     private Path directory;
     private LinkedApp app;
-    private CuttableLine line;
+    private InterruptibleProxy proxy;
 
     @BeforeAll
     void openBrowser() {
@@ -67,41 +69,43 @@ class LinkedBrowserTest {
     @BeforeEach
     void open() throws Exception {
         directory = Files.createTempDirectory(Path.of("/tmp"), "c");
-        // longer than any test waits: with no front before it, a busy R hears a page's dial only when a burst is over
+        // The resume window exceeds all test timeouts. Without a gateway, a busy R process accepts a reconnection only
+        // after a burst has finished.
         app = new LinkedApp(directory, APP, Map.of("CARREL_LINK_WINDOW", "120"));
-        line = new CuttableLine(app.socket());
+        proxy = new InterruptibleProxy(app.socket());
     }
 
     @AfterEach
     void close() throws Exception {
-        line.close();
+        proxy.close();
         app.close();
         try (Stream<Path> all = Files.walk(directory)) {
             for (Path path : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(path);
         }
     }
 
-    private Page desk() throws Exception {
+    private Page openApp() throws Exception {
         Page page = browser.newPage();
-        page.navigate("http://127.0.0.1:" + line.port() + "/");
+        page.navigate("http://127.0.0.1:" + proxy.port() + "/");
         assertThat(page.locator("#page")).hasText("0", within());
         return page;
     }
 
     @Test
-    void every_click_and_output_counts_once_through_many_cuts_in_a_burst() throws Exception {
+    void every_click_and_output_arrives_once_despite_disconnects_during_a_burst() throws Exception {
         Random random = new Random(Long.getLong("carrel.seed", 7));
-        try (Page page = desk()) {
+        try (Page page = openApp()) {
             page.locator("#burst").click();
             int clicks = 0;
             for (int round = 0; round < ROUNDS; round++) {
                 page.locator("#count").click();
                 int before = states(page, "resumed");
-                TimeUnit.MILLISECONDS.sleep(random.nextInt(300)); // no wait: the moment of the cut is what varies
-                line.cut();
+                // This sleep only randomizes the time of the disconnect.
+                TimeUnit.MILLISECONDS.sleep(random.nextInt(300));
+                proxy.disconnect();
                 page.locator("#count").click();
                 clicks += 2;
-                line.mend();
+                proxy.restore();
                 awaitResume(page, before);
             }
             assertThat(page.locator("#page")).hasText(Integer.toString(clicks), within());
@@ -115,13 +119,13 @@ class LinkedBrowserTest {
     }
 
     @Test
-    void a_network_that_is_gone_without_a_word_is_noticed_and_mended() throws Exception {
-        try (Page page = desk()) {
-            line.silence();
+    void detects_dropped_traffic_and_reconnects() throws Exception {
+        try (Page page = openApp()) {
+            proxy.dropTraffic();
             page.locator("#count").click();
             await(page, "cut");
-            line.cut();
-            line.mend();
+            proxy.disconnect();
+            proxy.restore();
             await(page, "resumed");
             assertThat(page.locator("#page")).hasText("1", within());
             assertThat(page.locator("#pages")).hasText("1");
@@ -129,8 +133,8 @@ class LinkedBrowserTest {
     }
 
     @Test
-    void a_look_at_the_front_that_hangs_keeps_no_page_from_dialling_again() throws Exception {
-        try (Page page = desk()) {
+    void a_hanging_gateway_probe_does_not_prevent_reconnecting() throws Exception {
+        try (Page page = openApp()) {
             page.locator("#count").click();
             assertThat(page.locator("#page")).hasText("1", within());
             page.evaluate("""
@@ -140,38 +144,38 @@ class LinkedBrowserTest {
                       Shiny.shinyapp.$socket.link.look();
                     }
                     """);
-            line.cut();
+            proxy.disconnect();
             await(page, "cut");
-            line.mend();
+            proxy.restore();
             awaitResume(page, 0);
         }
     }
 
     @Test
-    void a_page_that_comes_too_late_is_told_and_greyed() throws Exception {
+    void a_page_that_reconnects_too_late_is_shown_as_disconnected() throws Exception {
         close();
         directory = Files.createTempDirectory(Path.of("/tmp"), "c");
         app = new LinkedApp(directory, APP, Map.of("CARREL_LINK_WINDOW", "1"));
-        line = new CuttableLine(app.socket());
-        try (Page page = desk()) {
+        proxy = new InterruptibleProxy(app.socket());
+        try (Page page = openApp()) {
             page.locator("#count").click();
             assertThat(page.locator("#page")).hasText("1", within());
-            line.cut();
+            proxy.disconnect();
             app.awaitLog("SESSION ENDED 1");
             assertThat(page.locator("#shiny-disconnected-overlay").count()).isZero();
-            line.mend();
+            proxy.restore();
             await(page, "gone");
             assertThat(page.locator("#shiny-disconnected-overlay").count()).isOne();
         }
     }
 
     @Test
-    void a_page_that_is_left_and_a_session_that_is_closed_end_at_once() throws Exception {
-        try (Page page = desk()) {
+    void leaving_the_page_or_closing_the_session_ends_it_immediately() throws Exception {
+        try (Page page = openApp()) {
             page.navigate("about:blank");
             app.awaitLog("SESSION ENDED 1");
         }
-        try (Page page = desk()) {
+        try (Page page = openApp()) {
             page.locator("#close").click();
             await(page, "gone");
             assertThat(page.locator("#shiny-disconnected-overlay").count()).isOne();
@@ -180,15 +184,15 @@ class LinkedBrowserTest {
     }
 
     @Test
-    void an_upload_that_is_cut_is_there_once() throws Exception {
+    void an_interrupted_upload_arrives_exactly_once() throws Exception {
         Path file = directory.resolve("upload");
         Files.write(file, new byte[20 << 20]);
-        try (Page page = desk()) {
+        try (Page page = openApp()) {
             for (int round = 1; round <= 3; round++) {
                 page.locator("#file").setInputFiles(file);
-                TimeUnit.MILLISECONDS.sleep(30L * round); // the moment of the cut
-                line.cut();
-                line.mend();
+                TimeUnit.MILLISECONDS.sleep(30L * round); // This sleep varies the time of the disconnect.
+                proxy.disconnect();
+                proxy.restore();
                 assertThat(page.locator("#got"))
                         .hasText(java.util.regex.Pattern.compile(round + " " + (20 << 20) + " .*"), within());
             }
@@ -200,9 +204,9 @@ class LinkedBrowserTest {
             page.waitForFunction(
                     "(before) => window.links.filter((l) => l.state === 'resumed').length > before",
                     before,
-                    new Page.WaitForFunctionOptions().setTimeout(PATIENCE));
+                    new Page.WaitForFunctionOptions().setTimeout(TIMEOUT_MILLIS));
         } catch (TimeoutError never) {
-            throw new AssertionError(page.evaluate(STANDING) + "\n" + app.logText(), never);
+            throw new AssertionError(page.evaluate(LINK_STATE_SCRIPT) + "\n" + app.logText(), never);
         }
     }
 
@@ -210,7 +214,7 @@ class LinkedBrowserTest {
         page.waitForFunction(
                 "(state) => document.documentElement.dataset.carrelLink === state",
                 state,
-                new Page.WaitForFunctionOptions().setTimeout(PATIENCE));
+                new Page.WaitForFunctionOptions().setTimeout(TIMEOUT_MILLIS));
     }
 
     private static int states(Page page, String state) {
@@ -218,6 +222,6 @@ class LinkedBrowserTest {
     }
 
     private static LocatorAssertions.HasTextOptions within() {
-        return new LocatorAssertions.HasTextOptions().setTimeout(PATIENCE);
+        return new LocatorAssertions.HasTextOptions().setTimeout(TIMEOUT_MILLIS);
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.carrel.session.kind.UnixWebSocket.Message;
 
-/// The page's end of a link, in the test's hand. It acknowledges nothing by itself.
+/// Simulates the browser end of the resumable Shiny link. It sends no acknowledgements automatically.
 final class LinkedPage implements AutoCloseable {
     private static final String INIT = "{\"method\":\"init\",\"data\":{\".clientdata_url_search\":\"\","
             + "\".clientdata_url_pathname\":\"/\",\".clientdata_singletons\":\"\",\".clientdata_pixelratio\":1}}";
@@ -20,9 +20,9 @@ final class LinkedPage implements AutoCloseable {
     String id = "";
     String key = "";
     long sent;
-    /// the last number from R
+    /// The sequence number of the last message from R.
     long received;
-    /// payloads of all messages from R, in order
+    /// The payloads of all messages from R, in order.
     final List<Message> messages = new ArrayList<>();
 
     LinkedPage(UnixWebSocket connection) {
@@ -37,13 +37,13 @@ final class LinkedPage implements AutoCloseable {
     /// Does not wait for the app's greeting, which is not replayed to guests.
     void join() throws IOException {
         connection.send("h 1 new");
-        String[] words = connection.receive().text().split(" ");
-        id = words[3];
-        key = words[4];
+        String[] parts = connection.receive().text().split(" ");
+        id = parts[3];
+        key = parts[4];
         message(INIT);
     }
 
-    /// Dials again and says where it stands. @return R's answer
+    /// Resumes the link on a new connection, and returns R's response.
     String resume(UnixWebSocket on) throws IOException {
         return resume(on, key);
     }
@@ -66,7 +66,7 @@ final class LinkedPage implements AutoCloseable {
         return "{\"method\":\"update\",\"data\":{\"" + name + "\":" + value + "}}";
     }
 
-    /// The same in Shiny's binary form, with a blob. Source: shiny, `decodeMessage`.
+    /// Sends an input in Shiny's binary format, with a blob attached. Source: shiny, `decodeMessage`.
     void binaryInput(String name, String value) throws IOException {
         byte[] json = update(name, value).getBytes(StandardCharsets.UTF_8);
         byte[] head = ("m" + ++sent + " ").getBytes(StandardCharsets.US_ASCII);
@@ -77,9 +77,9 @@ final class LinkedPage implements AutoCloseable {
         connection.send(frame.array());
     }
 
-    /// Reads on until a message from R holds these words. @return its payload
-    String until(String words) throws IOException {
-        return until(message -> message.text().contains(words)).text();
+    /// Reads until a message from R contains the text, and returns its payload.
+    String until(String text) throws IOException {
+        return until(message -> message.text().contains(text)).text();
     }
 
     Message until(Predicate<Message> wanted) throws IOException {
@@ -104,8 +104,9 @@ final class LinkedPage implements AutoCloseable {
         return message;
     }
 
-    /// @return what R says before it closes, behind all messages
-    String last() throws IOException {
+    /// Returns the next frame that is neither a message nor an acknowledgement, which is usually R's reason for
+    /// closing.
+    String nextControlFrame() throws IOException {
         while (true) {
             Message frame = connection.receive();
             if (frame.bytes()[0] == 'm') take(frame);
@@ -113,8 +114,8 @@ final class LinkedPage implements AutoCloseable {
         }
     }
 
-    /// Without a word, as a network that is gone.
-    void vanish() throws IOException {
+    /// Closes the connection without notifying R, as a network failure would.
+    void disconnect() throws IOException {
         connection.close();
     }
 

@@ -16,13 +16,13 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.Attachment;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.SignOn;
-import org.carrel.domain.user.AccountRule;
+import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
-import org.carrel.session.kind.KindDriver.Proof;
-import org.carrel.session.kind.KindDriver.Secret;
-import org.carrel.session.kind.KindDriver.Served;
-import org.carrel.session.kind.KindDriver.StopStep;
 import org.carrel.launch.Launcher.Signal;
+import org.carrel.session.kind.KindDriver.RunningSession;
+import org.carrel.session.kind.KindDriver.Secret;
+import org.carrel.session.kind.KindDriver.SessionCredential;
+import org.carrel.session.kind.KindDriver.StopStep;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,21 +34,21 @@ class RStudioDriverTest extends KindContract {
     @TempDir
     Path temporary;
 
-    private final CookieKeys keys = new CookieKeys();
+    private final RStudioCookieKeys keys = new RStudioCookieKeys();
 
     @Override
     RStudioDriver driver() {
         return new RStudioDriver(keys, false);
     }
 
-    /// launched
+    /// Returns an app whose server Carrel launches, as opposed to an attached app.
     @Override
     App app() {
         return app(driver(), Optional.empty(), List.of());
     }
 
     private App attached(String key, Map<String, String> accounts) {
-        return app().attachedTo(new Attachment(SERVER, key, new AccountRule(accounts)));
+        return app().attachedTo(new Attachment(SERVER, key, new SystemAccountMapping(accounts)));
     }
 
     private String key() throws IOException {
@@ -57,15 +57,16 @@ class RStudioDriverTest extends KindContract {
         return file.toString();
     }
 
-    private static Served served(SignOn signOn, Secret secret) {
-        return new Served(SERVER, secret, Optional.of(signOn));
+    private static RunningSession served(SignOn signOn, Secret secret) {
+        return new RunningSession(SERVER, secret, Optional.of(signOn));
     }
 
     private String cookies(SignOn signOn, Secret secret) throws IOException {
-        Proof proof = driver().proof(served(signOn, secret), NOW).orElseThrow();
-        assertThat(proof.inject()).hasSize(1);
-        assertThat(proof.inject().getFirst().name()).isEqualTo("Cookie");
-        return proof.inject().getFirst().value();
+        SessionCredential credential =
+                driver().credential(served(signOn, secret), NOW).orElseThrow();
+        assertThat(credential.inject()).hasSize(1);
+        assertThat(credential.inject().getFirst().name()).isEqualTo("Cookie");
+        return credential.inject().getFirst().value();
     }
 
     @Test
@@ -78,7 +79,7 @@ class RStudioDriverTest extends KindContract {
     }
 
     @Test
-    void the_cookie_against_forged_requests_is_there_before_the_first_page_and_stays_the_same() throws IOException {
+    void the_csrf_cookie_exists_before_the_first_page_and_is_stable_per_session() throws IOException {
         SignOn ann = new SignOn("ann", Optional.of(key()));
         String first = cookies(ann, SECRET);
         assertThat(first).containsPattern("rs-csrf-token=[0-9a-f-]{36}$");
@@ -91,22 +92,22 @@ class RStudioDriverTest extends KindContract {
     }
 
     @Test
-    void it_is_made_anew_before_it_is_too_old() throws IOException {
-        Proof proof = driver().proof(served(new SignOn("ann", Optional.of(key())), SECRET), NOW)
+    void the_credential_is_renewed_before_it_expires() throws IOException {
+        SessionCredential credential = driver().credential(served(new SignOn("ann", Optional.of(key())), SECRET), NOW)
                 .orElseThrow();
-        assertThat(proof.fresh()).isLessThan(java.time.Duration.ofHours(1));
+        assertThat(credential.validFor()).isLessThan(java.time.Duration.ofHours(1));
     }
 
     @Test
     void without_the_key_nobody_is_signed_on() {
         SignOn ann = new SignOn("ann", Optional.of(temporary + "/none"));
-        assertThatThrownBy(() -> driver().proof(served(ann, SECRET), NOW)).hasMessageContaining("does not exist");
-        assertThat(driver().obstacle(attached(temporary + "/none", Map.of("*", "*"))))
-                .hasValueSatisfying(why -> assertThat(why).contains("copy the file to all"));
+        assertThatThrownBy(() -> driver().credential(served(ann, SECRET), NOW)).hasMessageContaining("does not exist");
+        assertThat(driver().startProblem(attached(temporary + "/none", Map.of("*", "*"))))
+                .hasValueSatisfying(reason -> assertThat(reason).contains("copy the file to all"));
     }
 
     @Test
-    void who_has_which_account_is_said_by_the_settings_alone() throws IOException {
+    void only_the_settings_map_users_to_system_accounts() throws IOException {
         App named = attached(key(), Map.of("ada", "lovelace"));
         assertThat(driver().signOn(named, ADA)).contains(new SignOn("lovelace", Optional.of(key())));
         assertThatThrownBy(() -> driver().signOn(named, new UserId("eve"))).hasMessageContaining("no system account");
@@ -116,22 +117,22 @@ class RStudioDriverTest extends KindContract {
     }
 
     @Test
-    void none_of_what_signs_on_passes_between_browser_and_server() {
+    void withholds_all_sign_in_cookies_between_browser_and_server() {
         Set<String> withheld = driver().rules().withheld();
         assertThat(withheld).contains("user-id", "user-list-id", "persist-auth", "rs-csrf-token", "csrf-token");
     }
 
     @Test
-    void a_server_that_runs_is_not_started_and_what_does_not_answer_is_said() throws IOException {
+    void an_attached_server_is_not_launched_and_is_reported_if_unreachable() throws IOException {
         App app = attached(key(), Map.of("*", "*"));
         assertThat(driver().plan(app, site(SERVER)).argv()).isEmpty();
-        assertThat(driver().obstacle(app))
+        assertThat(driver().startProblem(app))
                 .hasValueSatisfying(
-                        why -> assertThat(why).contains("doesn't answer at /run/rserver.sock", "systemctl"));
+                        reason -> assertThat(reason).contains("doesn't answer at /run/rserver.sock", "systemctl"));
     }
 
     @Test
-    void one_that_is_attached_is_suspended_and_never_killed_by_a_step() throws IOException {
+    void stopping_an_attached_session_suspends_it_and_never_kills_it() throws IOException {
         SignOn ann = new SignOn("ann", Optional.of(key()));
         assertThat(driver().stopSteps(served(ann, SECRET)))
                 .extracting(step -> ((StopStep.Send) step).signal())
@@ -139,11 +140,12 @@ class RStudioDriverTest extends KindContract {
     }
 
     @Test
-    void one_of_its_own_is_not_begun_with_a_uid_that_is_no_account() {
-        assertThat(new RStudioDriver(keys, true).obstacle(app()))
-                .hasValueSatisfying(why -> assertThat(why).contains("set rserver, secure-cookie-key and accounts"));
+    void does_not_launch_a_server_under_a_uid_without_a_system_account() {
+        assertThat(new RStudioDriver(keys, true).startProblem(app()))
+                .hasValueSatisfying(
+                        reason -> assertThat(reason).contains("set rserver, secure-cookie-key and accounts"));
         assertThat(new RStudioDriver(new InstalledPrograms(List.of()), keys, false)
-                        .obstacle(app(driver(), Optional.empty(), List.of("/no/such/rserver"))))
-                .hasValueSatisfying(why -> assertThat(why).contains("install RStudio Server"));
+                        .startProblem(app(driver(), Optional.empty(), List.of("/no/such/rserver"))))
+                .hasValueSatisfying(reason -> assertThat(reason).contains("install RStudio Server"));
     }
 }

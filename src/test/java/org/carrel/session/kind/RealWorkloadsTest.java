@@ -18,15 +18,15 @@ import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.publishing.build.DirectoryLauncher;
+import org.carrel.launch.LaunchSpec;
+import org.carrel.launch.Launcher.Signal;
+import org.carrel.launch.Launcher.WorkloadStatus;
+import org.carrel.launch.process.Directories;
+import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.session.kind.KindDriver.Plan;
 import org.carrel.session.kind.KindDriver.Probe;
 import org.carrel.session.kind.KindDriver.Site;
-import org.carrel.launch.LaunchSpec;
-import org.carrel.launch.Launcher.Life;
-import org.carrel.launch.Launcher.Signal;
-import org.carrel.launch.process.Directories;
-import org.carrel.launch.process.ProcessLauncher;
-import org.carrel.feature.publishing.build.DirectoryLauncher;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.AfterEach;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The real programs, started by the real launcher.
+/// Tests real Shiny, Rserve and Jupyter processes, started by the real launcher.
 class RealWorkloadsTest {
     @TempDir
     Path temporary;
@@ -82,7 +82,7 @@ class RealWorkloadsTest {
                 plan.files(),
                 app.limits())));
         Await.until("a true answer; log: " + launcher.log(id), Duration.ofSeconds(60), () -> {
-            if (!(launcher.look(launched.get()) instanceof Life.Alive))
+            if (!(launcher.status(launched.get()) instanceof WorkloadStatus.Alive))
                 throw new AssertionError("it ended: " + Files.readString(launcher.log(id)));
             return answers(plan.probe());
         });
@@ -92,9 +92,9 @@ class RealWorkloadsTest {
     private boolean answers(Probe probe) {
         return switch (probe) {
             case Probe.Get(var path, var from, var to) -> status(path) == from;
-            case Probe.Greeting(var begins, var bytes) -> {
-                try (Qap qap = Qap.connect(endpoint())) {
-                    yield qap.greeting().startsWith(begins) && qap.greeting().length() == bytes;
+            case Probe.Greeting(var prefix, var bytes) -> {
+                try (RawRserveClient qap = RawRserveClient.connect(endpoint())) {
+                    yield qap.greeting().startsWith(prefix) && qap.greeting().length() == bytes;
                 } catch (IOException notYet) {
                     yield false;
                 }
@@ -117,7 +117,7 @@ class RealWorkloadsTest {
         return KindContract.app(new ShinyDriver(false), Optional.of(directory.toString()), List.of());
     }
 
-    /// What a flexdashboard is too; the second is rendered before anybody comes.
+    /// This also covers flexdashboards. With the second runtime, the document is rendered before the first request.
     @ParameterizedTest
     @ValueSource(strings = {"shiny", "shiny_prerendered"})
     @Needs({Needs.Thing.R, Needs.Thing.RMARKDOWN})
@@ -128,7 +128,7 @@ class RealWorkloadsTest {
                 "---\ntitle: Lake\noutput: html_document\nruntime: " + runtime
                         + "\n---\n```{r}\ntextOutput('a')\n```\n```{r, context='server'}\noutput$a <- renderText('b')\n```\n");
         App app = KindContract.app(new ShinyDriver(false), Optional.of(directory.toString()), List.of());
-        assertThat(new ShinyDriver(false).obstacle(app)).isEmpty();
+        assertThat(new ShinyDriver(false).startProblem(app)).isEmpty();
         start(new ShinyDriver(false), app);
         assertThat(SocketHttp.get(endpoint(), "/", "X-A: b", Duration.ofSeconds(5))
                         .status())
@@ -137,7 +137,7 @@ class RealWorkloadsTest {
 
     @Test
     @Needs(Needs.Thing.R)
-    void shiny_answers_on_its_socket_outlives_its_launcher_and_ends_politely() throws Exception {
+    void shiny_responds_on_its_socket_outlives_its_launcher_and_stops_gracefully() throws Exception {
         start(
                 new ShinyDriver(false),
                 shiny("library(shiny); shinyApp(fluidPage('hi there'), function(input, output) {})"));
@@ -152,8 +152,8 @@ class RealWorkloadsTest {
 
         assertThat(launcher.usage(handle).pssBytes()).isBetween(20L << 20, 400L << 20);
         launcher.signal(handle, Signal.INT);
-        Await.until("its end", () -> !(launcher.look(handle) instanceof Life.Alive));
-        assertThat(launcher.look(handle)).isEqualTo(new Life.Exited(1));
+        Await.until("its end", () -> !(launcher.status(handle) instanceof WorkloadStatus.Alive));
+        assertThat(launcher.status(handle)).isEqualTo(new WorkloadStatus.Exited(1));
         assertThat(launcher.directory(id).resolve("tmp"))
                 .as("R's own directory is gone")
                 .isEmptyDirectory();
@@ -179,8 +179,8 @@ class RealWorkloadsTest {
                 plan.files(),
                 app.limits()));
         launched = Optional.of(handle);
-        Await.until("its end", () -> !(launcher.look(handle) instanceof Life.Alive));
-        assertThat(launcher.look(handle)).isEqualTo(new Life.Exited(1));
+        Await.until("its end", () -> !(launcher.status(handle) instanceof WorkloadStatus.Alive));
+        assertThat(launcher.status(handle)).isEqualTo(new WorkloadStatus.Exited(1));
         assertThat(Files.readString(launcher.log(id))).contains("the data are not there");
     }
 
@@ -189,14 +189,14 @@ class RealWorkloadsTest {
     void rserve_evaluates_opens_no_port_and_ends_with_its_children() throws Exception {
         RserveDriver driver = new RserveDriver();
         Path directory = Files.createDirectory(temporary.resolve("engine"));
-        Files.writeString(directory.resolve(RserveDriver.BEFORE), "answer <- 42");
+        Files.writeString(directory.resolve(RserveDriver.STARTUP_SCRIPT), "answer <- 42");
         start(driver, KindContract.app(driver, Optional.of(directory.toString()), List.of()));
         Handle handle = launched.orElseThrow();
-        try (Qap one = Qap.connect(endpoint());
-                Qap other = Qap.connect(endpoint())) {
-            assertThat(one.number("answer + 1")).isEqualTo(43);
-            assertThat(one.number("answer <- 7")).isEqualTo(7);
-            assertThat(other.number("answer")).as("in another connection").isEqualTo(42);
+        try (RawRserveClient one = RawRserveClient.connect(endpoint());
+                RawRserveClient other = RawRserveClient.connect(endpoint())) {
+            assertThat(one.evalNumber("answer + 1")).isEqualTo(43);
+            assertThat(one.evalNumber("answer <- 7")).isEqualTo(7);
+            assertThat(other.evalNumber("answer")).as("in another connection").isEqualTo(42);
             assertThat(listeningInodes()).doesNotContainAnyElementsOf(socketsOf(handle));
             assertThat(launcher.usage(handle).processes()).isGreaterThanOrEqualTo(3);
             launcher.signal(handle, Signal.TERM);
@@ -213,7 +213,7 @@ class RealWorkloadsTest {
         start(driver, KindContract.app(driver, Optional.empty(), command));
         Handle handle = launched.orElseThrow();
         assertThat(status("/s/" + id + "/api/kernels")).as("without the token").isEqualTo(403);
-        assertThat(driver.isWorking(new KindDriver.Served(endpoint(), KindContract.SECRET, Optional.empty())))
+        assertThat(driver.isWorking(new KindDriver.RunningSession(endpoint(), KindContract.SECRET, Optional.empty())))
                 .isFalse();
 
         assertThat(post("/s/" + id + "/api/kernels", "{\"name\":\"ir\"}")).startsWith("HTTP/1.1 201");
@@ -221,8 +221,8 @@ class RealWorkloadsTest {
         assertThat(listeningInodes()).doesNotContainAnyElementsOf(socketsOf(handle));
 
         assertThat(post("/s/" + id + "/api/shutdown", "")).startsWith("HTTP/1.1 200");
-        Await.until("its end", () -> !(launcher.look(handle) instanceof Life.Alive));
-        assertThat(launcher.look(handle)).isEqualTo(new Life.Exited(0));
+        Await.until("its end", () -> !(launcher.status(handle) instanceof WorkloadStatus.Alive));
+        assertThat(launcher.status(handle)).isEqualTo(new WorkloadStatus.Exited(0));
         assertThat(launcher.usage(handle).processes()).isZero();
     }
 
@@ -256,7 +256,7 @@ class RealWorkloadsTest {
         assertThat(files.resolve("a.html")).doesNotExist();
     }
 
-    /// As JupyterLab 2 is made.
+    /// JupyterLab 2 is built on the classic notebook server.
     @Test
     @Needs(Needs.Thing.JUPYTER)
     void a_lab_on_the_classic_server_listens_too() throws Exception {
@@ -266,7 +266,7 @@ class RealWorkloadsTest {
 
     @Test
     @Needs(Needs.Thing.JUPYTER)
-    void a_jupyter_without_sockets_ends_at_once_and_says_why() throws Exception {
+    void a_jupyter_without_unix_socket_support_exits_immediately_with_a_reason() throws Exception {
         assertThatThrownBy(() -> start(new JupyterDriver(), lab("jupyter_core.application", "JupyterApp")))
                 .hasMessageContaining("install jupyter-server 1.9");
     }
@@ -292,7 +292,7 @@ class RealWorkloadsTest {
         Await.until("the kernel", () -> launcher.usage(handle).processes() >= 3);
         launcher.signal(handle, Signal.KILL);
         assertThat(launcher.usage(handle).processes()).isZero();
-        assertThat(launcher.look(handle)).isEqualTo(new Life.Exited(137));
+        assertThat(launcher.status(handle)).isEqualTo(new WorkloadStatus.Exited(137));
     }
 
     private String post(String path, String body) throws Exception {

@@ -24,7 +24,7 @@ class RserveDriverTest extends KindContract {
 
     @Override
     App app() {
-        return app(driver(), Optional.empty(), List.of()).as(EACH);
+        return app(driver(), Optional.empty(), List.of()).asService(EACH);
     }
 
     @Test
@@ -36,24 +36,24 @@ class RserveDriverTest extends KindContract {
     }
 
     @Test
-    void what_the_machine_s_own_file_would_open_is_closed_or_refused() throws Exception {
+    void listeners_enabled_by_the_system_configuration_are_disabled_or_rejected() throws Exception {
         assertThat(plan().files().get("Rserv.conf").lines())
                 .contains("websockets.qap disable", "websockets.text disable", "qap.oc disable", "uid 0");
         Path machines = Files.writeString(temporary.resolve("Rserv.conf"), "oob enable\nhttp.port 0\n#tls.port 7\n");
         KindDriver driver = new RserveDriver(InstalledPrograms.ofThisMachine(), machines);
-        assertThat(driver.obstacle(app())).isEqualTo(driver().obstacle(app()));
+        assertThat(driver.startProblem(app())).isEqualTo(driver().startProblem(app()));
         for (String port : List.of("http.port 8080", "HTTPS.port=0x1bb", " qap.tls.port: 4011")) {
             Files.writeString(machines, "remote enable\n" + port + "\n");
-            assertThat(driver.obstacle(app())).as(port).isNotEqualTo(driver().obstacle(app()));
+            assertThat(driver.startProblem(app())).as(port).isNotEqualTo(driver().startProblem(app()));
         }
     }
 
     @Test
-    void what_its_directory_has_for_it_is_run_before_the_first_connection() throws Exception {
-        App app = app(driver(), Optional.of(temporary.toString()), List.of()).as(EACH);
+    void runs_the_apps_startup_script_before_the_first_connection() throws Exception {
+        App app = app(driver(), Optional.of(temporary.toString()), List.of()).asService(EACH);
         assertThat(driver().plan(app, site(endpoint())).files().get("Rserv.conf"))
-                .doesNotContain(RserveDriver.BEFORE);
-        Path before = Files.writeString(temporary.resolve(RserveDriver.BEFORE), "answer <- 42");
+                .doesNotContain(RserveDriver.STARTUP_SCRIPT);
+        Path before = Files.writeString(temporary.resolve(RserveDriver.STARTUP_SCRIPT), "answer <- 42");
         assertThat(driver().plan(app, site(endpoint()))
                         .files()
                         .get("Rserv.conf")
@@ -62,14 +62,14 @@ class RserveDriverTest extends KindContract {
     }
 
     @Test
-    void what_it_needs_is_said() {
+    void reports_missing_prerequisites() {
         KindDriver nowhere = new RserveDriver(new InstalledPrograms(List.of()), temporary.resolve("none"));
-        assertThat(nowhere.obstacle(app()))
+        assertThat(nowhere.startProblem(app()))
                 .hasValueSatisfying(text -> assertThat(text).contains("apt-get install r-base-core r-cran-rserve"));
-        assertThat(driver().obstacle(app(driver(), Optional.empty(), List.of())))
+        assertThat(driver().startProblem(app(driver(), Optional.empty(), List.of())))
                 .hasValueSatisfying(text -> assertThat(text).contains("per-node: 1"));
-        assertThat(driver().obstacle(app(driver(), Optional.of("/no/such"), List.of())
-                        .as(EACH)))
+        assertThat(driver().startProblem(app(driver(), Optional.of("/no/such"), List.of())
+                        .asService(EACH)))
                 .contains("directory not found: /no/such");
     }
 }

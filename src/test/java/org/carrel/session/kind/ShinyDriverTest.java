@@ -29,14 +29,14 @@ class ShinyDriverTest extends KindContract {
     }
 
     @Test
-    void without_R_the_obstacle_says_how_to_install_it() throws Exception {
+    void explains_how_to_install_a_missing_r() throws Exception {
         Files.writeString(directory.resolve("app.R"), "");
-        assertThat(new ShinyDriver(new InstalledPrograms(List.of("/nowhere")), false).obstacle(app()))
+        assertThat(new ShinyDriver(new InstalledPrograms(List.of("/nowhere")), false).startProblem(app()))
                 .hasValueSatisfying(text -> assertThat(text).contains("apt-get install r-base-core r-cran-shiny"));
     }
 
     @Test
-    void the_window_is_told_to_R_and_without_one_no_link_is_loaded() {
+    void passes_the_resume_window_to_r_and_loads_no_link_without_one() {
         App app = app();
         var linked =
                 driver().plan(app.withResumeWindow(Optional.of(java.time.Duration.ofSeconds(90))), site(endpoint()));
@@ -48,74 +48,75 @@ class ShinyDriverTest extends KindContract {
     }
 
     @Test
-    void where_users_are_kept_apart_only_an_app_that_says_so_is_forked_and_then_runs_as_itself() {
+    void with_user_isolation_forking_is_opt_in_and_runs_under_the_apps_identity() {
         KindDriver apart = new ShinyDriver(true);
         UserId ada = new UserId("ada");
         assertThat(apart.forking(app())).isEmpty();
-        assertThat(apart.forking(app().starting(StartMode.AUTO))).isEmpty();
-        assertThat(apart.forking(app().starting(StartMode.FORK))).isPresent();
-        assertThat(apart.runsAs(app().starting(StartMode.AUTO), ada)).isEqualTo(ada);
-        assertThat(apart.runsAs(app().starting(StartMode.FORK), ada)).isEqualTo(Role.ITSELF.of("an-app"));
-        assertThat(driver().forking(app().starting(StartMode.AUTO))).isPresent();
-        assertThat(driver().runsAs(app().starting(StartMode.FORK), ada)).isEqualTo(ada);
+        assertThat(apart.forking(app().withStartMode(StartMode.AUTO))).isEmpty();
+        assertThat(apart.forking(app().withStartMode(StartMode.FORK))).isPresent();
+        assertThat(apart.runsAs(app().withStartMode(StartMode.AUTO), ada)).isEqualTo(ada);
+        assertThat(apart.runsAs(app().withStartMode(StartMode.FORK), ada)).isEqualTo(Role.ITSELF.of("an-app"));
+        assertThat(driver().forking(app().withStartMode(StartMode.AUTO))).isPresent();
+        assertThat(driver().runsAs(app().withStartMode(StartMode.FORK), ada)).isEqualTo(ada);
     }
 
     @Test
     @Needs(Needs.Thing.R)
-    void with_R_and_shiny_and_an_app_there_is_no_obstacle() throws Exception {
+    void reports_no_problem_if_r_shiny_and_the_app_exist() throws Exception {
         Files.writeString(directory.resolve("app.R"), "");
-        assertThat(driver().obstacle(app())).isEmpty();
+        assertThat(driver().startProblem(app())).isEmpty();
     }
 
     @Test
-    void an_R_without_shiny_is_an_obstacle() throws Exception {
+    void reports_a_missing_shiny_package() throws Exception {
         Files.writeString(directory.resolve("app.R"), "");
         Path places = Files.createDirectory(directory.resolve("bin"));
         Path r = Files.writeString(places.resolve("R"), "#!/bin/sh\necho '[]'\n");
         r.toFile().setExecutable(true);
-        assertThat(new ShinyDriver(new InstalledPrograms(List.of(places.toString())), false).obstacle(app()))
+        assertThat(new ShinyDriver(new InstalledPrograms(List.of(places.toString())), false).startProblem(app()))
                 .hasValueSatisfying(text -> assertThat(text).contains("r-cran-shiny"));
     }
 
     @Test
-    void an_R_without_rmarkdown_is_an_obstacle_to_documents_alone() throws Exception {
+    void reports_a_missing_rmarkdown_package_only_for_documents() throws Exception {
         Path places = Files.createDirectory(directory.resolve("bin"));
         Path r = Files.writeString(places.resolve("R"), "#!/bin/sh\necho '[/usr/lib/R/library||]'\n");
         r.toFile().setExecutable(true);
         KindDriver driver = new ShinyDriver(new InstalledPrograms(List.of(places.toString())), false);
         Files.writeString(directory.resolve("report.Rmd"), "---\nruntime: shiny\n---\n");
-        assertThat(driver.obstacle(app()))
+        assertThat(driver.startProblem(app()))
                 .hasValueSatisfying(text -> assertThat(text).contains("r-cran-rmarkdown"));
         Files.writeString(directory.resolve("app.R"), "");
-        assertThat(driver.obstacle(app())).isEmpty();
+        assertThat(driver.startProblem(app())).isEmpty();
     }
 
     @Test
-    void a_quarto_document_is_told_who_serves_it() throws Exception {
+    void suggests_the_web_kind_for_a_quarto_document() throws Exception {
         Files.writeString(directory.resolve("lake.qmd"), "---\nserver: shiny\n---\n");
-        assertThat(driver().obstacle(app()))
+        assertThat(driver().startProblem(app()))
                 .hasValueSatisfying(text -> assertThat(text).contains("kind: web", "without a `command`", "lake.qmd"));
     }
 
     @Test
-    void a_document_is_forked_by_nobody_who_did_not_ask_for_it() throws Exception {
+    void a_document_is_not_forked_automatically_and_explicit_forking_is_refused() throws Exception {
         Files.writeString(directory.resolve("report.Rmd"), "---\nruntime: shiny\n---\n");
-        assertThat(driver().forking(app().starting(StartMode.AUTO))).isEmpty();
-        var parent =
-                driver().forking(app().starting(StartMode.FORK)).orElseThrow().parent(app(), site(endpoint()));
+        assertThat(driver().forking(app().withStartMode(StartMode.AUTO))).isEmpty();
+        var parent = driver().forking(app().withStartMode(StartMode.FORK))
+                .orElseThrow()
+                .parent(app(), site(endpoint()));
         assertThat(parent.argv().getLast()).contains(KindDriver.Forking.REFUSED + "an R Markdown document");
     }
 
     @Test
-    void a_directory_without_an_app_is_named() {
-        assertThat(driver().obstacle(app()))
+    void reports_a_directory_without_an_app() {
+        assertThat(driver().startProblem(app()))
                 .hasValueSatisfying(
                         text -> assertThat(text).contains("wrong directory", directory.toString(), "app.R"));
     }
 
     @Test
-    void a_directory_that_is_not_there_is_named() {
-        assertThat(driver().obstacle(app(driver(), Optional.of("/nowhere"), List.of())))
+    void reports_a_missing_directory() {
+        assertThat(driver().startProblem(app(driver(), Optional.of("/nowhere"), List.of())))
                 .contains("directory not found: /nowhere");
     }
 }

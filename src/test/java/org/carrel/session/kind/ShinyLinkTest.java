@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// R's end of a link, on the wire and without a browser (docs/adr/0010).
+/// Tests the R end of the resumable Shiny link at the protocol level, without a browser (docs/adr/0010).
 @Tag("slow")
 @Needs(Thing.R)
 class ShinyLinkTest {
@@ -50,13 +50,13 @@ class ShinyLinkTest {
     }
 
     @Test
-    void a_burst_that_is_cut_in_the_middle_arrives_once_and_so_does_what_the_page_sent() throws Exception {
+    void messages_in_both_directions_arrive_once_despite_a_disconnect_during_a_burst() throws Exception {
         try (LinkedApp app = app();
                 LinkedPage page = app.page()) {
             page.input("burst", "1000");
             page.until("{\"tick\":\"300\"}");
-            page.vanish();
-            page.sent--; // what was sent last is sent again, as a page does that has no acknowledgement
+            page.disconnect();
+            page.sent--; // Resend the last message, as a page does if it has received no acknowledgement.
             assertThat(page.resume(app.dial())).isEqualTo("h 1 resumed 2");
             page.input("burst", "1000");
             page.input("say", "\"after\"");
@@ -75,7 +75,7 @@ class ShinyLinkTest {
     }
 
     @Test
-    void a_page_that_said_hello_leaves_no_timer_for_which_shiny_would_spin() throws Exception {
+    void a_completed_handshake_leaves_no_timer_that_would_make_shiny_spin() throws Exception {
         try (LinkedApp app = app();
                 LinkedPage page = app.page()) {
             page.input("timer", "1");
@@ -84,11 +84,11 @@ class ShinyLinkTest {
     }
 
     @Test
-    void a_page_that_is_back_leaves_no_timer_either() throws Exception {
+    void a_resumed_page_leaves_no_timer() throws Exception {
         try (LinkedApp app = app();
                 LinkedPage page = app.page();
                 LinkedPage other = app.page()) {
-            page.vanish();
+            page.disconnect();
             Await.until("the page is missed", () -> hasTimer(other));
             page.resume(app.dial());
             assertThat(hasTimer(other)).isFalse();
@@ -101,11 +101,11 @@ class ShinyLinkTest {
     }
 
     @Test
-    void binary_messages_cross_a_cut_both_ways() throws Exception {
+    void binary_messages_work_in_both_directions_across_a_reconnect() throws Exception {
         try (LinkedApp app = app();
                 LinkedPage page = app.page()) {
             page.input("blob", "1");
-            page.vanish();
+            page.disconnect();
             page.resume(app.dial());
             Message blob = page.until(Message::binary);
             byte[] all = new byte[256];
@@ -117,7 +117,7 @@ class ShinyLinkTest {
     }
 
     @Test
-    void a_second_resume_replaces_a_connection_that_is_half_dead() throws Exception {
+    void a_resume_replaces_a_half_open_connection() throws Exception {
         try (LinkedApp app = app();
                 LinkedPage page = app.page()) {
             UnixWebSocket old = page.connection;
@@ -151,7 +151,7 @@ class ShinyLinkTest {
     }
 
     @Test
-    void the_first_frame_is_a_hello_of_this_version_or_the_last() throws Exception {
+    void rejects_a_first_frame_that_is_not_a_valid_handshake() throws Exception {
         try (LinkedApp app = app();
                 LinkedPage page = app.page()) {
             for (String first : List.of(
@@ -202,12 +202,12 @@ class ShinyLinkTest {
                 "zzz",
                 "m\u00e92 {}"
             })
-    void a_frame_that_makes_no_sense_ends_its_own_link_and_no_other(String frame) throws Exception {
+    void an_invalid_frame_closes_only_its_own_link(String frame) throws Exception {
         try (LinkedApp app = app();
                 LinkedPage page = app.page();
                 LinkedPage other = app.page()) {
             page.connection.send(frame);
-            assertThat(page.last()).matches("(h 1 refused|b).*");
+            assertThat(page.nextControlFrame()).matches("(h 1 refused|b).*");
             app.awaitLog("SESSION ENDED 1");
             other.input("say", "\"unharmed\"");
             other.until("unharmed");
@@ -215,13 +215,13 @@ class ShinyLinkTest {
     }
 
     @Test
-    void a_page_that_vanishes_is_waited_for_and_then_ended_and_its_memory_given_back() throws Exception {
+    void a_disconnected_page_expires_after_the_resume_window_and_its_memory_is_freed() throws Exception {
         try (LinkedApp app = app("CARREL_LINK_WINDOW", "2");
                 LinkedPage watcher = app.page();
                 LinkedPage page = app.page()) {
             watcher.input("memory", "1");
             int before = number(watcher.until("\"memory\""));
-            page.vanish();
+            page.disconnect();
             app.awaitLog("page " + page.id + " ended: the page did not reconnect within 2 s");
             app.awaitLog("SESSION ENDED 2");
             watcher.input("memory", "2");
@@ -231,13 +231,13 @@ class ShinyLinkTest {
     }
 
     @Test
-    void what_waits_for_a_page_that_is_away_is_bounded() throws Exception {
+    void limits_the_output_queued_for_a_disconnected_page() throws Exception {
         try (LinkedApp app = app("CARREL_LINK_KEEP", "100000");
                 LinkedPage page = app.page();
                 LinkedPage other = app.page()) {
             page.input("later", "300");
             page.until("\"soon\"");
-            page.vanish();
+            page.disconnect();
             Await.until("the page is missed", () -> hasTimer(other));
             other.input("now", "1");
             app.awaitLog("ended: more than 100000 bytes were queued while the page was disconnected");
@@ -251,13 +251,13 @@ class ShinyLinkTest {
         try (LinkedApp app = app("CARREL_LINK_KEEP", "100000");
                 LinkedPage page = app.page()) {
             page.input("fat", "2000");
-            assertThat(page.last()).contains("the page did not acknowledge them");
+            assertThat(page.nextControlFrame()).contains("the page did not acknowledge them");
             app.awaitLog("SESSION ENDED 1");
         }
     }
 
     @Test
-    void more_than_is_kept_reaches_a_page_that_is_there_and_a_cut_before_says_so() throws Exception {
+    void output_over_the_buffer_limit_is_delivered_but_prevents_a_resume_until_acknowledged() throws Exception {
         try (LinkedApp app = app("CARREL_LINK_KEEP", "100000");
                 LinkedPage page = app.page()) {
             page.input("fat", "300");
@@ -265,20 +265,20 @@ class ShinyLinkTest {
             page.connection.send("a" + page.received);
             page.input("say", "\"all there\"");
             page.until("all there");
-            page.vanish();
+            page.disconnect();
             assertThat(page.resume(app.dial())).startsWith("h 1 resumed");
 
             page.connection.send("a" + page.received);
             page.input("fat", "300");
             page.until("\"fat\"");
-            page.vanish();
+            page.disconnect();
             assertThat(page.resume(app.dial())).startsWith("h 1 gone");
             app.awaitLog("SESSION ENDED 1");
         }
     }
 
     @Test
-    void a_page_that_is_left_ends_at_once() throws Exception {
+    void leaving_a_page_ends_its_shiny_session_immediately() throws Exception {
         try (LinkedApp app = app();
                 LinkedPage page = app.page()) {
             page.connection.send("b");
@@ -287,7 +287,7 @@ class ShinyLinkTest {
     }
 
     @Test
-    void a_page_that_never_began_leaves_nothing() throws Exception {
+    void discards_a_page_that_disconnects_before_its_first_message() throws Exception {
         try (LinkedApp app = app();
                 UnixWebSocket connection = app.dial()) {
             connection.send("h 1 new");
@@ -298,28 +298,28 @@ class ShinyLinkTest {
     }
 
     @Test
-    void the_end_of_a_session_by_the_app_or_by_its_failure_is_told_to_the_page() throws Exception {
+    void notifies_the_page_when_the_app_closes_the_session_or_fails() throws Exception {
         try (LinkedApp app = app();
                 LinkedPage page = app.page();
                 LinkedPage failing = app.page()) {
             page.input("close", "1");
-            assertThat(page.last()).isEqualTo("bthe app closed the session");
+            assertThat(page.nextControlFrame()).isEqualTo("bthe app closed the session");
             app.awaitLog("SESSION ENDED 1");
             failing.input("fail", "1");
-            assertThat(failing.last()).startsWith("b").doesNotContain("wished");
+            assertThat(failing.nextControlFrame()).startsWith("b").doesNotContain("wished");
             app.awaitLog("SESSION ENDED 2");
             String ada = "X-Carrel-User: ada";
-            assertThat(lastWords(app, "fail", ada)).isEqualTo("berror: as the test wished");
-            assertThat(lastWords(app, "fail", ada, "X-Carrel-Role: work")).doesNotContain("wished");
-            assertThat(lastWords(app, "sanitized", ada)).isEqualTo("bthe app closed the session");
+            assertThat(closingFrame(app, "fail", ada)).isEqualTo("berror: as the test wished");
+            assertThat(closingFrame(app, "fail", ada, "X-Carrel-Role: work")).doesNotContain("wished");
+            assertThat(closingFrame(app, "sanitized", ada)).isEqualTo("bthe app closed the session");
         }
     }
 
-    private static String lastWords(LinkedApp app, String input, String... fields) throws Exception {
+    private static String closingFrame(LinkedApp app, String input, String... fields) throws Exception {
         try (LinkedPage page = new LinkedPage(new UnixWebSocket(app.socket(), "/websocket/?carrel-link=1", fields))) {
             page.hello();
             page.input(input, "1");
-            return page.last();
+            return page.nextControlFrame();
         }
     }
 
@@ -328,7 +328,7 @@ class ShinyLinkTest {
         try (LinkedApp app = app();
                 LinkedPage page = app.page()) {
             page.connection.send("p" + page.received);
-            assertThat(page.last()).isEqualTo("p1");
+            assertThat(page.nextControlFrame()).isEqualTo("p1");
             for (int i = 0; i < 32; i++) page.input("say", Integer.toString(i));
             while (true) {
                 String frame = page.connection.receive().text();
@@ -340,13 +340,14 @@ class ShinyLinkTest {
     }
 
     @Test
-    void the_apps_random_numbers_are_its_own() throws Exception {
+    void the_link_does_not_affect_the_apps_random_numbers() throws Exception {
         try (LinkedApp app = app();
                 LinkedPage page = app.page()) {
-            page.vanish();
+            page.disconnect();
             page.resume(app.dial());
             page.input("random", "1");
-            assertThat(page.until("\"random\"")).contains("0.2655086"); // the first of set.seed(1)
+            // This is the first random number after set.seed(1).
+            assertThat(page.until("\"random\"")).contains("0.2655086");
         }
     }
 
@@ -423,7 +424,7 @@ class ShinyLinkTest {
     }
 
     @Test
-    void an_app_with_the_habits_of_a_laptop_starts_and_survives_a_reload() throws Exception {
+    void an_app_written_for_desktop_use_starts_and_survives_a_reload() throws Exception {
         try (LinkedApp app = new LinkedApp(directory, APP.resolveSibling("habits"), Map.of());
                 LinkedPage first = app.page()) {
             first.connection.send("b");
@@ -441,7 +442,7 @@ class ShinyLinkTest {
     }
 
     @Test
-    void a_connection_without_the_mark_works_as_ever() throws Exception {
+    void a_connection_without_the_link_marker_works_normally() throws Exception {
         try (LinkedApp app = app();
                 UnixWebSocket plain = app.dialPlain()) {
             plain.send("{\"method\":\"init\",\"data\":{\"say\":\"plain\",\".clientdata_url_search\":\"\"}}");
@@ -451,8 +452,7 @@ class ShinyLinkTest {
     }
 
     @Test
-    void pages_of_the_app_get_the_script_once_with_a_right_length_and_the_apps_filter_has_the_last_word()
-            throws Exception {
+    void injects_the_script_once_with_a_correct_length_and_runs_the_apps_filter_last() throws Exception {
         try (LinkedApp app = app("TEST_FILTER", "yes")) {
             String answer = app.http("GET", "/", "", "");
             String body = answer.substring(answer.indexOf("\r\n\r\n") + 4);
@@ -472,7 +472,7 @@ class ShinyLinkTest {
     }
 
     @Test
-    void no_start_and_no_page_waits_for_R_to_compile_something_of_the_link() throws Exception {
+    void r_never_byte_compiles_link_code_during_a_start_or_page_load() throws Exception {
         try (LinkedApp app = app("TEST_COMPILER", "yes")) {
             for (int page = 0; page < 2; page++)
                 assertThat(app.http("GET", "/", "", "")).contains("carrel-link.js");
@@ -495,7 +495,7 @@ class ShinyLinkTest {
     }
 
     @Test
-    void an_upload_that_is_sent_again_is_taken_once() throws Exception {
+    void a_repeated_upload_is_stored_once() throws Exception {
         try (LinkedApp app = app();
                 LinkedPage page = app.page()) {
             page.message("{\"method\":\"uploadInit\",\"args\":[[{\"name\":\"a\",\"size\":3,\"type\":\"\"},"
@@ -515,7 +515,7 @@ class ShinyLinkTest {
     }
 
     @Test
-    void on_a_shiny_of_another_shape_the_app_works_and_says_once_why_pages_will_not_survive() throws Exception {
+    void with_an_incompatible_shiny_the_app_works_and_logs_once_that_pages_cannot_resume() throws Exception {
         Path profile = Files.writeString(directory.resolve("profile.R"), """
                 setHook(packageEvent("shiny", "onLoad"), function(...) {
                   manager <- asNamespace("shiny")$handlerManager

@@ -15,9 +15,9 @@ import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A WebSocket over a unix socket whose every byte is the test's choice.
+/// A WebSocket client over a Unix socket that gives the test full control of the content sent.
 final class UnixWebSocket implements AutoCloseable {
-    private static final long PATIENCE_MILLIS = 30_000;
+    private static final long TIMEOUT_MILLIS = 30_000;
 
     private final SocketChannel channel;
     private final Selector selector;
@@ -42,7 +42,7 @@ final class UnixWebSocket implements AutoCloseable {
         channel.register(selector, SelectionKey.OP_READ);
     }
 
-    /// @return all of the answer
+    /// Sends a plain HTTP request and returns the whole response.
     static String http(Path socket, String method, String path, String head, String body) throws IOException {
         try (UnixWebSocket connection = new UnixWebSocket(socket)) {
             connection.write((method + " " + path + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: "
@@ -59,7 +59,7 @@ final class UnixWebSocket implements AutoCloseable {
         }
     }
 
-    /// @param bytes of text, or of anything
+    /// A text or binary WebSocket message.
     record Message(boolean binary, byte[] bytes) {
         String text() {
             return new String(bytes, StandardCharsets.UTF_8);
@@ -79,14 +79,14 @@ final class UnixWebSocket implements AutoCloseable {
         if (payload.length < 126) frame.put((byte) (0x80 | payload.length));
         else if (payload.length < 1 << 16) frame.put((byte) 0xfe).putShort((short) payload.length);
         else frame.put((byte) 0xff).putLong(payload.length);
-        frame.putInt(0).put(payload).flip(); // the mask 0 changes nothing and is a legal mask
+        frame.putInt(0).put(payload).flip(); // An all-zero mask is valid and leaves the payload unchanged.
         byte[] bytes = new byte[frame.remaining()];
         frame.get(bytes);
         write(bytes);
     }
 
-    /// @return the next message
-    /// @throws EOFException when the other side has closed
+    /// Returns the next message.
+    /// @throws EOFException if the server has closed the connection
     Message receive() throws IOException {
         int first = next();
         long length = next() & 0x7f;
@@ -112,7 +112,7 @@ final class UnixWebSocket implements AutoCloseable {
             int got = channel.read(in);
             in.flip();
             if (got < 0) throw new EOFException("closed");
-            if (got == 0 && selector.select(PATIENCE_MILLIS) == 0) throw new SocketTimeoutException("nothing came");
+            if (got == 0 && selector.select(TIMEOUT_MILLIS) == 0) throw new SocketTimeoutException("nothing came");
             selector.selectedKeys().clear();
         }
         return in.get() & 0xff;

@@ -2,7 +2,7 @@ package org.carrel.session.kind;
 
 import java.util.List;
 
-/// Kinds on a machine where nothing is installed.
+/// Creates kind drivers that behave as if no programs were installed.
 public final class WithoutPrograms {
     private WithoutPrograms() {}
 

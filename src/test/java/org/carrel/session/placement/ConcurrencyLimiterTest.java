@@ -10,85 +10,85 @@ class ConcurrencyLimiterTest {
     private final ConcurrencyLimiter concurrencyLimiter = new ConcurrencyLimiter(2);
     private final List<String> admitted = new ArrayList<>();
 
-    private ConcurrencyLimiter.Pass pass(String name) {
-        return concurrencyLimiter.pass(() -> admitted.add(name));
+    private ConcurrencyLimiter.Permit pass(String name) {
+        return concurrencyLimiter.newPermit(() -> admitted.add(name));
     }
 
     @Test
-    void so_many_are_in_and_the_others_follow_in_their_order() {
-        ConcurrencyLimiter.Pass one = pass("one");
-        ConcurrencyLimiter.Pass two = pass("two");
-        ConcurrencyLimiter.Pass three = pass("three");
-        ConcurrencyLimiter.Pass four = pass("four");
-        assertThat(one.ask()).isTrue();
-        assertThat(two.ask()).isTrue();
-        assertThat(three.ask()).isFalse();
-        assertThat(four.ask()).isFalse();
-        assertThat(three.ask()).as("asked again").isFalse();
-        two.giveBack();
+    void admits_callers_up_to_the_limit_and_queues_the_rest_in_order() {
+        ConcurrencyLimiter.Permit one = pass("one");
+        ConcurrencyLimiter.Permit two = pass("two");
+        ConcurrencyLimiter.Permit three = pass("three");
+        ConcurrencyLimiter.Permit four = pass("four");
+        assertThat(one.acquireOrEnqueue()).isTrue();
+        assertThat(two.acquireOrEnqueue()).isTrue();
+        assertThat(three.acquireOrEnqueue()).isFalse();
+        assertThat(four.acquireOrEnqueue()).isFalse();
+        assertThat(three.acquireOrEnqueue()).as("asked again").isFalse();
+        two.release();
         assertThat(admitted).containsExactly("three");
-        assertThat(three.ask()).isTrue();
+        assertThat(three.acquireOrEnqueue()).isTrue();
         assertThat(four.isWaiting()).isTrue();
-        one.giveBack();
-        one.giveBack();
+        one.release();
+        one.release();
         assertThat(admitted).containsExactly("three", "four");
     }
 
     @Test
-    void who_goes_while_waiting_keeps_nobody_out() {
-        ConcurrencyLimiter.Pass one = pass("one");
-        ConcurrencyLimiter.Pass two = pass("two");
-        ConcurrencyLimiter.Pass gone = pass("gone");
-        ConcurrencyLimiter.Pass last = pass("last");
-        one.ask();
-        two.ask();
-        gone.ask();
-        last.ask();
-        gone.giveBack();
-        one.giveBack();
+    void a_cancelled_waiter_does_not_block_others() {
+        ConcurrencyLimiter.Permit one = pass("one");
+        ConcurrencyLimiter.Permit two = pass("two");
+        ConcurrencyLimiter.Permit gone = pass("gone");
+        ConcurrencyLimiter.Permit last = pass("last");
+        one.acquireOrEnqueue();
+        two.acquireOrEnqueue();
+        gone.acquireOrEnqueue();
+        last.acquireOrEnqueue();
+        gone.release();
+        one.release();
         assertThat(admitted).containsExactly("last");
-        two.giveBack();
-        last.giveBack();
-        assertThat(pass("new").ask()).isTrue();
-        assertThat(pass("newer").ask()).isTrue();
-        assertThat(pass("third").ask()).isFalse();
+        two.release();
+        last.release();
+        assertThat(pass("new").acquireOrEnqueue()).isTrue();
+        assertThat(pass("newer").acquireOrEnqueue()).isTrue();
+        assertThat(pass("third").acquireOrEnqueue()).isFalse();
     }
 
     @Test
-    void half_as_many_when_answers_did_not_come_and_more_again_when_they_do() {
+    void halves_the_limit_after_timeouts_and_raises_it_after_successes() {
         ConcurrencyLimiter wide = new ConcurrencyLimiter(8);
-        List<ConcurrencyLimiter.Pass> inside = new ArrayList<>();
+        List<ConcurrencyLimiter.Permit> inside = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
-            inside.add(wide.pass(() -> {}));
-            assertThat(inside.get(i).ask()).isTrue();
+            inside.add(wide.newPermit(() -> {}));
+            assertThat(inside.get(i).acquireOrEnqueue()).isTrue();
         }
-        wide.tooFast();
-        wide.tooFast();
+        wide.onTimeout();
+        wide.onTimeout();
         assertThat(wide.limit()).as("both of the same time").isEqualTo(4);
-        ConcurrencyLimiter.Pass next = wide.pass(() -> admitted.add("next"));
-        assertThat(next.ask()).isFalse();
-        for (int i = 0; i < 4; i++) inside.get(i).giveBack();
+        ConcurrencyLimiter.Permit next = wide.newPermit(() -> admitted.add("next"));
+        assertThat(next.acquireOrEnqueue()).isFalse();
+        for (int i = 0; i < 4; i++) inside.get(i).release();
         assertThat(admitted).as("four are inside yet").isEmpty();
-        inside.get(4).giveBack();
+        inside.get(4).release();
         assertThat(admitted).containsExactly("next");
-        for (int i = 5; i < 8; i++) inside.get(i).giveBack();
-        for (int i = 0; i < 9; i++) wide.tooFast();
+        for (int i = 5; i < 8; i++) inside.get(i).release();
+        for (int i = 0; i < 9; i++) wide.onTimeout();
         assertThat(wide.limit()).as("those inside began before").isEqualTo(2);
-        next.giveBack();
-        for (int i = 0; i < 9; i++) wide.tooFast();
+        next.release();
+        for (int i = 0; i < 9; i++) wide.onTimeout();
         assertThat(wide.limit()).as("never nobody").isEqualTo(1);
-        for (int i = 0; i < 100; i++) wide.wellPaced();
+        for (int i = 0; i < 100; i++) wide.onSuccess();
         assertThat(wide.limit()).as("never more than at first").isEqualTo(8);
     }
 
     @Test
-    void all_who_fit_are_let_in_when_it_has_become_wider() {
-        concurrencyLimiter.tooFast();
-        ConcurrencyLimiter.Pass one = pass("one");
-        one.ask();
-        for (String name : List.of("two", "three", "four")) pass(name).ask();
-        for (int i = 0; i < 9; i++) concurrencyLimiter.wellPaced();
-        one.giveBack();
+    void admits_all_waiters_that_fit_after_the_limit_rises() {
+        concurrencyLimiter.onTimeout();
+        ConcurrencyLimiter.Permit one = pass("one");
+        one.acquireOrEnqueue();
+        for (String name : List.of("two", "three", "four")) pass(name).acquireOrEnqueue();
+        for (int i = 0; i < 9; i++) concurrencyLimiter.onSuccess();
+        one.release();
         assertThat(admitted).containsExactly("two", "three");
     }
 }

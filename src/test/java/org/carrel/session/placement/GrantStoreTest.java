@@ -3,12 +3,12 @@ package org.carrel.session.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.quota.Grant;
 import org.carrel.domain.quota.GrantRecord;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.service.ChangingAccounts;
-import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.support.MemoryDisk;
 import org.carrel.support.MergeLaws;
 import org.carrel.support.Stores;
@@ -59,7 +59,7 @@ class GrantStoreTest {
     }
 
     @Test
-    void merging_obeys_the_laws() {
+    void grant_records_satisfy_the_merge_laws() {
         MergeLaws.check(
                 new GrantRecord(grant, AccountId.derived(grant.user(), 9), false),
                 GrantRecord::merged,

@@ -16,22 +16,22 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
-import org.carrel.session.Begun;
+import org.carrel.session.StartResult;
 import org.junit.jupiter.api.Test;
 
-/// 300 users who come at about the same time, through four gateways, to six machines of unequal size, which hear of
-/// each other once a second: the very classes of the program, but for the doors between.
+/// Tests a burst of 300 users through four gateways on six nodes of different sizes, which exchange their state once
+/// per second. The test uses the production classes except for the peer connections.
 class PlacementsBurstTest {
     private static final int USERS = 300;
     private static final int GATEWAYS = 4;
-    private static final int[] PLACES = {40, 60, 60, 80, 100, 160};
+    private static final int[] SLOTS = {40, 60, 60, 80, 100, 160};
     private static final int MILLIS_BETWEEN = 10;
 
     @Test
-    void a_burst_fills_the_machines_alike_and_begins_each_key_once() throws Exception {
+    void a_burst_fills_the_nodes_evenly_and_starts_each_key_once() throws Exception {
         List<Long> waits = new ArrayList<>();
         AtomicBoolean over = new AtomicBoolean();
-        try (PlaceLab lab = new PlaceLab(PLACES);
+        try (PlacementFixture lab = new PlacementFixture(SLOTS);
                 ExecutorService users = Executors.newVirtualThreadPerTaskExecutor()) {
             Thread gossip = Thread.ofVirtual().start(() -> {
                 while (!over.get()) {
@@ -47,19 +47,19 @@ class PlacementsBurstTest {
             for (int i = 0; i < USERS; i++) {
                 int user = i;
                 asked.add(users.submit(() -> {
-                    long began = System.nanoTime();
+                    long started = System.nanoTime();
                     Placements gateway = lab.node(1 + user % GATEWAYS).placements;
-                    Begun answer = gateway.start(PlaceLab.waiting("u" + user, "r" + user));
-                    while (answer instanceof Begun.Waiting)
-                        answer = gateway.start(PlaceLab.waiting("u" + user, "r" + user));
-                    assertThat(answer).isInstanceOfAny(Begun.Granted.class, Begun.Existing.class);
-                    return System.nanoTime() - began;
+                    StartResult answer = gateway.start(PlacementFixture.waitingRequest("u" + user, "r" + user));
+                    while (answer instanceof StartResult.Waiting)
+                        answer = gateway.start(PlacementFixture.waitingRequest("u" + user, "r" + user));
+                    assertThat(answer).isInstanceOfAny(StartResult.Granted.class, StartResult.Existing.class);
+                    return System.nanoTime() - started;
                 }));
-                // every tenth clicks twice, the second time at another gateway
+                // Every tenth user sends a second request through another gateway.
                 if (user % 10 == 0)
                     users.submit(() -> lab.node(1 + (user + 1) % GATEWAYS)
                             .placements
-                            .start(PlaceLab.now("u" + user, "again" + user)));
+                            .start(PlacementFixture.immediateRequest("u" + user, "again" + user)));
                 TimeUnit.MILLISECONDS.sleep(MILLIS_BETWEEN);
             }
             for (Future<Long> each : asked) waits.add(each.get());
@@ -70,12 +70,12 @@ class PlacementsBurstTest {
             assertThat(live).hasSize(USERS);
             assertThat(keys).hasSize(USERS);
             double fullest = 0;
-            for (int number = 1; number <= PLACES.length; number++) {
-                double fill = lab.node(number).live().size() / (double) PLACES[number - 1];
+            for (int number = 1; number <= SLOTS.length; number++) {
+                double fill = lab.node(number).live().size() / (double) SLOTS[number - 1];
                 assertThat(fill).isLessThanOrEqualTo(1);
                 fullest = Math.max(fullest, fill);
             }
-            double mean = USERS / (double) IntStream.of(PLACES).sum();
+            double mean = USERS / (double) IntStream.of(SLOTS).sum();
             waits.sort(null);
             System.out.printf(
                     Locale.ROOT,

@@ -1,9 +1,9 @@
 package org.carrel.session.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.carrel.session.placement.PlaceLab.key;
-import static org.carrel.session.placement.PlaceLab.now;
-import static org.carrel.session.placement.PlaceLab.waiting;
+import static org.carrel.session.placement.PlacementFixture.immediateRequest;
+import static org.carrel.session.placement.PlacementFixture.key;
+import static org.carrel.session.placement.PlacementFixture.waitingRequest;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +15,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.carrel.base.http.RequestId;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.StartOutlook;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
@@ -24,87 +27,84 @@ import org.carrel.domain.placement.PlacementCall;
 import org.carrel.domain.placement.PlacementStage;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
-import org.carrel.base.http.RequestId;
-import org.carrel.session.Begun;
-import org.carrel.cluster.view.OtherNode;
-import org.carrel.cluster.view.Outlook;
 import org.carrel.session.SessionRequest;
+import org.carrel.session.StartResult;
 import org.carrel.support.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PlacementsTest {
-    private static Session begun(Begun answer) {
-        assertThat(answer).isInstanceOf(Begun.Granted.class);
-        return ((Begun.Granted) answer).session();
+    private static Session assertStarted(StartResult answer) {
+        assertThat(answer).isInstanceOf(StartResult.Granted.class);
+        return ((StartResult.Granted) answer).session();
     }
 
-    private static PlacementStage waits(Begun answer) {
-        assertThat(answer).isInstanceOf(Begun.Waiting.class);
-        return ((Begun.Waiting) answer).why();
+    private static PlacementStage assertWaiting(StartResult answer) {
+        assertThat(answer).isInstanceOf(StartResult.Waiting.class);
+        return ((StartResult.Waiting) answer).reason();
     }
 
     @Test
-    void nothing_begins_through_a_node_that_is_no_gateway_by_its_certificate() throws Exception {
-        try (PlaceLab lab = new PlaceLab(10)) {
+    void a_node_without_the_gateway_role_cannot_start_sessions() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(10)) {
             lab.node(1).gateway = false;
-            assertThat(lab.node(1).placements.start(now("ada", "r")))
+            assertThat(lab.node(1).placements.start(immediateRequest("ada", "r")))
                     .isInstanceOfSatisfying(
-                            Begun.Impossible.class,
-                            why -> assertThat(why.why()).contains("a node with the gateway role"));
+                            StartResult.Impossible.class,
+                            why -> assertThat(why.reason()).contains("a node with the gateway role"));
             assertThat(lab.live()).isEmpty();
             lab.node(1).gateway = true;
-            begun(lab.node(1).placements.start(now("ada", "r")));
+            assertStarted(lab.node(1).placements.start(immediateRequest("ada", "r")));
         }
     }
 
     @Test
-    void sessions_are_spread_whichever_gateway_is_asked() throws Exception {
-        try (PlaceLab lab = new PlaceLab(10, 10, 10)) {
+    void sessions_are_spread_evenly_regardless_of_the_gateway() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(10, 10, 10)) {
             for (int user = 0; user < 12; user++) {
-                begun(lab.node(1 + user % 2).placements.start(now("user" + user, "r" + user)));
+                assertStarted(lab.node(1 + user % 2).placements.start(immediateRequest("user" + user, "r" + user)));
                 lab.gossip();
             }
-            for (PlaceLab.Node node : lab.nodes)
+            for (PlacementFixture.Node node : lab.nodes)
                 assertThat(node.live()).as(node.name.value()).hasSize(4);
         }
     }
 
     @Test
-    void a_key_that_is_asked_for_at_all_gateways_at_once_begins_once() throws Exception {
-        try (PlaceLab lab = new PlaceLab(10, 10, 10);
+    void concurrent_requests_for_one_key_at_all_gateways_start_one_session() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(10, 10, 10);
                 ExecutorService many = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<Begun>> answers = new ArrayList<>();
+            List<Future<StartResult>> answers = new ArrayList<>();
             for (int i = 0; i < 30; i++) {
-                PlaceLab.Node at = lab.node(1 + i % 3);
+                PlacementFixture.Node at = lab.node(1 + i % 3);
                 String ticket = "r" + i;
-                answers.add(many.submit(() -> at.placements.start(now("ada", ticket))));
+                answers.add(many.submit(() -> at.placements.start(immediateRequest("ada", ticket))));
             }
             int granted = 0;
-            for (Future<Begun> answer : answers) if (answer.get() instanceof Begun.Granted) granted++;
+            for (Future<StartResult> answer : answers) if (answer.get() instanceof StartResult.Granted) granted++;
             assertThat(granted).isEqualTo(1);
             assertThat(lab.live()).hasSize(1);
         }
     }
 
     @Test
-    void the_same_request_at_another_gateway_finds_what_it_has_begun() throws Exception {
-        try (PlaceLab lab = new PlaceLab(10, 10)) {
-            Session first = begun(lab.node(1).placements.start(now("ada", "r")));
-            Begun again = lab.node(2).placements.start(now("ada", "r"));
-            assertThat(again).isInstanceOf(Begun.Existing.class);
-            assertThat(((Begun.Existing) again).session().id()).isEqualTo(first.id());
+    void a_request_repeated_at_another_gateway_returns_the_existing_session() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(10, 10)) {
+            Session first = assertStarted(lab.node(1).placements.start(immediateRequest("ada", "r")));
+            StartResult again = lab.node(2).placements.start(immediateRequest("ada", "r"));
+            assertThat(again).isInstanceOf(StartResult.Existing.class);
+            assertThat(((StartResult.Existing) again).session().id()).isEqualTo(first.id());
         }
     }
 
     @Test
-    void without_room_who_does_not_wait_is_told_what_is_missing_and_leaves_nothing_behind() throws Exception {
-        try (PlaceLab lab = new PlaceLab(1, 0)) {
-            Session first = begun(lab.node(1).placements.start(now("ada", "a")));
+    void a_non_waiting_request_to_a_full_cluster_reports_the_shortage_and_is_discarded() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(1, 0)) {
+            Session first = assertStarted(lab.node(1).placements.start(immediateRequest("ada", "a")));
             lab.gossip();
-            Begun answer = lab.node(2).placements.start(now("ben", "b"));
-            assertThat(answer).isInstanceOf(Begun.Full.class);
-            assertThat(((Begun.Full) answer).shortage()).contains("n1 has all 1 session slots in use");
+            StartResult answer = lab.node(2).placements.start(immediateRequest("ben", "b"));
+            assertThat(answer).isInstanceOf(StartResult.Full.class);
+            assertThat(((StartResult.Full) answer).shortage()).contains("n1 has all 1 session slots in use");
             lab.node(1).end(first.id());
             Await.until("it is over", () -> lab.node(2).placements.size() == 0);
             assertThat(lab.live()).isEmpty();
@@ -112,34 +112,34 @@ class PlacementsTest {
     }
 
     @Test
-    void who_waits_is_told_the_place_in_line_and_begins_when_there_is_room() throws Exception {
-        try (PlaceLab lab = new PlaceLab(1, 0)) {
-            Session first = begun(lab.node(1).placements.start(now("ada", "a")));
+    void a_waiting_request_gets_its_queue_position_and_starts_when_a_slot_is_free() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(1, 0)) {
+            Session first = assertStarted(lab.node(1).placements.start(immediateRequest("ada", "a")));
             lab.gossip();
-            assertThat(waits(lab.node(2).placements.start(waiting("ben", "b"))))
-                    .isEqualTo(new PlacementStage.InLine(1));
-            // the first one stands in line before the second asks
+            assertThat(assertWaiting(lab.node(2).placements.start(waitingRequest("ben", "b"))))
+                    .isEqualTo(new PlacementStage.Queued(1));
+            // Retry until the first request is in the queue ahead of the second.
             Await.until(
                     "ben stands in line",
                     () -> lab.node(1)
                             .placements
-                            .start(waiting("cleo", "c"))
-                            .equals(new Begun.Waiting(new PlacementStage.InLine(2), Duration.ofSeconds(2))));
+                            .start(waitingRequest("cleo", "c"))
+                            .equals(new StartResult.Waiting(new PlacementStage.Queued(2), Duration.ofSeconds(2))));
             lab.node(1).end(first.id());
             Await.until(
                     "ben has begun",
-                    () -> lab.node(2).placements.start(waiting("ben", "b")) instanceof Begun.Granted
+                    () -> lab.node(2).placements.start(waitingRequest("ben", "b")) instanceof StartResult.Granted
                             || lab.live().stream().anyMatch(it -> it.key().equals(key("ben"))));
             assertThat(lab.live()).extracting(Session::key).containsExactly(key("ben"));
         }
     }
 
     @Test
-    void who_calls_it_off_begins_nothing() throws Exception {
-        try (PlaceLab lab = new PlaceLab(1)) {
-            Session first = begun(lab.node(1).placements.start(now("ada", "a")));
-            waits(lab.node(1).placements.start(waiting("ben", "b")));
-            lab.node(1).placements.callOff(key("ben"), new RequestId("b"));
+    void a_cancelled_request_starts_no_session() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(1)) {
+            Session first = assertStarted(lab.node(1).placements.start(immediateRequest("ada", "a")));
+            assertWaiting(lab.node(1).placements.start(waitingRequest("ben", "b")));
+            lab.node(1).placements.cancelStart(key("ben"), new RequestId("b"));
             Await.until("it is over", () -> lab.node(1).placements.size() == 0);
             lab.node(1).end(first.id());
             assertThat(lab.live()).isEmpty();
@@ -147,87 +147,94 @@ class PlacementsTest {
     }
 
     @Test
-    void how_a_start_would_go_is_told_and_nothing_is_begun() throws Exception {
-        try (PlaceLab lab = new PlaceLab(1)) {
+    void predicts_the_result_of_a_start_without_starting_a_session() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(1)) {
             Placements placements = lab.node(1).placements;
-            assertThat(placements.outlook(key("ada"), PlaceLab.APP)).isEqualTo(new Outlook.Room());
+            assertThat(placements.outlook(key("ada"), PlacementFixture.APP)).isEqualTo(new StartOutlook.Available());
             assertThat(lab.live()).isEmpty();
-            begun(placements.start(now("ada", "a")));
+            assertStarted(placements.start(immediateRequest("ada", "a")));
             lab.gossip();
-            assertThat(placements.outlook(key("ben"), PlaceLab.APP)).isEqualTo(new Outlook.Line(1, Optional.empty()));
-            App needsGpu = PlaceLab.APP.counting(new Resources(500, PlaceLab.GIB, 1));
+            assertThat(placements.outlook(key("ben"), PlacementFixture.APP))
+                    .isEqualTo(new StartOutlook.Queued(1, Optional.empty()));
+            App needsGpu = PlacementFixture.APP.withDemand(new Resources(500, PlacementFixture.GIB, 1));
             assertThat(placements.outlook(key("ben"), needsGpu))
                     .as("a node that says nothing of GPUs has none")
-                    .isInstanceOf(Outlook.Nowhere.class);
+                    .isInstanceOf(StartOutlook.Nowhere.class);
             assertThat(placements.isTooLarge(needsGpu)).isTrue();
-            assertThat(placements.isTooLarge(PlaceLab.APP)).as("only full").isFalse();
+            assertThat(placements.isTooLarge(PlacementFixture.APP))
+                    .as("only full")
+                    .isFalse();
         }
     }
 
     @Test
     @Tag("slow")
-    void a_silent_machine_that_may_have_the_session_is_waited_for_until_the_user_says_elsewhere() throws Exception {
-        try (PlaceLab lab = new PlaceLab(10, 10)) {
+    void waits_for_an_unreachable_node_that_may_have_the_session_until_the_user_overrides() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(10, 10)) {
             SessionRequest on2 =
                     new SessionRequest(key("ada"), new RequestId("a"), Optional.of(new NodeName("n2")), false, false);
-            assertThat(begun(lab.node(1).placements.start(on2)).node().value()).isEqualTo("n2");
+            assertThat(assertStarted(lab.node(1).placements.start(on2)).node().value())
+                    .isEqualTo("n2");
             lab.gossip();
-            lab.node(2).silent = true;
-            lab.node(2).seen = OtherNode.State.UNREACHABLE;
+            lab.node(2).unresponsive = true;
+            lab.node(2).reportedState = OtherNode.State.UNREACHABLE;
             lab.gossip();
-            assertThat(waits(lab.node(1).placements.start(waiting("ada", "b"))))
-                    .isEqualTo(new PlacementStage.HolderSilent(List.of(new NodeName("n2"))));
+            assertThat(assertWaiting(lab.node(1).placements.start(waitingRequest("ada", "b"))))
+                    .isEqualTo(new PlacementStage.HolderUnresponsive(List.of(new NodeName("n2"))));
             assertThat(lab.node(1).live()).isEmpty();
-            Begun.Full refused = (Begun.Full) lab.node(1).placements.start(now("ada", "c"));
+            StartResult.Full refused = (StartResult.Full) lab.node(1).placements.start(immediateRequest("ada", "c"));
             assertThat(refused.shortage()).contains("n2 may be running this session");
             SessionRequest elsewhere = new SessionRequest(key("ada"), new RequestId("b"), Optional.empty(), true, true);
-            assertThat(begun(lab.node(1).placements.start(elsewhere)).node().value())
+            assertThat(assertStarted(lab.node(1).placements.start(elsewhere))
+                            .node()
+                            .value())
                     .isEqualTo("n1");
         }
     }
 
-    /// In a burst machines answer later than a start is usually waited for.
+    /// During a burst, nodes may take longer to respond than the normal timeout for a start.
     @Test
     @Tag("slow")
-    void who_does_not_wait_is_refused_for_no_machine_that_is_up_and_only_late() throws Exception {
-        try (PlaceLab lab = new PlaceLab(10, 10);
+    void a_non_waiting_request_is_not_refused_because_a_live_node_is_slow() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(10, 10);
                 ExecutorService users = Executors.newVirtualThreadPerTaskExecutor()) {
-            // of one or the other, another machine than the late one has the lock
+            // With several users, at least one key lock is on a node other than the slow one.
             List<String> all = List.of("ada", "ben", "cleo", "dana");
             for (String one : all)
-                begun(lab.node(1)
+                assertStarted(lab.node(1)
                         .placements
                         .start(new SessionRequest(
                                 key(one), new RequestId("a"), Optional.of(new NodeName("n2")), false, false)));
             lab.gossip();
-            lab.node(2).silent = true;
-            List<Future<Begun>> answers = all.stream()
-                    .map(one -> users.submit(() -> lab.node(1).placements.start(now(one, "b"))))
+            lab.node(2).unresponsive = true;
+            List<Future<StartResult>> answers = all.stream()
+                    .map(one -> users.submit(() -> lab.node(1).placements.start(immediateRequest(one, "b"))))
                     .toList();
             TimeUnit.SECONDS.sleep(6);
-            lab.node(2).silent = false;
-            for (Future<Begun> answer : answers) assertThat(answer.get()).isInstanceOf(Begun.Existing.class);
+            lab.node(2).unresponsive = false;
+            for (Future<StartResult> answer : answers)
+                assertThat(answer.get()).isInstanceOf(StartResult.Existing.class);
         }
     }
 
     @Test
-    void machines_that_do_not_answer_are_not_called_full() throws Exception {
-        try (PlaceLab lab = new PlaceLab(0, 10)) {
-            lab.node(2).silent = true;
-            Begun answer = lab.node(1).placements.start(waiting("ada", "a"));
-            assertThat(waits(answer)).isEqualTo(new PlacementStage.Looking());
-            lab.node(2).silent = false;
+    void unresponsive_nodes_are_not_reported_as_full() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(0, 10)) {
+            lab.node(2).unresponsive = true;
+            StartResult answer = lab.node(1).placements.start(waitingRequest("ada", "a"));
+            assertThat(assertWaiting(answer)).isEqualTo(new PlacementStage.Looking());
+            lab.node(2).unresponsive = false;
             Await.until("it has begun", () -> lab.live().size() == 1);
         }
     }
 
     @Test
-    void another_users_session_begins_while_a_machine_is_silent() throws Exception {
-        try (PlaceLab lab = new PlaceLab(10, 10)) {
-            lab.node(2).silent = true;
-            lab.node(2).seen = OtherNode.State.SUSPECT;
+    void an_unrelated_session_starts_while_a_node_is_unresponsive() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(10, 10)) {
+            lab.node(2).unresponsive = true;
+            lab.node(2).reportedState = OtherNode.State.SUSPECT;
             lab.gossip();
-            assertThat(begun(lab.node(1).placements.start(now("ada", "a")))
+            assertThat(assertStarted(lab.node(1).placements.start(immediateRequest("ada", "a")))
                             .node()
                             .value())
                     .isEqualTo("n1");
@@ -235,52 +242,54 @@ class PlacementsTest {
     }
 
     @Test
-    void the_chosen_machine_is_taken_or_none() throws Exception {
-        try (PlaceLab lab = new PlaceLab(10, 1)) {
+    void a_request_for_a_specific_node_never_uses_another_node() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(10, 1)) {
             for (String user : List.of("ada", "ben")) {
-                Begun answer = lab.node(1)
+                StartResult answer = lab.node(1)
                         .placements
                         .start(new SessionRequest(
                                 key(user), new RequestId(user), Optional.of(new NodeName("n2")), false, false));
-                if (user.equals("ada")) assertThat(begun(answer).node().value()).isEqualTo("n2");
-                else assertThat(answer).isInstanceOf(Begun.Full.class);
+                if (user.equals("ada"))
+                    assertThat(assertStarted(answer).node().value()).isEqualTo("n2");
+                else assertThat(answer).isInstanceOf(StartResult.Full.class);
             }
-            Begun nowhere = lab.node(1)
+            StartResult nowhere = lab.node(1)
                     .placements
                     .start(new SessionRequest(
                             key("cleo"), new RequestId("c"), Optional.of(new NodeName("n9")), false, false));
-            assertThat(nowhere).isInstanceOf(Begun.Impossible.class);
-            assertThat(((Begun.Impossible) nowhere).why()).contains("is not the selected server");
+            assertThat(nowhere).isInstanceOf(StartResult.Impossible.class);
+            assertThat(((StartResult.Impossible) nowhere).reason()).contains("is not the selected server");
         }
     }
 
     @Test
-    void what_stands_in_the_way_on_every_machine_is_said_and_not_waited_for() throws Exception {
-        try (PlaceLab lab = new PlaceLab(10, 10)) {
-            lab.node(1).obstacle = Optional.of("the disk of n1 is full; make room");
-            begun(lab.node(1).placements.start(now("ada", "a")));
+    void a_problem_on_every_node_is_reported_without_waiting() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(10, 10)) {
+            lab.node(1).problem = Optional.of("the disk of n1 is full; make room");
+            assertStarted(lab.node(1).placements.start(immediateRequest("ada", "a")));
             assertThat(lab.node(2).live()).hasSize(1);
-            lab.node(2).obstacle = Optional.of("the disk of n2 is full; make room");
-            Begun answer = lab.node(1).placements.start(waiting("ben", "b"));
-            assertThat(answer).isInstanceOf(Begun.Impossible.class);
-            assertThat(((Begun.Impossible) answer).why()).endsWith("is full; make room");
+            lab.node(2).problem = Optional.of("the disk of n2 is full; make room");
+            StartResult answer = lab.node(1).placements.start(waitingRequest("ben", "b"));
+            assertThat(answer).isInstanceOf(StartResult.Impossible.class);
+            assertThat(((StartResult.Impossible) answer).reason()).endsWith("is full; make room");
         }
     }
 
     @Test
-    void nothing_begins_where_all_are_drained() throws Exception {
-        try (PlaceLab lab = new PlaceLab(10, 10)) {
-            lab.nodes.forEach(PlaceLab.Node::drain);
+    void no_session_starts_when_all_nodes_are_draining() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(10, 10)) {
+            lab.nodes.forEach(PlacementFixture.Node::drain);
             lab.gossip();
-            assertThat(lab.node(1).placements.start(now("ada", "a"))).isEqualTo(new Begun.Draining());
+            assertThat(lab.node(1).placements.start(immediateRequest("ada", "a")))
+                    .isEqualTo(new StartResult.Draining());
         }
     }
 
     @Test
-    void nothing_begins_before_the_other_members_are_known() throws Exception {
-        try (PlaceLab lab = new PlaceLab(10)) {
+    void no_session_starts_before_the_node_has_joined_the_cluster() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(10)) {
             lab.node(1).joined = false;
-            assertThat(waits(lab.node(1).placements.start(waiting("ada", "a"))))
+            assertThat(assertWaiting(lab.node(1).placements.start(waitingRequest("ada", "a"))))
                     .isEqualTo(new PlacementStage.Looking());
             assertThat(lab.live()).isEmpty();
             lab.node(1).joined = true;
@@ -289,65 +298,68 @@ class PlacementsTest {
     }
 
     @Test
-    void who_does_not_wait_is_answered_when_the_node_has_joined() throws Exception {
-        try (PlaceLab lab = new PlaceLab(10);
+    void a_non_waiting_request_completes_once_the_node_has_joined() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(10);
                 ExecutorService users = Executors.newVirtualThreadPerTaskExecutor()) {
             lab.node(1).joined = false;
-            Future<Begun> answer = users.submit(() -> lab.node(1).placements.start(now("ada", "a")));
+            Future<StartResult> answer =
+                    users.submit(() -> lab.node(1).placements.start(immediateRequest("ada", "a")));
             Await.until("it is asked for", () -> lab.node(1).placements.size() == 1);
             lab.node(1).joined = true;
-            begun(answer.get());
+            assertStarted(answer.get());
         }
     }
 
     @Test
-    void a_place_that_is_granted_late_is_its_users_however_many_ask_by_then() throws Exception {
-        try (PlaceLab lab = new PlaceLab(1);
+    void a_late_reservation_is_kept_even_if_many_other_requests_have_arrived() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(1);
                 ExecutorService users = Executors.newVirtualThreadPerTaskExecutor()) {
-            PlaceLab.Node node = lab.node(1);
-            CountDownLatch isSilent = new CountDownLatch(1);
+            PlacementFixture.Node node = lab.node(1);
+            CountDownLatch mayRespond = new CountDownLatch(1);
             node.delay = call -> {
                 try {
-                    if (call instanceof PlacementCall.Reserve) isSilent.await();
-                    else if (call instanceof PlacementCall.Look look
-                            && !look.ask().key().equals(key("ada"))) Thread.sleep(Duration.ofSeconds(5));
+                    if (call instanceof PlacementCall.Reserve) mayRespond.await();
+                    else if (call instanceof PlacementCall.Query look
+                            && !look.query().key().equals(key("ada"))) Thread.sleep(Duration.ofSeconds(5));
                 } catch (InterruptedException e) {
                     throw new IllegalStateException(e);
                 }
             };
-            Future<Begun> answer = users.submit(() -> node.placements.start(now("ada", "a")));
+            Future<StartResult> answer = users.submit(() -> node.placements.start(immediateRequest("ada", "a")));
             Await.until("the place is taken", () -> lab.live().size() == 1);
             for (int i = 0; i < 60; i++) {
                 String user = "u" + i;
-                users.submit(() -> node.placements.start(now(user, user)));
+                users.submit(() -> node.placements.start(immediateRequest(user, user)));
             }
-            // the turn of the first one ends meanwhile, and it would have to queue behind all others to look again
-            Thread.sleep(KeyLock.TOKEN_LIFE);
-            isSilent.countDown();
-            begun(answer.get());
-            users.shutdownNow(); // nobody else is to be waited for
+            // The first request's key lock expires during this sleep. A retry would have to queue behind all other
+            // requests.
+            Thread.sleep(KeyLock.TOKEN_TTL);
+            mayRespond.countDown();
+            assertStarted(answer.get());
+            users.shutdownNow(); // The test does not wait for the other requests.
         }
     }
 
     @Test
-    void an_app_that_was_just_added_begins_at_once() throws Exception {
-        try (PlaceLab lab = new PlaceLab(10)) {
+    void a_newly_added_app_can_start_immediately() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(10)) {
             lab.apps = List.of();
-            assertThat(lab.node(1).placements.start(now("ada", "a"))).isInstanceOf(Begun.Impossible.class);
-            lab.apps = List.of(PlaceLab.APP);
-            begun(lab.node(1).placements.start(now("ada", "b")));
+            assertThat(lab.node(1).placements.start(immediateRequest("ada", "a")))
+                    .isInstanceOf(StartResult.Impossible.class);
+            lab.apps = List.of(PlacementFixture.APP);
+            assertStarted(lab.node(1).placements.start(immediateRequest("ada", "b")));
         }
     }
 
     @Test
-    void an_app_that_needs_a_label_begins_where_it_is() throws Exception {
-        try (PlaceLab lab = new PlaceLab(10, 10, 10)) {
-            lab.apps = List.of(PlaceLab.APP.needing(Map.of("gpu", "yes")));
-            Begun nowhere = lab.node(1).placements.start(now("ada", "a"));
-            assertThat(((Begun.Impossible) nowhere).why()).contains("n1 does not have the label gpu=yes");
+    void an_app_that_requires_a_label_starts_on_a_node_with_that_label() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(10, 10, 10)) {
+            lab.apps = List.of(PlacementFixture.APP.withNeeds(Map.of("gpu", "yes")));
+            StartResult nowhere = lab.node(1).placements.start(immediateRequest("ada", "a"));
+            assertThat(((StartResult.Impossible) nowhere).reason()).contains("n1 does not have the label gpu=yes");
             lab.node(3).labels = Map.of("gpu", "yes");
             lab.gossip();
-            assertThat(begun(lab.node(1).placements.start(now("ada", "b")))
+            assertThat(assertStarted(lab.node(1).placements.start(immediateRequest("ada", "b")))
                             .node()
                             .value())
                     .isEqualTo("n3");
@@ -355,11 +367,11 @@ class PlacementsTest {
     }
 
     @Test
-    void an_app_that_is_not_there_is_said() throws Exception {
-        try (PlaceLab lab = new PlaceLab(10)) {
+    void rejects_an_unknown_app() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(10)) {
             SessionKey unknown = new SessionKey(key("ada").owner(), new AppId("what"), "default");
             assertThat(lab.node(1).placements.start(SessionRequest.now(unknown, new RequestId("r"))))
-                    .isInstanceOf(Begun.Impossible.class);
+                    .isInstanceOf(StartResult.Impossible.class);
         }
     }
 }

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.carrel.cluster.Node;
+import org.carrel.cluster.Nodes;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeName;
@@ -23,82 +25,83 @@ import org.carrel.domain.placement.KnownNodes;
 import org.carrel.domain.placement.PlacementRequest;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner.Role;
-import org.carrel.cluster.Node;
-import org.carrel.cluster.Nodes;
 import org.carrel.session.ServiceLauncher.Step;
-import org.carrel.session.ServiceLauncher.What;
+import org.carrel.session.ServiceLauncher.StepType;
 import org.carrel.session.ServiceStatus;
 import org.carrel.session.ServiceStatus.State;
 import org.carrel.support.FakeNode;
 import org.junit.jupiter.api.Test;
 
-/// Launches over nodes in memory, each busier than the one before.
+/// Tests scaling a service on three in-memory nodes, of which n1 has the lowest load and n3 the highest.
 class ServiceLaunchTest {
     private static final AppId SITE = new AppId("site");
-    private static final PlacementRequest WISH =
+    private static final PlacementRequest REQUEST =
             PlacementRequest.of(new SessionKey(Role.SERVICE.of("site"), SITE, SessionKey.DEFAULT_NAME), Resources.NONE);
 
     private final Cluster nodes = new Cluster();
 
     @Test
-    void it_starts_on_the_least_busy_and_twice_nowhere() throws Exception {
+    void starts_at_most_one_replica_per_node_in_order_of_increasing_load() throws Exception {
         List<Step> first = launch(2);
-        assertThat(first.getLast()).isEqualTo(new Step(What.DONE, Optional.empty(), "replicas of site: 2"));
+        assertThat(first.getLast()).isEqualTo(new Step(StepType.DONE, Optional.empty(), "replicas of site: 2"));
         assertThat(nodes.running()).containsExactlyInAnyOrder("n1", "n2");
-        assertThat(launch(2)).extracting(Step::what).containsExactly(What.DONE);
+        assertThat(launch(2)).extracting(Step::what).containsExactly(StepType.DONE);
         launch(3);
         assertThat(nodes.running()).containsExactlyInAnyOrder("n1", "n2", "n3");
-        assertThat(launch(1)).filteredOn(step -> step.what() == What.STOPPED).hasSize(2);
+        assertThat(launch(1))
+                .filteredOn(step -> step.what() == StepType.STOPPED)
+                .hasSize(2);
         assertThat(nodes.running()).containsExactly("n1");
         launch(0);
         assertThat(nodes.running()).isEmpty();
     }
 
     @Test
-    void where_it_cannot_start_the_next_machine_is_tried_and_the_reason_shown() throws Exception {
+    void reports_a_failed_start_and_tries_the_next_node() throws Exception {
         nodes.failing.put(node("n1"), "the install command exited with status 7");
         List<Step> steps = launch(2);
         assertThat(steps)
-                .contains(new Step(What.FAILED, Optional.of(node("n1")), "the install command exited with status 7"));
-        assertThat(steps.getLast().what()).isEqualTo(What.DONE);
+                .contains(
+                        new Step(StepType.FAILED, Optional.of(node("n1")), "the install command exited with status 7"));
+        assertThat(steps.getLast().what()).isEqualTo(StepType.DONE);
         assertThat(nodes.running()).containsExactlyInAnyOrder("n2", "n3");
     }
 
     @Test
-    void what_its_installation_says_is_passed_on_line_by_line() throws Exception {
+    void forwards_the_installation_output_line_by_line() throws Exception {
         nodes.output.put(node("n1"), List.of("Reading package lists", "Done"));
         assertThat(launch(1))
-                .filteredOn(step -> step.what() == What.OUTPUT)
+                .filteredOn(step -> step.what() == StepType.OUTPUT)
                 .extracting(Step::text)
                 .containsExactly("Reading package lists", "Done");
     }
 
     @Test
-    void a_machine_that_does_not_answer_is_said_and_not_counted() throws Exception {
+    void an_unreachable_node_is_reported_and_not_counted() throws Exception {
         launch(1);
-        nodes.silent.add(node("n1"));
+        nodes.unreachable.add(node("n1"));
         List<Step> steps = launch(1);
-        assertThat(steps).filteredOn(step -> step.what() == What.SILENT).hasSize(1);
+        assertThat(steps).filteredOn(step -> step.what() == StepType.SILENT).hasSize(1);
         assertThat(nodes.running()).containsExactlyInAnyOrder("n1", "n2");
-        assertThat(steps.getLast().what()).isEqualTo(What.DONE);
+        assertThat(steps.getLast().what()).isEqualTo(StepType.DONE);
         assertThat(launch(0).getLast())
                 .isEqualTo(new Step(
-                        What.SHORT,
+                        StepType.SHORT,
                         Optional.empty(),
                         "replicas of site: 0 of 0; unreachable nodes were not counted: n1"));
     }
 
     @Test
-    void more_than_there_are_machines_is_short_and_says_why() throws Exception {
+    void reports_the_reason_if_there_are_too_few_nodes_for_the_replicas() throws Exception {
         nodes.draining = Set.of(node("n3"));
         List<Step> steps = launch(9);
-        assertThat(steps.getLast().what()).isEqualTo(What.SHORT);
+        assertThat(steps.getLast().what()).isEqualTo(StepType.SHORT);
         assertThat(steps.getLast().text()).isEqualTo("replicas of site: 2 of 9; n3 is being drained");
     }
 
-    private List<Step> launch(int copies) throws InterruptedException {
-        StepFeed steps = new StepFeed();
-        new ServiceLaunch(WISH, copies, nodes.knownNodes(), nodes, steps).run();
+    private List<Step> launch(int replicas) throws InterruptedException {
+        LaunchStepFeed steps = new LaunchStepFeed();
+        new ServiceLaunch(REQUEST, replicas, nodes.knownNodes(), nodes, steps).run();
         List<Step> all = new ArrayList<>();
         while (!steps.ended()) steps.next(Duration.ofSeconds(1)).ifPresent(all::add);
         return all;
@@ -112,7 +115,7 @@ class ServiceLaunchTest {
         private final Map<NodeName, Metadata> metadata = new ConcurrentHashMap<>();
         final Map<NodeName, String> failing = new ConcurrentHashMap<>();
         final Map<NodeName, List<String>> output = new ConcurrentHashMap<>();
-        final Set<NodeName> silent = ConcurrentHashMap.newKeySet();
+        final Set<NodeName> unreachable = ConcurrentHashMap.newKeySet();
         Set<NodeName> draining = Set.of();
 
         Cluster() {
@@ -121,7 +124,8 @@ class ServiceLaunchTest {
 
         List<String> running() {
             return metadata.entrySet().stream()
-                    .filter(entry -> ServiceMetadata.wanted(entry.getValue()).contains(SITE))
+                    .filter(entry ->
+                            ServiceMetadata.enabledApps(entry.getValue()).contains(SITE))
                     .map(entry -> entry.getKey().value())
                     .toList();
         }
@@ -149,7 +153,7 @@ class ServiceLaunchTest {
             return new FakeNode() {
                 @Override
                 public Metadata change(Metadata.Change change) throws IOException {
-                    if (silent.contains(node)) throw new IOException("silent");
+                    if (unreachable.contains(node)) throw new IOException("silent");
                     return metadata.merge(node, Metadata.NONE, (now, nothing) -> now.with(change));
                 }
 

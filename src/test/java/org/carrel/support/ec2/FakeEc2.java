@@ -28,36 +28,38 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.carrel.support.FreePort;
 
-/// EC2 as its API reference describes it (2016-11-15): forms in, XML out; lists and tags that are old, each machine for
-/// itself; client tokens; ended machines that are listed for a while and lose their tags sooner; the errors
-/// that happen. Behind each instance stands a machine: a web server at an address of its own, and Carrel's agent
-/// inside where the user data starts one. It shares no class with the launcher.
+/// A fake of the EC2 Query API (version 2016-11-15), written from the API reference. It shares no classes with the
+/// launcher.
 ///
-/// Its machines live when somebody asks, and every 20 ms.
+/// The fake models client tokens, common errors, and listings and tags that lag separately for each instance.
+/// Terminated instances stay listed for a while, and lose their tags earlier. Each instance runs a web server on its
+/// own address, and Carrel's agent if the user data starts one.
+///
+/// Instances advance their state on demand and every 20 ms.
 public final class FakeEc2 implements AutoCloseable {
-    /// What goes wrong with a call of `RunInstances`.
-    public enum Trouble {
+    /// A failure to inject into API calls.
+    public enum Fault {
         NONE,
-        /// `RequestLimitExceeded`; every action
+        /// Every action fails with `RequestLimitExceeded`.
         THROTTLES,
-        /// `InsufficientInstanceCapacity`
+        /// Launches fail with `InsufficientInstanceCapacity`.
         SOLD_OUT,
-        /// it takes place, and the connection breaks before the answer; every action but reading
+        /// Every action that is not a read takes effect, but the connection closes before the response.
         ANSWER_LOST
     }
 
-    /// What becomes of a machine that is launched.
-    public enum Fate {
+    /// The behavior of a newly launched instance.
+    public enum BootBehavior {
         BOOTS,
-        /// it runs, and nothing ever answers
+        /// The instance runs but never responds.
         NEVER_READY,
-        /// it ends by itself in the moment in which it answers first
+        /// The instance terminates at the moment when it would first respond.
         DIES_WHEN_READY
     }
 
     private static final String NAMESPACE = "http://ec2.amazonaws.com/doc/2016-11-15/";
     private static final DateTimeFormatter SIGNED = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'");
-    /// the parts of a launch that make it another one
+    /// Matches the launch parameters that must be equal in requests with the same client token.
     private static final Pattern COMPARED = Pattern.compile("(?!TagSpecification|ClientToken).*");
 
     final InstantSource time;
@@ -68,12 +70,13 @@ public final class FakeEc2 implements AutoCloseable {
     private final List<FakeInstance> instances = new ArrayList<>();
     private final int network = ThreadLocalRandom.current().nextInt(1, 255);
     private final List<String> calls = new ArrayList<>();
-    /// by token: what was asked for when there was no capacity. A request that differs is refused from then on
-    private final Map<String, Map<String, String>> inVain = new TreeMap<>();
+    /// The parameters of launches that failed for lack of capacity, by client token. A later request with the same
+    /// token but different parameters is rejected.
+    private final Map<String, Map<String, String>> failedLaunches = new TreeMap<>();
     private volatile Duration boot = Duration.ofSeconds(1);
     private volatile Duration lag = Duration.ZERO;
-    private volatile Trouble trouble = Trouble.NONE;
-    private volatile Fate fate = Fate.BOOTS;
+    private volatile Fault fault = Fault.NONE;
+    private volatile BootBehavior bootBehavior = BootBehavior.BOOTS;
 
     public FakeEc2(InstantSource time) throws IOException {
         this.time = time;
@@ -85,14 +88,14 @@ public final class FakeEc2 implements AutoCloseable {
         server.start();
         threads.submit(() -> {
             while (!Thread.interrupted()) {
-                live();
+                tick();
                 Thread.sleep(20);
             }
             return null;
         });
     }
 
-    /// To try a pool by hand: prints what the settings need, and runs until it is stopped.
+    /// Prints the settings for trying out a pool manually, and runs until the process is stopped.
     static void main() throws Exception {
         try (FakeEc2 ec2 = new FakeEc2(InstantSource.system())) {
             ec2.boot(Duration.ofSeconds(20));
@@ -104,17 +107,17 @@ public final class FakeEc2 implements AutoCloseable {
         }
     }
 
-    /// for the setting `endpoint`
+    /// Returns the URL for the setting `endpoint`.
     public URI endpoint() {
         return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     }
 
-    /// at which each machine's web server listens, for the setting `web`
+    /// Returns the port of each instance's web server, for the setting `web`.
     public int webPort() {
         return web;
     }
 
-    /// for the setting `agent`
+    /// Returns the port of each instance's agent, for the setting `agent`.
     public int agentPort() {
         return agent;
     }
@@ -123,25 +126,25 @@ public final class FakeEc2 implements AutoCloseable {
         boot = takes;
     }
 
-    /// Lists and tags are up to so old.
-    public void lag(Duration most) {
-        lag = most;
+    /// Sets how far listings and tags may lag behind.
+    public void lag(Duration max) {
+        lag = max;
     }
 
-    public void trouble(Trouble next) {
-        trouble = next;
+    public void fault(Fault next) {
+        fault = next;
     }
 
-    /// of machines that are launched from now on
-    public void fate(Fate next) {
-        fate = next;
+    /// Sets the behavior of instances that are launched from now on.
+    public void bootBehavior(BootBehavior next) {
+        bootBehavior = next;
     }
 
     Duration boot() {
         return boot;
     }
 
-    /// what was asked, by the name of the action
+    /// Returns the action names of all calls so far.
     public synchronized List<String> calls() {
         return List.copyOf(calls);
     }
@@ -150,14 +153,14 @@ public final class FakeEc2 implements AutoCloseable {
         return List.copyOf(instances);
     }
 
-    /// those that cost money
+    /// Returns the pending and running instances, which are the ones that are billed.
     public List<FakeInstance> running() {
         return instances().stream().filter(FakeInstance::isOn).toList();
     }
 
-    /// Everything that is due by now happens.
-    public void live() {
-        instances().forEach(FakeInstance::live);
+    /// Performs all state changes that are due.
+    public void tick() {
+        instances().forEach(FakeInstance::tick);
     }
 
     private void serve(HttpExchange exchange) throws IOException {
@@ -176,24 +179,25 @@ public final class FakeEc2 implements AutoCloseable {
     }
 
     private void answer(HttpExchange exchange, String form) throws IOException {
-        Map<String, String> asked = new TreeMap<>();
+        Map<String, String> parameters = new TreeMap<>();
         for (String part : form.split("&")) {
             String[] pair = part.split("=", 2);
-            asked.put(decoded(pair[0]), pair.length < 2 ? "" : decoded(pair[1]));
+            parameters.put(decoded(pair[0]), pair.length < 2 ? "" : decoded(pair[1]));
         }
-        String action = asked.getOrDefault("Action", "");
+        String action = parameters.getOrDefault("Action", "");
         String signature = Objects.toString(exchange.getRequestHeaders().getFirst("Authorization"), "");
-        Trouble now = trouble;
+        Fault now = fault;
         synchronized (this) {
             calls.add(action);
         }
         if (!signature.startsWith("AWS4-HMAC-SHA256 Credential="))
             throw new Refused(401, "AuthFailure", "AWS was not able to validate the provided access credentials");
-        if (now == Trouble.THROTTLES) throw new Refused(503, "RequestLimitExceeded", "Request limit exceeded.");
-        String answer = act(action, asked, exchange.getRequestHeaders().getFirst("X-Amz-Date"));
-        // the connection ends without one
-        if (now == Trouble.ANSWER_LOST && !action.startsWith("Describe")) return;
-        String id = action.equals("AssumeRole") ? "" : "<requestId>r</requestId>"; // STS has its answer first
+        if (now == Fault.THROTTLES) throw new Refused(503, "RequestLimitExceeded", "Request limit exceeded.");
+        String answer = act(action, parameters, exchange.getRequestHeaders().getFirst("X-Amz-Date"));
+        // Close the connection without a response.
+        if (now == Fault.ANSWER_LOST && !action.startsWith("Describe")) return;
+        // In an STS response, the result element comes first.
+        String id = action.equals("AssumeRole") ? "" : "<requestId>r</requestId>";
         answer(
                 exchange,
                 200,
@@ -211,19 +215,19 @@ public final class FakeEc2 implements AutoCloseable {
         return URLDecoder.decode(text, StandardCharsets.UTF_8);
     }
 
-    private String act(String action, Map<String, String> asked, String signed) {
+    private String act(String action, Map<String, String> parameters, String signed) {
         return switch (action) {
             case "RunInstances" ->
-                run(asked, LocalDateTime.parse(signed, SIGNED).toInstant(ZoneOffset.UTC));
-            case "DescribeInstances" -> describe(asked);
-            case "StartInstances" -> each(asked, FakeInstance::start);
-            case "TerminateInstances" -> each(asked, FakeInstance::terminate);
+                run(parameters, LocalDateTime.parse(signed, SIGNED).toInstant(ZoneOffset.UTC));
+            case "DescribeInstances" -> describe(parameters);
+            case "StartInstances" -> each(parameters, FakeInstance::start);
+            case "TerminateInstances" -> each(parameters, FakeInstance::terminate);
             case "CreateTags" -> {
-                Map<String, String> tags = pairs("Tag.", asked);
-                for (FakeInstance instance : named("ResourceId.", asked)) instance.write(tags);
+                Map<String, String> tags = pairs("Tag.", parameters);
+                for (FakeInstance instance : named("ResourceId.", parameters)) instance.write(tags);
                 yield "<return>true</return>";
             }
-            // of STS, AWS's service for roles, which speaks the same words
+            // This action belongs to the AWS Security Token Service (STS), which uses the same protocol.
             case "AssumeRole" ->
                 "<AssumeRoleResult><Credentials><AccessKeyId>ASIATAKEN</AccessKeyId><SecretAccessKey>s</SecretAccessKey>"
                         + "<SessionToken>t</SessionToken><Expiration>"
@@ -233,32 +237,32 @@ public final class FakeEc2 implements AutoCloseable {
         };
     }
 
-    private synchronized String run(Map<String, String> asked, Instant signed) {
+    private synchronized String run(Map<String, String> parameters, Instant signed) {
         if (signed.plus(Duration.ofMinutes(5)).isBefore(time.instant()))
             throw new Refused(400, "RequestExpired", "Request has expired.");
-        Map<String, String> meant = asked.entrySet().stream()
+        Map<String, String> meant = parameters.entrySet().stream()
                 .filter(entry -> COMPARED.matcher(entry.getKey()).matches())
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
-        String token = asked.get("ClientToken");
-        if (!inVain.getOrDefault(token, meant).equals(meant)) throw mismatch();
+        String token = parameters.get("ClientToken");
+        if (!failedLaunches.getOrDefault(token, meant).equals(meant)) throw mismatch();
         for (FakeInstance instance : instances)
             if (instance.token.equals(token) && instance.isRemembered()) {
-                if (!instance.asked.equals(meant)) throw mismatch();
+                if (!instance.parameters.equals(meant)) throw mismatch();
                 if (instance.state().equals("terminated"))
                     throw new Refused(
                             400,
                             "IdempotentInstanceTerminated",
                             "The client token you have provided is associated with a terminated instance. Please use a different client token.");
-                return reservation(instance.shown(time.instant()));
+                return reservation(instance.describeAt(time.instant()));
             }
-        if (!asked.get("ImageId").startsWith("ami-"))
-            throw new Refused(400, "InvalidAMIID.Malformed", "Invalid id: \"" + asked.get("ImageId") + "\"");
-        if (trouble == Trouble.SOLD_OUT) {
-            inVain.put(token, meant);
+        if (!parameters.get("ImageId").startsWith("ami-"))
+            throw new Refused(400, "InvalidAMIID.Malformed", "Invalid id: \"" + parameters.get("ImageId") + "\"");
+        if (fault == Fault.SOLD_OUT) {
+            failedLaunches.put(token, meant);
             throw new Refused(500, "InsufficientInstanceCapacity", "We currently do not have sufficient capacity.");
         }
-        FakeInstance launched = launched(token, meant, pairs("TagSpecification.1.Tag.", asked));
-        return reservation(launched.shown(time.instant()));
+        FakeInstance launched = launched(token, meant, pairs("TagSpecification.1.Tag.", parameters));
+        return reservation(launched.describeAt(time.instant()));
     }
 
     private static Refused mismatch() {
@@ -268,22 +272,22 @@ public final class FakeEc2 implements AutoCloseable {
                 "Arguments on this idempotent request are inconsistent with arguments used in previous request(s).");
     }
 
-    /// As the older pool service launched one and gave it to a user.
-    public synchronized FakeInstance olderService(String purpose, String userId) {
-        Map<String, String> asked = Map.of("ImageId", "ami-older", "InstanceType", "t2.large");
-        return launched("1f6a-9c", asked, Map.of("Purpose", purpose, "userId", userId));
+    /// Launches an instance and assigns it to a user as the legacy pool service did.
+    public synchronized FakeInstance launchLegacyInstance(String purpose, String userId) {
+        Map<String, String> parameters = Map.of("ImageId", "ami-older", "InstanceType", "t2.large");
+        return launched("1f6a-9c", parameters, Map.of("Purpose", purpose, "userId", userId));
     }
 
-    private FakeInstance launched(String token, Map<String, String> asked, Map<String, String> tags) {
+    private FakeInstance launched(String token, Map<String, String> parameters, Map<String, String> tags) {
         int number = instances.size() + 1;
         FakeInstance launched = new FakeInstance(
                 this,
                 String.format("i-%017x", ThreadLocalRandom.current().nextLong(1L << 60)),
                 "127." + network + "." + number / 250 + "." + (number % 250 + 1),
                 token,
-                asked,
+                parameters,
                 tags,
-                fate);
+                bootBehavior);
         instances.add(launched);
         return launched;
     }
@@ -292,26 +296,26 @@ public final class FakeEc2 implements AutoCloseable {
         return "<reservationId>r-1</reservationId><ownerId>1</ownerId><instancesSet>" + item + "</instancesSet>";
     }
 
-    /// Each machine as it was some time ago.
-    private String describe(Map<String, String> asked) {
+    /// Describes each instance in a state that may be stale by up to the configured lag.
+    private String describe(Map<String, String> parameters) {
         StringBuilder items = new StringBuilder();
         for (FakeInstance instance : instances()) {
             long ago = lag.isZero() ? 0 : ThreadLocalRandom.current().nextLong(lag.toMillis());
-            String item = instance.shown(time.instant().minusMillis(ago));
-            if (item.isEmpty() || !instance.fits(asked)) continue;
+            String item = instance.describeAt(time.instant().minusMillis(ago));
+            if (item.isEmpty() || !instance.matchesFilters(parameters)) continue;
             items.append("<item>").append(reservation(item)).append("</item>");
         }
         return "<reservationSet>" + items + "</reservationSet>";
     }
 
-    private String each(Map<String, String> asked, java.util.function.Consumer<FakeInstance> change) {
-        named("InstanceId.", asked).forEach(change);
+    private String each(Map<String, String> parameters, java.util.function.Consumer<FakeInstance> change) {
+        named("InstanceId.", parameters).forEach(change);
         return "<instancesSet/>";
     }
 
-    private List<FakeInstance> named(String prefix, Map<String, String> asked) {
+    private List<FakeInstance> named(String prefix, Map<String, String> parameters) {
         List<FakeInstance> named = new ArrayList<>();
-        asked.forEach((key, id) -> {
+        parameters.forEach((key, id) -> {
             if (key.startsWith(prefix))
                 named.add(instances().stream()
                         .filter(instance -> instance.id.equals(id))
@@ -322,13 +326,13 @@ public final class FakeEc2 implements AutoCloseable {
         return named;
     }
 
-    /// `Tag.1.Key=a&Tag.1.Value=b`
-    private static Map<String, String> pairs(String prefix, Map<String, String> asked) {
+    /// Parses parameters of the form `Tag.1.Key=a&Tag.1.Value=b`.
+    private static Map<String, String> pairs(String prefix, Map<String, String> parameters) {
         Map<String, String> pairs = new TreeMap<>();
         Pattern key = Pattern.compile(Pattern.quote(prefix) + "(\\d+)\\.Key");
-        asked.forEach((name, value) -> {
+        parameters.forEach((name, value) -> {
             Matcher matcher = key.matcher(name);
-            if (matcher.matches()) pairs.put(value, asked.getOrDefault(prefix + matcher.group(1) + ".Value", ""));
+            if (matcher.matches()) pairs.put(value, parameters.getOrDefault(prefix + matcher.group(1) + ".Value", ""));
         });
         return pairs;
     }

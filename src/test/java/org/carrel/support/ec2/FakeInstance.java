@@ -19,29 +19,29 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// One instance of `FakeEc2`, with the machine behind it.
+/// One instance of `FakeEc2`, together with its simulated machine.
 public final class FakeInstance {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss").withZone(ZoneOffset.UTC);
-    /// so long are ended ones listed, and their tokens remembered
-    private static final Duration LISTED = Duration.ofHours(1);
+    /// How long a terminated instance stays listed.
+    private static final Duration LISTING_RETENTION = Duration.ofHours(1);
 
-    /// Source: EC2 user guide, "Terminate Amazon EC2 instances": tags are "gradually disassociated" and may be gone
-    /// "after a short while"
-    private static final Duration TAGGED = Duration.ofMinutes(10);
+    /// How long a terminated instance keeps its tags. According to the EC2 user guide, "Terminate Amazon EC2
+    /// instances", tags are "gradually disassociated" and may be gone "after a short while".
+    private static final Duration TAG_RETENTION = Duration.ofMinutes(10);
 
-    private static final Duration REMEMBERED = Duration.ofHours(24);
+    private static final Duration TOKEN_RETENTION = Duration.ofHours(24);
 
-    private record Shown(Instant at, String state, Instant launched, String reason, Map<String, String> tags) {}
+    private record Snapshot(Instant at, String state, Instant launched, String reason, Map<String, String> tags) {}
 
     final String id;
     final String token;
-    /// what the launch was, for the same token
-    final Map<String, String> asked;
+    /// The launch parameters, which are compared with later requests that have the same token.
+    final Map<String, String> parameters;
     private final FakeEc2 ec2;
     private final String address;
-    private final FakeEc2.Fate fate;
-    private final List<Shown> history = new ArrayList<>();
+    private final FakeEc2.BootBehavior bootBehavior;
+    private final List<Snapshot> history = new ArrayList<>();
     private final Path disk;
     private Optional<FakeMachine> machine = Optional.empty();
     private int boots;
@@ -52,22 +52,22 @@ public final class FakeInstance {
             String id,
             String address,
             String token,
-            Map<String, String> asked,
+            Map<String, String> parameters,
             Map<String, String> tags,
-            FakeEc2.Fate fate) {
+            FakeEc2.BootBehavior bootBehavior) {
         this.ec2 = ec2;
         this.id = id;
         this.address = address;
         this.token = token;
-        this.asked = asked;
-        this.fate = fate;
+        this.parameters = parameters;
+        this.bootBehavior = bootBehavior;
         try {
             this.disk = Files.createTempDirectory("fake-ec2-");
         } catch (IOException full) {
             throw new UncheckedIOException(full);
         }
         Instant now = ec2.time.instant();
-        history.add(new Shown(now, "pending", now.truncatedTo(ChronoUnit.SECONDS), "", tags));
+        history.add(new Snapshot(now, "pending", now.truncatedTo(ChronoUnit.SECONDS), "", tags));
     }
 
     public String id() {
@@ -87,18 +87,18 @@ public final class FakeInstance {
     }
 
     public String image() {
-        return asked.getOrDefault("ImageId", "");
+        return parameters.getOrDefault("ImageId", "");
     }
 
-    /// so many network hops away programs may be that ask for the machine's role; a container is one
-    /// Source: EC2 API reference, "InstanceMetadataOptionsRequest"
+    /// Returns the hop limit for instance metadata requests, such as those for the instance's role. A container
+    /// adds one hop. See "InstanceMetadataOptionsRequest" in the EC2 API reference.
     public int metadataHops() {
-        return Integer.parseInt(asked.getOrDefault("MetadataOptions.HttpPutResponseHopLimit", "1"));
+        return Integer.parseInt(parameters.getOrDefault("MetadataOptions.HttpPutResponseHopLimit", "1"));
     }
 
-    /// as the machine reads it
+    /// Returns the decoded user data.
     public String userData() {
-        return new String(Base64.getDecoder().decode(asked.getOrDefault("UserData", "")), StandardCharsets.UTF_8);
+        return new String(Base64.getDecoder().decode(parameters.getOrDefault("UserData", "")), StandardCharsets.UTF_8);
     }
 
     public boolean isOn() {
@@ -106,24 +106,26 @@ public final class FakeInstance {
     }
 
     private void change(String state, String reason) {
-        Shown last = history.getLast();
-        history.add(new Shown(ec2.time.instant(), state, last.launched(), reason, last.tags()));
+        Snapshot last = history.getLast();
+        history.add(new Snapshot(ec2.time.instant(), state, last.launched(), reason, last.tags()));
     }
 
     synchronized void write(Map<String, String> tags) {
-        Shown last = history.getLast();
+        Snapshot last = history.getLast();
         Map<String, String> all = new TreeMap<>(last.tags());
         all.putAll(tags);
-        history.add(new Shown(ec2.time.instant(), last.state(), last.launched(), last.reason(), all));
+        history.add(new Snapshot(ec2.time.instant(), last.state(), last.launched(), last.reason(), all));
     }
 
-    /// What is due by now: it boots, and answers some time later.
-    synchronized void live() {
-        Shown last = history.getLast();
+    /// Performs the state changes that are due. The instance first enters the running state, and responds after the
+    /// boot time.
+    synchronized void tick() {
+        Snapshot last = history.getLast();
         if (last.state().equals("pending")) change("running", "");
         boolean isBooted = !last.launched().plus(ec2.boot()).isAfter(ec2.time.instant());
-        if (!isOn() || hangs || machine.isPresent() || !isBooted || fate == FakeEc2.Fate.NEVER_READY) return;
-        if (fate == FakeEc2.Fate.DIES_WHEN_READY) {
+        if (!isOn() || hangs || machine.isPresent() || !isBooted || bootBehavior == FakeEc2.BootBehavior.NEVER_READY)
+            return;
+        if (bootBehavior == FakeEc2.BootBehavior.DIES_WHEN_READY) {
             end("Server.InternalError: Internal error on launch");
             return;
         }
@@ -134,21 +136,21 @@ public final class FakeInstance {
         }
     }
 
-    /// what a user does there
-    public void works(double cpuPercent) {
+    /// Sets the CPU usage, to simulate user activity.
+    public void setCpuPercent(double cpuPercent) {
         synchronized (this) {
-            machine.orElseThrow().works(cpuPercent);
+            machine.orElseThrow().setCpuPercent(cpuPercent);
         }
     }
 
     synchronized void start() {
         if (!state().equals("stopped")) return;
-        Shown last = history.getLast();
+        Snapshot last = history.getLast();
         Instant now = ec2.time.instant();
-        history.add(new Shown(now, "pending", now.truncatedTo(ChronoUnit.SECONDS), "", last.tags()));
+        history.add(new Snapshot(now, "pending", now.truncatedTo(ChronoUnit.SECONDS), "", last.tags()));
     }
 
-    /// The machine switches itself off.
+    /// Simulates a shutdown from within the instance.
     void switchOff() {
         Thread.ofVirtual().start(() -> {
             synchronized (this) {
@@ -169,19 +171,19 @@ public final class FakeInstance {
         change("terminated", reason);
     }
 
-    /// It runs on, and nothing in it answers any more.
+    /// Keeps the instance running, but stops all of its services from responding.
     public synchronized void hang() {
         off();
         hangs = true;
     }
 
-    /// It ends without anybody having asked for it.
+    /// Terminates the instance without a request, as a Spot interruption does.
     public synchronized void vanish() {
         off();
         if (!state().equals("terminated")) change("terminated", "Server.SpotInstanceTermination: Instance terminated");
     }
 
-    /// The engine itself is no more.
+    /// Terminates the instance and deletes its files when the fake EC2 is closed.
     void remove() throws IOException {
         vanish();
         for (String left : List.of("claim.json", "claim.new")) Files.deleteIfExists(disk.resolve(left));
@@ -194,12 +196,14 @@ public final class FakeInstance {
     }
 
     synchronized boolean isRemembered() {
-        Shown last = history.getLast();
-        return !last.state().equals("terminated") || last.at().plus(REMEMBERED).isAfter(ec2.time.instant());
+        Snapshot last = history.getLast();
+        return !last.state().equals("terminated")
+                || last.at().plus(TOKEN_RETENTION).isAfter(ec2.time.instant());
     }
 
-    /// by `Filter.1.Name=client-token&Filter.1.Value.1=carrel-lab-*`; all filters, and one value of each
-    boolean fits(Map<String, String> form) {
+    /// Returns whether the instance matches at least one value of every filter. A filter has the form
+    /// `Filter.1.Name=client-token&Filter.1.Value.1=carrel-lab-*`.
+    boolean matchesFilters(Map<String, String> form) {
         for (int number = 1; form.containsKey("Filter." + number + ".Name"); number++) {
             String prefix = "Filter." + number + ".";
             String name = form.get(prefix + "Name");
@@ -222,25 +226,27 @@ public final class FakeInstance {
         };
     }
 
-    /// as XML; empty when nobody can see it at that time
-    synchronized String shown(Instant at) {
-        Shown shown = null;
-        for (Shown step : history) if (!step.at().isAfter(at)) shown = step;
+    /// Returns the instance's XML description at the given time, or an empty string if the instance is not listed
+    /// then.
+    synchronized String describeAt(Instant at) {
+        Snapshot shown = null;
+        for (Snapshot step : history) if (!step.at().isAfter(at)) shown = step;
         if (shown == null
-                || shown.state().equals("terminated") && shown.at().plus(LISTED).isBefore(at)) return "";
+                || shown.state().equals("terminated")
+                        && shown.at().plus(LISTING_RETENTION).isBefore(at)) return "";
         boolean isGone = shown.state().equals("terminated");
-        boolean isBare = isGone && shown.at().plus(TAGGED).isBefore(at);
+        boolean isBare = isGone && shown.at().plus(TAG_RETENTION).isBefore(at);
         StringBuilder tags = new StringBuilder();
         (isBare ? Map.<String, String>of() : shown.tags())
                 .forEach((key, value) -> tags.append("<item>")
                         .append(element("key", key))
                         .append(element("value", value))
                         .append("</item>"));
-        return "<item>" + element("instanceId", id) + element("imageId", asked.get("ImageId")) + "<instanceState>"
+        return "<item>" + element("instanceId", id) + element("imageId", parameters.get("ImageId")) + "<instanceState>"
                 + element("code", "0") + element("name", shown.state()) + "</instanceState>"
                 + (isGone ? "" : element("privateIpAddress", address)) + element("reason", shown.reason())
-                + (asked.containsKey("KeyName") ? element("keyName", asked.get("KeyName")) : "")
-                + element("instanceType", asked.get("InstanceType"))
+                + (parameters.containsKey("KeyName") ? element("keyName", parameters.get("KeyName")) : "")
+                + element("instanceType", parameters.get("InstanceType"))
                 + element("launchTime", shown.launched().toString()) + element("clientToken", token) + "<tagSet>"
                 + tags + "</tagSet></item>";
     }

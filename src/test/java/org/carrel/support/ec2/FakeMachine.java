@@ -12,20 +12,20 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.carrel.feature.pools.model.SlotToken;
-import org.carrel.feature.pools.inside.Load;
+import org.carrel.feature.pools.inside.MachineLoad;
 import org.carrel.feature.pools.inside.OwnershipFile;
-import org.carrel.feature.pools.inside.OwnershipKeeper;
+import org.carrel.feature.pools.inside.PoolMachineAgentServer;
+import org.carrel.feature.pools.model.SlotToken;
 
-/// A machine that is on: a real web server, and the agent that its user data starts.
-final class FakeMachine implements Load, AutoCloseable {
+/// The software on a running fake instance: a real web server, and the agent if the user data starts one.
+final class FakeMachine implements MachineLoad, AutoCloseable {
     private static final Pattern AGENT =
             Pattern.compile("ExecStart=\\S*carrel inside --token (\\S+) --key (\\S+) --web \\d+ --port \\d+");
 
     private final FakeInstance instance;
     private final HttpServer web;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final Optional<OwnershipKeeper> agent;
+    private final Optional<PoolMachineAgentServer> agent;
     private volatile double cpu;
 
     FakeMachine(FakeInstance instance, FakeEc2 ec2, Instant on, String boot, Path disk) throws IOException {
@@ -37,8 +37,8 @@ final class FakeMachine implements Load, AutoCloseable {
         web.start();
         Matcher agentOf = AGENT.matcher(instance.userData());
         this.agent = agentOf.find()
-                ? Optional.of(OwnershipKeeper.open(
-                        new OwnershipKeeper.Site(
+                ? Optional.of(PoolMachineAgentServer.open(
+                        new PoolMachineAgentServer.Environment(
                                 SlotToken.parse(agentOf.group(1)).orElseThrow(),
                                 agentOf.group(2),
                                 address,
@@ -64,7 +64,7 @@ final class FakeMachine implements Load, AutoCloseable {
         }
     }
 
-    void works(double percent) {
+    void setCpuPercent(double percent) {
         cpu = percent;
     }
 
@@ -80,7 +80,7 @@ final class FakeMachine implements Load, AutoCloseable {
 
     @Override
     public void close() {
-        agent.ifPresent(OwnershipKeeper::close);
+        agent.ifPresent(PoolMachineAgentServer::close);
         web.stop(0);
         threads.shutdownNow();
         threads.close();

@@ -29,8 +29,8 @@ import org.junit.platform.launcher.TagFilter;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/// Every test runs in exactly one of three places: the default tier, the rest of the full tier, or a long scenario.
-/// The tiers and scenarios are read from the scripts that run them.
+/// Verifies that every test runs in exactly one of three places: the default tier, the rest of the full tier, or a long
+/// scenario. The tiers and scenarios are read from the scripts that run them.
 class TiersTest {
     private static final Path RUNNER = Path.of("src/test/runner");
     private static final Pattern TIER = Pattern.compile("(?m)^(\\w+)_TAGS='(.+)'$");
@@ -70,7 +70,7 @@ class TiersTest {
     }
 
     @Test
-    void the_two_steps_of_ci_together_are_the_full_tier_and_quick_tests_are_in_the_default_tier() {
+    void the_two_ci_steps_cover_the_full_tier_and_quick_tests_are_in_the_default_tier() {
         for (TestDescriptor test : TESTS) {
             assertThat(isIn("DEFAULT", test) || isIn("REST", test))
                     .as(name(test))
@@ -80,7 +80,7 @@ class TiersTest {
         }
     }
 
-    /// Such a test would be counted in a tier and never run there. `@Needs` and `@LongScenario` are the alternatives.
+    /// A disabled test would be counted in a tier but never run. Use `@Needs` or `@LongScenario` instead.
     @Test
     void no_test_is_switched_off_by_an_annotation() {
         assertThat(TESTS.stream()

@@ -15,29 +15,36 @@ import org.carrel.server.StartException;
 import org.junit.jupiter.api.Test;
 
 class DemoRserveTest {
-    private static final DefaultPaths PLACES = new DefaultPaths(Path.of("/s"), Path.of("/s"), Path.of("/s/r"));
+    private static final DefaultPaths PATHS = new DefaultPaths(Path.of("/s"), Path.of("/s"), Path.of("/s/r"));
 
-    private final List<String> said = new ArrayList<>();
+    private final List<String> messages = new ArrayList<>();
 
     @Test
-    void a_port_that_somebody_has_ends_the_start_when_it_was_asked_for_and_else_only_rserve() throws Exception {
+    void a_port_in_use_fails_the_start_if_explicit_and_otherwise_disables_rserve() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             int port = taken.getLocalPort();
-            assertThatThrownBy(() -> DemoRserve.of(Optional.of(port)).free(said::add))
+            assertThatThrownBy(() -> DemoRserve.of(Optional.of(port)).checkPort(messages::add))
                     .isInstanceOf(StartException.class)
                     .hasMessageContainingAll("port " + port, "--rserve-port 0");
-            assertThat(new DemoRserve(port, false).free(said::add).port()).isZero();
+            assertThat(new DemoRserve(port, false).checkPort(messages::add).port())
+                    .isZero();
         }
-        assertThat(said).singleElement().asString().contains("continues without Rserve", "--rserve-port PORT");
+        assertThat(messages).singleElement().asString().contains("continues without Rserve", "--rserve-port PORT");
     }
 
     @Test
-    void without_a_port_there_is_none() throws Exception {
-        assertThat(DemoRserve.of(Optional.of(0)).free(said::add).words()).containsExactly("--rserve-port", "0");
-        DemoSettings demo = DemoSettings.of(DemoNode.ALONE, 8080, Optional.empty(), PLACES, MachineSize.here(), false);
-        assertThat(DemoRserve.of(Optional.of(0)).in(demo, DemoNode.ALONE).rserve())
+    void port_zero_disables_rserve() throws Exception {
+        assertThat(DemoRserve.of(Optional.of(0)).checkPort(messages::add).arguments())
+                .containsExactly("--rserve-port", "0");
+        DemoSettings demo =
+                DemoSettings.of(DemoNode.STANDALONE, 8080, Optional.empty(), PATHS, MachineSize.detect(), false);
+        assertThat(DemoRserve.of(Optional.of(0))
+                        .applyTo(demo, DemoNode.STANDALONE)
+                        .rserve())
                 .isEmpty();
-        assertThat(DemoRserve.of(Optional.of(6312)).in(demo, DemoNode.ALONE).rserve())
+        assertThat(DemoRserve.of(Optional.of(6312))
+                        .applyTo(demo, DemoNode.STANDALONE)
+                        .rserve())
                 .isPresent();
         assertThat(DemoRserve.of(Optional.empty()).port()).isEqualTo(6311);
         assertThatThrownBy(() -> DemoRserve.of(Optional.of(70_000)))

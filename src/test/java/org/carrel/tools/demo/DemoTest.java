@@ -19,16 +19,16 @@ import org.carrel.config.ClusterSettings;
 import org.carrel.config.DefaultPaths;
 import org.carrel.config.LiveAppCatalog;
 import org.carrel.config.Settings;
-import org.carrel.config.Written;
+import org.carrel.config.SettingsFixture;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.FrontRules;
 import org.carrel.domain.app.Service;
 import org.carrel.server.KindRegistry;
-import org.carrel.tools.demo.RInstall.Outcome;
+import org.carrel.tools.demo.RInstaller.Outcome;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What the demo is made of: its settings, its apps, and R on demand.
+/// Tests the demo's settings, its apps and its automatic installation of R.
 class DemoTest {
     @TempDir
     Path directory;
@@ -36,8 +36,9 @@ class DemoTest {
     private final DefaultPaths defaultPaths = DefaultPaths.of(Map.of(), "/home/ada", false);
 
     @Test
-    void the_demo_lives_apart_from_everything_real() {
-        Settings settings = DemoSettings.of(DemoNode.ALONE, 8080, Optional.empty(), defaultPaths, Written.MACHINE, true)
+    void the_demo_uses_its_own_state_directory_and_only_loopback() {
+        Settings settings = DemoSettings.of(
+                        DemoNode.STANDALONE, 8080, Optional.empty(), defaultPaths, SettingsFixture.MACHINE, true)
                 .settings();
         assertThat(settings.stateDirectory()).isEqualTo(Path.of("/home/ada/.local/state/carrel/demo/n1"));
         assertThat(settings.listen()).allMatch(Settings.Listen::isLoopback);
@@ -55,20 +56,26 @@ class DemoTest {
     }
 
     @Test
-    void its_nodes_meet_below_the_ports_that_linux_gives_to_outgoing_connections() {
+    void cluster_ports_are_below_the_ephemeral_port_range() {
         DemoNode first = new DemoNode(1, 2);
         for (int pages = 1; pages < 65_536; pages++) {
             ClusterSettings cluster = first.cluster(directory, pages);
-            assertThat(Math.max(cluster.door(), cluster.port())).isLessThan(32_768);
+            assertThat(Math.max(cluster.peerPort(), cluster.port())).isLessThan(32_768);
         }
         assertThat(Stream.of(8080, 8081, 9090, 18_080, 28_080)
-                        .map(pages -> first.cluster(directory, pages).door()))
+                        .map(pages -> first.cluster(directory, pages).peerPort()))
                 .doesNotHaveDuplicates();
     }
 
     @Test
     void without_jupyter_there_is_no_notebook() {
-        assertThat(DemoSettings.of(DemoNode.ALONE, 8080, Optional.empty(), defaultPaths, Written.MACHINE, false)
+        assertThat(DemoSettings.of(
+                                DemoNode.STANDALONE,
+                                8080,
+                                Optional.empty(),
+                                defaultPaths,
+                                SettingsFixture.MACHINE,
+                                false)
                         .settings()
                         .apps())
                 .extracting(app -> app.id().value())
@@ -76,10 +83,10 @@ class DemoTest {
     }
 
     @Test
-    void every_node_has_an_rserve_and_the_first_alone_the_port() {
+    void every_node_runs_rserve_but_only_the_first_has_the_front() {
         for (int number = 1; number <= 3; number++) {
             DemoNode node = new DemoNode(number, 3);
-            App rserve = DemoSettings.of(node, 8080, Optional.empty(), defaultPaths, Written.MACHINE, false)
+            App rserve = DemoSettings.of(node, 8080, Optional.empty(), defaultPaths, SettingsFixture.MACHINE, false)
                     .withRserve(node, 6311)
                     .rserve()
                     .orElseThrow();
@@ -92,78 +99,82 @@ class DemoTest {
     }
 
     @Test
-    void one_password_for_all_made_of_words_unless_given() {
+    void all_demo_users_share_a_given_or_generated_password() {
         Set<String> seen = new HashSet<>();
-        for (int i = 0; i < 100; i++) seen.add(DemoSettings.words(new SecureRandom()));
+        for (int i = 0; i < 100; i++) seen.add(DemoSettings.generatePassword(new SecureRandom()));
         assertThat(seen).hasSizeGreaterThan(95).allMatch(word -> word.matches("[a-z]+(-[a-z]+){3}"));
-        DemoSettings demo =
-                DemoSettings.of(DemoNode.ALONE, 8080, Optional.of("pw"), defaultPaths, Written.MACHINE, false);
+        DemoSettings demo = DemoSettings.of(
+                DemoNode.STANDALONE, 8080, Optional.of("pw"), defaultPaths, SettingsFixture.MACHINE, false);
         assertThat(demo.password()).isEqualTo("pw");
         assertThat(demo.accounts())
                 .extracting(account -> account.user().value())
                 .containsExactly("ada", "ben", "admin");
-        assertThatThrownBy(() ->
-                        DemoSettings.of(DemoNode.ALONE, 8080, Optional.of(""), defaultPaths, Written.MACHINE, false))
+        assertThatThrownBy(() -> DemoSettings.of(
+                        DemoNode.STANDALONE, 8080, Optional.of(""), defaultPaths, SettingsFixture.MACHINE, false))
                 .hasMessageContaining("1 to 200");
     }
 
     @Test
-    void the_shipped_apps_are_copied_and_become_apps_and_what_was_dropped_beside_them_stays() throws Exception {
+    void copies_the_bundled_apps_and_keeps_apps_that_users_added() throws Exception {
         DefaultPaths own = new DefaultPaths(directory, directory, Path.of("/run/x"));
-        DemoSettings demo = DemoSettings.of(DemoNode.ALONE, 8080, Optional.empty(), own, Written.MACHINE, false);
+        DemoSettings demo =
+                DemoSettings.of(DemoNode.STANDALONE, 8080, Optional.empty(), own, SettingsFixture.MACHINE, false);
         Path apps = demo.settings().appsDirectory();
-        new Written(directory).file(apps.resolve("mine/app.R"), "mine").file(apps.resolve("counter/app.R"), "older");
+        new SettingsFixture(directory)
+                .file(apps.resolve("mine/app.R"), "mine")
+                .file(apps.resolve("counter/app.R"), "older");
         demo.copyApps(Path.of("demo/apps"));
         demo.copyApps(Path.of("demo/apps"));
         assertThat(apps.resolve("counter/app.R")).hasSameTextualContentAs(Path.of("demo/apps/counter/app.R"));
         assertThat(Files.getPosixFilePermissions(apps.resolve("faithful/app.R")))
                 .hasSize(4);
-        try (LiveAppCatalog catalogue = LiveAppCatalog.open(
-                demo.configuration(new KindRegistry(false).traits(), Written.MACHINE),
+        try (LiveAppCatalog catalog = LiveAppCatalog.open(
+                demo.configuration(new KindRegistry(false).traits(), SettingsFixture.MACHINE),
                 demo.settings(),
                 app -> Optional.empty(),
                 user -> Set.of(),
                 java.time.InstantSource.system(),
                 org.carrel.base.audit.Audit.NONE)) {
-            assertThat(catalogue.entries())
+            assertThat(catalog.entries())
                     .extracting(entry -> entry.app().title())
                     .containsExactly("Hello", "Counter", "Old Faithful", "Mine");
-            assertThat(catalogue.lastProblem()).isEmpty();
+            assertThat(catalog.lastProblem()).isEmpty();
         }
     }
 
     @Test
-    void r_that_is_there_is_left_alone() throws Exception {
+    void does_nothing_if_r_is_installed() throws Exception {
         FakeTools tools = new FakeTools(true, true, "Rscript", "apt-get");
         assertThat(tools.ensure(true)).isEqualTo(new Outcome.Present());
-        assertThat(tools.ran).isEmpty();
+        assertThat(tools.commands).isEmpty();
     }
 
     @Test
-    void r_is_installed_with_a_word_of_what_and_why() throws Exception {
+    void installs_r_and_explains_why() throws Exception {
         FakeTools tools = new FakeTools(true, false, "apt-get");
         assertThat(tools.ensure(true)).isEqualTo(new Outcome.Installed());
-        assertThat(tools.said.getFirst())
+        assertThat(tools.messages.getFirst())
                 .startsWith("R is not installed; installing r-base-core and r-cran-shiny with apt-get for the demo");
-        assertThat(tools.ran.getLast()).contains("install", "--no-install-recommends", "r-base-core", "r-cran-shiny");
+        assertThat(tools.commands.getLast())
+                .contains("install", "--no-install-recommends", "r-base-core", "r-cran-shiny");
     }
 
     @Test
-    void a_failing_update_is_tried_again_and_ends_nothing() throws Exception {
+    void a_failed_apt_update_is_retried_and_is_not_fatal() throws Exception {
         FakeTools tools = new FakeTools(true, false, "apt-get");
         tools.updateStatus = 100;
         assertThat(tools.ensure(true)).isEqualTo(new Outcome.Installed());
-        assertThat(tools.ran).hasSize(4);
+        assertThat(tools.commands).hasSize(4);
     }
 
     @Test
-    void where_it_may_not_install_it_says_why_and_how() throws Exception {
+    void explains_manual_installation_if_r_cannot_be_installed_automatically() throws Exception {
         assertThat(new FakeTools(true, false, "apt-get").ensure(false))
                 .asString()
-                .contains("--no-install", RInstall.BY_HAND);
+                .contains("--no-install", RInstaller.MANUAL_INSTALL_COMMAND);
         assertThat(new FakeTools(false, false, "apt-get").ensure(true))
                 .asString()
-                .contains("only root", RInstall.BY_HAND);
+                .contains("only root", RInstaller.MANUAL_INSTALL_COMMAND);
         assertThat(new FakeTools(true, false).ensure(true)).asString().contains("only on Debian");
         assertThat(new FakeTools(true, false, "Rscript").ensure(false))
                 .asString()
@@ -171,28 +182,28 @@ class DemoTest {
     }
 
     @Test
-    void a_failed_installation_shows_the_last_lines_and_the_demo_goes_on() throws Exception {
+    void a_failed_installation_shows_the_last_lines_and_the_demo_continues() throws Exception {
         FakeTools tools = new FakeTools(true, false, "apt-get");
         tools.installStatus = 100;
         assertThat(tools.ensure(true)).asString().contains("failed with exit status 100", "The demo continues");
-        assertThat(tools.said).contains("  E: no space left");
+        assertThat(tools.messages).contains("  E: no space left");
     }
 
     @Test
     void a_program_that_fails_gives_its_last_lines() throws Exception {
         List<String> lines = new ArrayList<>();
-        int status = RInstall.machine(line -> {})
+        int status = RInstaller.machine(line -> {})
                 .run(List.of("sh", "-c", "seq 10; exit 3"), Duration.ofSeconds(20), lines::addAll);
         assertThat(status).isEqualTo(3);
         assertThat(lines).containsExactly("6", "7", "8", "9", "10");
     }
 
-    private static final class FakeTools implements RInstall.Tools {
+    private static final class FakeTools implements RInstaller.Tools {
         private final boolean root;
         private boolean shiny;
         private final Set<String> programs;
-        private final List<List<String>> ran = new ArrayList<>();
-        private final List<String> said = new ArrayList<>();
+        private final List<List<String>> commands = new ArrayList<>();
+        private final List<String> messages = new ArrayList<>();
         private int updateStatus;
         private int installStatus;
 
@@ -203,7 +214,7 @@ class DemoTest {
         }
 
         Outcome ensure(boolean mayInstall) throws InterruptedException {
-            return new RInstall(this, said::add).ensure(mayInstall);
+            return new RInstaller(this, messages::add).ensureInstalled(mayInstall);
         }
 
         @Override
@@ -222,8 +233,8 @@ class DemoTest {
         }
 
         @Override
-        public int run(List<String> command, Duration patience, Consumer<List<String>> lines) {
-            ran.add(command);
+        public int run(List<String> command, Duration timeout, Consumer<List<String>> lines) {
+            commands.add(command);
             if (command.contains("update")) return updateStatus;
             if (installStatus != 0) {
                 lines.accept(List.of("E: no space left"));

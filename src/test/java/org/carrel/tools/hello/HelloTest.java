@@ -41,7 +41,7 @@ class HelloTest {
     }
 
     @Test
-    void says_who_uses_it() throws Exception {
+    void reports_the_current_user() throws Exception {
         var request = HttpRequest.newBuilder(URI.create("http://" + base + "/who"))
                 .header("X-Carrel-User", "ada\"<")
                 .build();
@@ -49,7 +49,7 @@ class HelloTest {
     }
 
     @Test
-    void its_counter_lives_in_the_process() throws Exception {
+    void keeps_the_counter_between_requests() throws Exception {
         var post = HttpRequest.newBuilder(URI.create("http://" + base + "/count"))
                 .POST(HttpRequest.BodyPublishers.ofString("x"))
                 .build();
@@ -59,12 +59,12 @@ class HelloTest {
 
     @Test
     void echoes_what_a_websocket_sends() throws Exception {
-        BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+        BlockingQueue<String> received = new LinkedBlockingQueue<>();
         WebSocket socket = client.newWebSocketBuilder()
                 .buildAsync(URI.create("ws://" + base + "/echo"), new WebSocket.Listener() {
                     @Override
                     public CompletionStage<?> onText(WebSocket from, CharSequence data, boolean last) {
-                        heard.add(data.toString());
+                        received.add(data.toString());
                         from.request(1);
                         return java.util.concurrent.CompletableFuture.completedFuture(null);
                     }
@@ -72,7 +72,7 @@ class HelloTest {
                 .join();
         String text = "é".repeat(300);
         socket.sendText(text, true).join();
-        assertThat(heard.poll(10, TimeUnit.SECONDS)).isEqualTo(text);
+        assertThat(received.poll(10, TimeUnit.SECONDS)).isEqualTo(text);
         socket.abort();
     }
 }

@@ -31,13 +31,13 @@ class ImportCommandTest {
         assertThat(UsersFile.faultsOf(users)).isEmpty();
         String jack = Files.readAllLines(users).get(1);
         assertThat(jack).startsWith("jack:$argon2id$").endsWith(":admin,scientists");
-        assertThat(new PasswordHash(jack.split(":")[1]).holds("password")).isTrue();
+        assertThat(new PasswordHash(jack.split(":")[1]).matches("password")).isTrue();
         try (UsersFile open = UsersFile.open(users)) {
             assertThat(open.find(new UserId("jeff"))).isPresent();
         }
     }
 
-    /// Carrel doesn't start without a users file, and such a site needs nobody in it.
+    /// Carrel does not start without a users file, even if the file has no users.
     @Test
     void a_site_where_nobody_signs_in_has_a_users_file_too() throws Exception {
         Path file = Files.writeString(
@@ -48,7 +48,7 @@ class ImportCommandTest {
     }
 
     @Test
-    void a_user_whose_name_is_the_system_s_is_left_out_and_no_other() throws Exception {
+    void skips_only_users_with_reserved_system_names() throws Exception {
         Path file = Files.writeString(
                 directory.resolve("application.yml"),
                 "proxy: {authentication: simple, users: [{name: root, password: a}, {name: mia, password: b}]}");
@@ -62,7 +62,7 @@ class ImportCommandTest {
     }
 
     @Test
-    void what_is_there_is_never_overwritten() throws Exception {
+    void never_overwrites_existing_files() throws Exception {
         Path users = Files.writeString(directory.resolve("users"), "mine");
         Path settings = directory.resolve("carrel.yaml");
         assertThatThrownBy(() -> run("shinyproxy", DEMO, "-o", settings.toString()))
@@ -75,7 +75,7 @@ class ImportCommandTest {
     }
 
     @Test
-    void a_file_of_shiny_server_is_written_with_a_users_file_too() throws Exception {
+    void importing_shiny_server_settings_also_writes_a_users_file() throws Exception {
         Path file = Files.writeString(
                 directory.resolve("shiny-server.conf"), "server { listen 80; location / { app_dir /srv/hello; } }");
         assertThat(run("shiny-server", file.toString(), "-o", directory + "/carrel.yaml"))
@@ -86,14 +86,14 @@ class ImportCommandTest {
                 .hasMessageContaining(directory + "/none.conf");
     }
 
-    private static int run(String... words) throws Exception {
+    private static int run(String... arguments) throws Exception {
         CommandLine line = new CommandLine(new ImportCommand());
         Exception[] failed = new Exception[1];
         line.setExecutionExceptionHandler((thrown, _, _) -> {
             failed[0] = thrown;
             return 1;
         });
-        int exit = line.execute(words);
+        int exit = line.execute(arguments);
         if (failed[0] != null) throw failed[0];
         return exit;
     }

@@ -19,9 +19,11 @@ import javax.tools.ToolProvider;
 import org.carrel.feature.pools.simulator.PoolSimulator;
 import org.carrel.tools.simulator.state.StateSimulator;
 
-/// A bug as a patch against the sources: a line that says what is wrong, a line `Found by seed N: RULE` (`pool seed`
-/// for `PoolSimulator`, `state seeds 1 to N` for `StateSimulator`), and a unified diff. The lines of each hunk
-/// must occur in the file exactly once; line numbers are ignored.
+/// A deliberate bug for mutation testing, stored as a patch against the sources.
+///
+/// The file contains a line that describes the bug, a line `Found by seed N: RULE`, and a unified diff. The second line
+/// says `pool seed` for `PoolSimulator` and `state seeds 1 to N` for `StateSimulator`. The lines of each hunk must
+/// occur exactly once in the source file. Line numbers are ignored.
 record PlantedBug(String name, Class<?> simulator, long seed, String rule, String patch) {
     private static final Path SOURCES = Path.of("src", "main", "java");
     private static final Pattern FOUND =
@@ -41,9 +43,9 @@ record PlantedBug(String name, Class<?> simulator, long seed, String rule, Strin
         return new PlantedBug(name, simulator, Long.parseLong(found.group(2)), found.group(3), patch);
     }
 
-    /// What the scenario of its seed breaks when the bug is in.
+    /// Applies the patch, runs the seed's scenario, and returns the invariant violation, if any.
     /// @param scratch an empty directory
-    /// @throws AssertionError when it can't be put in any more
+    /// @throws AssertionError if the patch no longer applies or compiles
     Optional<String> brokenBy(Path scratch) throws Exception {
         List<Path> sources = new ArrayList<>();
         for (String diff : diffs()) {
@@ -58,7 +60,7 @@ record PlantedBug(String name, Class<?> simulator, long seed, String rule, Strin
         return brokenWith(classes);
     }
 
-    /// One for each patched file.
+    /// Returns one diff for each patched file.
     List<String> diffs() {
         return Arrays.stream(patch.split("(?m)^--- a/")).skip(1).toList();
     }
@@ -102,12 +104,12 @@ record PlantedBug(String name, Class<?> simulator, long seed, String rule, Strin
 
     private void compile(List<Path> sources, Path to) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        StringWriter said = new StringWriter();
+        StringWriter output = new StringWriter();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
-            List<String> words =
+            List<String> options =
                     List.of("-proc:none", "-nowarn", "-cp", System.getProperty("java.class.path"), "-d", to.toString());
-            if (!compiler.getTask(said, files, null, words, null, files.getJavaFileObjectsFromPaths(sources))
-                    .call()) throw new AssertionError(name + " doesn't compile any more: " + said);
+            if (!compiler.getTask(output, files, null, options, null, files.getJavaFileObjectsFromPaths(sources))
+                    .call()) throw new AssertionError(name + " doesn't compile any more: " + output);
         }
     }
 }

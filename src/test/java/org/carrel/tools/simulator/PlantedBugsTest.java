@@ -16,18 +16,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Does the simulator notice anything? Each planted bug is put into a copy of the program and must be found by the seed
-/// that its patch names. The long form, `src/test/sim/mutants/run`, looks for the first seed that finds it.
+/// Verifies that the simulators detect bugs. Each planted bug is applied to a copy of the program and must be found by
+/// the seed that its patch names. The slower script `src/test/sim/mutants/run` searches for the first seed that finds
+/// each bug.
 class PlantedBugsTest {
     private static final Path PATCHES = Path.of("src", "test", "sim", "mutants");
-    private static final int AT_LEAST = 33;
+    private static final int MIN_BUGS = 33;
 
     @Test
     @Tag("slow")
     void every_planted_bug_is_found(@TempDir Path scratch) throws Exception {
         List<PlantedBug> bugs = bugs(PATCHES);
-        assertThat(bugs).hasSizeGreaterThanOrEqualTo(AT_LEAST);
-        // what its seed finds isn't there without it: `SimulatorTest` and `PoolSimulatorTest` run the same seeds
+        assertThat(bugs).hasSizeGreaterThanOrEqualTo(MIN_BUGS);
+        // `SimulatorTest` and `PoolSimulatorTest` run the same seeds, which shows that these seeds pass without the
+        // bug.
         assertThat(bugs).allMatch(bug -> bug.seed() <= SimulatorTest.SEEDS);
         assertFound(bugs, scratch);
     }
@@ -41,32 +43,32 @@ class PlantedBugsTest {
     }
 
     private static void assertFound(List<PlantedBug> bugs, Path scratch) {
-        TreeMap<String, String> said = new TreeMap<>();
+        TreeMap<String, String> missed = new TreeMap<>();
         ConcurrentSkipListMap<String, Optional<String>> broken = new ConcurrentSkipListMap<>();
-        bugs.parallelStream().forEach(bug -> broken.put(bug.name(), tried(bug, scratch)));
+        bugs.parallelStream().forEach(bug -> broken.put(bug.name(), runWithBug(bug, scratch)));
         for (PlantedBug bug : bugs) {
             Optional<String> found = broken.get(bug.name()).filter(what -> what.startsWith(bug.rule() + ": "));
             if (found.isEmpty())
-                said.put(
+                missed.put(
                         bug.name(),
                         "seed " + bug.seed() + " should break " + bug.rule() + ", and it breaks "
                                 + broken.get(bug.name()));
             System.out.println((found.isPresent() ? "found " : "NOT FOUND ") + bug.name() + " by seed " + bug.seed()
                     + ": " + broken.get(bug.name()).orElse("nothing broken"));
         }
-        System.out.println(bugs.size() - said.size() + " of " + bugs.size() + " planted bugs found");
-        assertThat(said).isEmpty();
+        System.out.println(bugs.size() - missed.size() + " of " + bugs.size() + " planted bugs found");
+        assertThat(missed).isEmpty();
     }
 
     @Test
-    void a_bug_that_does_not_fit_any_more_is_no_bug() throws Exception {
+    void a_patch_that_no_longer_applies_is_an_error() throws Exception {
         PlantedBug bug = bugs(PATCHES).getFirst();
         assertThatThrownBy(() -> bug.applied(bug.diffs().getFirst(), "class Other {}\n"))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("doesn't fit any more");
     }
 
-    private static Optional<String> tried(PlantedBug bug, Path scratch) {
+    private static Optional<String> runWithBug(PlantedBug bug, Path scratch) {
         try {
             return bug.brokenBy(Files.createDirectories(scratch.resolve(bug.name())));
         } catch (Exception failed) {

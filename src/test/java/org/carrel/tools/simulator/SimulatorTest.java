@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Whole clusters with everything that goes wrong in them. `-Dcarrel.sim.hours=500` runs for so many simulated hours,
-/// `-Dcarrel.sim.first=N` begins at another seed.
+/// Simulates whole clusters with injected faults. Use `-Dcarrel.sim.hours=500` to set the number of simulated hours and
+/// `-Dcarrel.sim.first=N` to set the first seed.
 public class SimulatorTest {
     private static final long FIRST = Long.getLong("carrel.sim.first", 1);
     private static final int HOURS = Integer.getInteger("carrel.sim.hours", 0);
@@ -18,41 +18,43 @@ public class SimulatorTest {
 
     @Test
     @Tag("slow")
-    void what_must_hold_holds_in_two_thousand_clusters() {
-        Simulator.Enough enough = HOURS > 0 ? (done, hours) -> hours >= HOURS : (done, hours) -> done >= SEEDS;
+    void the_invariants_hold_in_two_thousand_simulated_clusters() {
+        Simulator.StopCondition enough = HOURS > 0 ? (done, hours) -> hours >= HOURS : (done, hours) -> done >= SEEDS;
         assertThat(Simulate.run(FIRST, Integer.MAX_VALUE, enough, System.out)).isEmpty();
     }
 
-    /// 10498: a click that gave back a late turn was answered nothing for a minute.
-    /// 12745: what one gateway reserved was laid to another that knew of the session.
-    /// 13756: the tickets of a user who had been served elsewhere kept others from room.
+    /// Runs seeds outside the default range that once found bugs.
+    ///
+    /// With 10498, a start request that released a key lock granted too late got no response for a minute. With
+    /// 12745, one gateway's reservation was attributed to another gateway that knew of the session. With 13756, the
+    /// tickets of a user who had been served elsewhere blocked other users from free capacity.
     @ParameterizedTest
     @ValueSource(longs = {10498, 12745, 13756})
-    void what_was_broken_once_beyond_those_holds(long seed) {
-        new World(Scenarios.of(seed), _ -> {}).run();
+    void seeds_that_once_found_bugs_now_pass(long seed) {
+        new ClusterSimulation(ScenarioGenerator.of(seed), _ -> {}).run();
     }
 
     @Test
-    void a_scenario_takes_the_same_course_each_time() {
+    void a_scenario_is_deterministic() {
         List<String> first = new ArrayList<>();
         List<String> second = new ArrayList<>();
-        new World(Scenarios.of(7), first::add).run();
-        new World(Scenarios.of(7), second::add).run();
+        new ClusterSimulation(ScenarioGenerator.of(7), first::add).run();
+        new ClusterSimulation(ScenarioGenerator.of(7), second::add).run();
         assertThat(first).hasSizeGreaterThan(100).isEqualTo(second);
     }
 
     @Test
     void clients_of_three_fronts_wait_at_most_twice_as_long_as_in_one_queue() {
-        List<Waits.Row> rows = Waits.table(1);
-        System.out.println(Waits.HEAD);
+        List<FrontWaitBenchmark.Row> rows = FrontWaitBenchmark.table(1);
+        System.out.println(FrontWaitBenchmark.TABLE_HEADER);
         rows.forEach(System.out::println);
         assertThat(rows).allSatisfy(row -> assertThat(row.ratio()).isLessThanOrEqualTo(2));
     }
 
     @Test
     void in_a_burst_no_machine_is_over_committed_and_none_much_fuller_than_the_others() {
-        List<Burst.Row> rows = Burst.table(5);
-        System.out.println(Burst.HEAD);
+        List<PlacementBurstBenchmark.Row> rows = PlacementBurstBenchmark.table(5);
+        System.out.println(PlacementBurstBenchmark.TABLE_HEADER);
         rows.forEach(System.out::println);
         assertThat(rows.getFirst().overCommits()).isZero();
         assertThat(rows.getFirst().imbalance()).isLessThanOrEqualTo(1.10);
@@ -62,7 +64,7 @@ public class SimulatorTest {
     }
 
     @Test
-    void no_more_clusters_run_than_were_asked_for() {
+    void runs_no_more_scenarios_than_requested() {
         assertThat(Simulator.run(FIRST, 1, (_, _) -> false).scenarios()).isEqualTo(1);
     }
 }

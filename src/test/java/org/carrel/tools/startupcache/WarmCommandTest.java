@@ -13,25 +13,25 @@ import org.carrel.server.command.CheckCommand;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What `./carrel build` runs once for the AOT cache.
+/// Tests the training run that `./carrel build` performs to create the AOT cache.
 @Tag("slow")
 class WarmCommandTest {
     @Test
-    void a_training_run_comes_to_its_end_and_leaves_nothing_behind() throws Exception {
+    void a_training_run_completes_and_leaves_nothing_behind() throws Exception {
         Path beside = Files.createTempDirectory(Path.of("/tmp"), "w");
         List<Long> children = children();
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
-        PrintStream usual = System.err;
+        PrintStream originalErr = System.err;
         System.setErr(new PrintStream(errors, true, StandardCharsets.UTF_8));
         try {
             assertThat(new WarmCommand(() -> Map.of("check", CheckCommand::new)).run(beside))
                     .isZero();
         } finally {
-            System.setErr(usual);
+            System.setErr(originalErr);
         }
         assertThat(errors.toString(StandardCharsets.UTF_8))
                 .doesNotContain("could not complete the trial run", "startup cache before the upgrade");
-        Files.delete(beside); // nothing is in it
+        Files.delete(beside); // This fails unless the directory is empty.
         assertThat(children()).isEqualTo(children);
     }
 

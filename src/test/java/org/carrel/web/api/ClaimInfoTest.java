@@ -17,19 +17,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ClaimInfoTest {
-    private static final String RIGHT =
+    private static final String VALID_JSON =
             "{\"node\":\"0000000000000001\",\"name\":\"n1\",\"cluster\":\"lab\",\"address\":\"n1:7444\",\"run\":\"1\","
                     + "\"door\":\"n1:7443\"}";
 
     @Test
-    void what_one_node_says_is_what_the_other_reads() throws Exception {
+    void a_claim_round_trips_through_json() throws Exception {
         MembershipClaim looking = claim(Optional.empty());
         MembershipClaim member = claim(Optional.of(new Island("a", 2, "n1:7444#1", Set.of("n1:7444#1", "n2:7444#1"))));
         for (MembershipClaim claim : new MembershipClaim[] {looking, member})
-            assertThat(Json.readAnswer(Json.bytes(ClaimInfo.of(claim)), ClaimInfo.class)
+            assertThat(Json.readResponse(Json.bytes(ClaimInfo.of(claim)), ClaimInfo.class)
                             .claim())
                     .isEqualTo(claim);
-        assertThat(read(RIGHT)).isEqualTo(looking);
+        assertThat(read(VALID_JSON)).isEqualTo(looking);
     }
 
     @ParameterizedTest
@@ -43,12 +43,12 @@ class ClaimInfoTest {
                 "{\"node\":\"0000000000000001\",\"name\":\"n1\",\"cluster\":\"lab\",\"address\":\"a\",\"run\":\"1\","
                         + "\"door\":\"d\",\"island\":{\"id\":\"a\",\"reachable\":0,\"oldest\":\"o\",\"members\":[]}}"
             })
-    void nonsense_is_no_claim(String text) {
+    void rejects_an_invalid_claim(String text) {
         assertThatThrownBy(() -> read(text)).isInstanceOf(IllegalArgumentException.class);
     }
 
     private static MembershipClaim read(String text) throws Exception {
-        return Json.readAnswer(text.getBytes(StandardCharsets.UTF_8), ClaimInfo.class)
+        return Json.readResponse(text.getBytes(StandardCharsets.UTF_8), ClaimInfo.class)
                 .claim();
     }
 

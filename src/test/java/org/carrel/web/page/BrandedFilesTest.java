@@ -6,20 +6,20 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.domain.portal.AccentColor;
-import org.carrel.domain.portal.Branding;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Header;
 import org.carrel.config.catalog.AppCatalog.Logo;
 import org.carrel.config.catalog.LiveBranding;
+import org.carrel.domain.portal.AccentColor;
+import org.carrel.domain.portal.Branding;
 import org.carrel.support.TestRequest;
 import org.junit.jupiter.api.Test;
 
 class BrandedFilesTest {
     private static final TestRequest GET = TestRequest.get("/web/tokens.css");
 
-    /// as the settings have it now
-    private Branding branding = Branding.USUAL;
+    /// The currently configured branding.
+    private Branding branding = Branding.DEFAULT;
 
     private Optional<Logo> logo = Optional.empty();
 
@@ -30,17 +30,17 @@ class BrandedFilesTest {
         }
 
         @Override
-        public Optional<Logo> houseLogo() {
+        public Optional<Logo> portalLogo() {
             return logo;
         }
     });
 
     private String text(String name) {
-        return new String(files.answer(GET, name).orElseThrow().body(), StandardCharsets.UTF_8);
+        return new String(files.serve(GET, name).orElseThrow().body(), StandardCharsets.UTF_8);
     }
 
     @Test
-    void the_houses_colour_takes_the_place_of_the_green_at_once() {
+    void the_configured_accent_color_replaces_the_default_immediately() {
         String plain = text("tokens.css");
         assertThat(plain).endsWith("}\n").doesNotContain("#7a1f3d");
         branding = new Branding("Lab", Optional.empty(), AccentColor.of("#7a1f3d"), List.of(), "");
@@ -49,7 +49,7 @@ class BrandedFilesTest {
     }
 
     @Test
-    void readers_choose_from_the_languages_of_the_house() {
+    void offers_only_the_configured_languages() {
         assertThat(text("messages/languages.json")).contains("\"en\"", "\"fr\"");
         branding = new Branding("Lab", Optional.empty(), Optional.empty(), List.of("fr", "en"), "");
         assertThat(files.languages().keySet()).containsExactly("fr", "en");
@@ -58,14 +58,14 @@ class BrandedFilesTest {
     }
 
     @Test
-    void the_logo_is_on_the_tab_too_and_runs_no_scripts() {
-        assertThat(files.answer(GET, "logo")).isEmpty();
+    void the_logo_is_also_the_favicon_and_cannot_run_scripts() {
+        assertThat(files.serve(GET, "logo")).isEmpty();
         assertThat(text("favicon.svg")).contains("<svg");
         logo = Optional.of(new Logo(Path.of("src/main/resources/web/logo.svg"), "image/svg+xml"));
-        Answer.Whole answer = files.answer(GET, "logo").orElseThrow();
+        Answer.Whole answer = files.serve(GET, "logo").orElseThrow();
         assertThat(answer.headers())
                 .contains(
                         new Header("Content-Type", "image/svg+xml"), new Header("Content-Security-Policy", "sandbox"));
-        assertThat(files.answer(GET, "favicon.svg").orElseThrow().body()).isEqualTo(answer.body());
+        assertThat(files.serve(GET, "favicon.svg").orElseThrow().body()).isEqualTo(answer.body());
     }
 }

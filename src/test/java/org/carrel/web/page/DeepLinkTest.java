@@ -13,7 +13,7 @@ class DeepLinkTest {
         "_inputs_&a=5&to=reports/3, reports/3?_inputs_&a=5",
         "to=2020-01-31&carrel-to=, ?to=2020-01-31"
     })
-    void to_names_a_page_except_in_a_bookmark_or_next_to_carrels_own_parameter(String query, String expected) {
-        assertThat(DeepLink.of(query, false).below()).isEqualTo(expected);
+    void the_to_parameter_selects_a_page_except_in_a_bookmark_or_with_carrel_to(String query, String expected) {
+        assertThat(DeepLink.of(query, false).relativeUrl()).isEqualTo(expected);
     }
 }

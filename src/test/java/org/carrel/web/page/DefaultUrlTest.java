@@ -1,7 +1,7 @@
 package org.carrel.web.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.carrel.web.page.PageHouse.header;
+import static org.carrel.web.page.PortalPagesFixture.header;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -11,25 +11,26 @@ import org.carrel.support.TestRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The site that was at this address before Carrel.
+/// Tests the redirect to the site that was served at this address before Carrel.
 class DefaultUrlTest {
     @TempDir
     Path directory;
 
     @Test
-    void only_what_was_never_a_page_of_ours_leads_there() throws Exception {
-        try (PageHouse house = new PageHouse(directory, Optional.empty(), Optional.of("https://arena.example/app"))) {
+    void redirects_only_paths_that_do_not_belong_to_carrel() throws Exception {
+        try (PortalPagesFixture fixture =
+                new PortalPagesFixture(directory, Optional.empty(), Optional.of("https://arena.example/app"))) {
             Answer.Whole away =
-                    house.whole(TestRequest.get("/surveys/7?a=1&b=%20").navigation());
+                    fixture.send(TestRequest.get("/surveys/7?a=1&b=%20").navigation());
             assertThat(away.status()).isEqualTo(302);
             assertThat(header(away, "Location")).isEqualTo("https://arena.example/app/surveys/7?a=1&b=%20");
-            assertThat(header(house.whole(TestRequest.get("//evil.example/").navigation()), "Location"))
+            assertThat(header(fixture.send(TestRequest.get("//evil.example/").navigation()), "Location"))
                     .startsWith("https://arena.example/app//evil");
             for (String ours : List.of("/", "/admin", "/app/hello", "/web/none.js", "/s/" + "a".repeat(16) + "/"))
-                assertThat(header(house.whole(TestRequest.get(ours).navigation()), "Location"))
+                assertThat(header(fixture.send(TestRequest.get(ours).navigation()), "Location"))
                         .as(ours)
                         .doesNotContain("arena");
-            assertThat(house.whole(TestRequest.post("/surveys/7")).status()).isEqualTo(403);
+            assertThat(fixture.send(TestRequest.post("/surveys/7")).status()).isEqualTo(403);
         }
     }
 }

@@ -1,8 +1,8 @@
 package org.carrel.web.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.carrel.web.page.PageHouse.header;
-import static org.carrel.web.page.PageHouse.text;
+import static org.carrel.web.page.PortalPagesFixture.header;
+import static org.carrel.web.page.PortalPagesFixture.text;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.carrel.web.api.ApiWords;
+import org.carrel.base.http.Answer;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.Launching;
 import org.carrel.domain.app.Published;
@@ -21,18 +21,18 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.route.Destination;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.http.Answer;
 import org.carrel.session.access.Admission.Verdict;
 import org.carrel.session.sharing.ShareCode;
 import org.carrel.support.FakeAgent;
-import org.carrel.support.Members;
+import org.carrel.support.TestMembers;
 import org.carrel.support.TestRequest;
+import org.carrel.web.api.ApiProtocol;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Into somebody else's session: by a link, and by asking.
+/// Tests joining another user's session through a sharing link or an access request.
 class JoinPagesTest {
     private static final String PORTAL = "http://localhost:8080";
     private static final Pattern CSRF = Pattern.compile("\"csrf\":\"([^\"]+)\"");
@@ -41,36 +41,36 @@ class JoinPagesTest {
     @TempDir
     Path directory = Path.of("/");
 
-    private PageHouse house;
+    private PortalPagesFixture fixture;
     private Session session;
     private String origin;
-    private Visitor ada;
-    private Visitor ben;
+    private PortalTestBrowser ada;
+    private PortalTestBrowser ben;
 
     @BeforeEach
     void open() throws IOException {
-        house = new PageHouse(directory);
-        session = house.ready("ada");
+        fixture = new PortalPagesFixture(directory);
+        session = fixture.readySession("ada");
         origin = session.id() + ".localhost:8080";
-        ada = house.visitor();
+        ada = fixture.newBrowser();
         ada.signIn("ada");
         ada.visit("http://" + origin + "/");
-        ben = house.visitor();
+        ben = fixture.newBrowser();
         ben.signIn("ben");
     }
 
     @AfterEach
     void close() throws IOException {
-        house.close();
+        fixture.close();
     }
 
     @Test
     void a_link_to_a_published_app_is_refused_to_a_user_outside_its_audience() {
-        String code = link("{\"role\":\"work\"}");
+        String code = createLink("{\"role\":\"work\"}");
         Audience onlyAda = new Audience(Set.of(new UserId("ada")), Set.of());
-        Launching published = Launching.ORDINARY.of(new Published("guid", "r1", Map.of()));
-        house.agent.redefine(
-                FakeAgent.app(session.app().value(), "Tides", onlyAda).launched(published));
+        Launching published = Launching.ORDINARY.withPublished(new Published("guid", "r1", Map.of()));
+        fixture.agent.redefine(
+                FakeAgent.app(session.app().value(), "Tides", onlyAda).withLaunching(published));
         for (Answer.Whole refusal : List.of(ben.visit("/join?code=" + code), join("code=" + code))) {
             assertThat(refusal.status()).isEqualTo(410);
             assertThat(text(refusal)).contains("You do not have access to this app");
@@ -78,10 +78,10 @@ class JoinPagesTest {
     }
 
     @Test
-    void an_owner_who_lost_the_app_is_told_so() throws Exception {
-        house.agent.redefine(
+    void an_owner_who_lost_access_to_the_app_gets_an_explanation() throws Exception {
+        fixture.agent.redefine(
                 FakeAgent.app(session.app().value(), "Tides", new Audience(Set.of(new UserId("ben")), Set.of())));
-        Answer.Whole page = (Answer.Whole) house.pages.instead(
+        Answer.Whole page = (Answer.Whole) fixture.pages.proxyError(
                 at("GET", "/").navigation().as("ada"),
                 new Destination.InSession(session.id(), "", true),
                 new Verdict.Absent());
@@ -90,22 +90,22 @@ class JoinPagesTest {
     }
 
     @Test
-    void a_namesake_of_the_owner_or_of_a_guest_gets_nothing_from_the_toolbar() {
-        join("code=" + link("{\"role\":\"work\"}"));
+    void a_new_account_with_the_name_of_the_owner_or_a_participant_cannot_use_the_toolbar() {
+        join("code=" + createLink("{\"role\":\"work\"}"));
         ben.visit("http://" + origin + "/");
         assertThat(ben.send(at("GET", "/.carrel/state").fetch()).status()).isEqualTo(200);
-        house.agent.users.replace("ben");
+        fixture.agent.users.replace("ben");
         assertThat(ben.send(at("GET", "/.carrel/state").fetch()).status()).isEqualTo(404);
-        house.agent.users.replace("ada");
+        fixture.agent.users.replace("ada");
         assertThat(ada.send(at("GET", "/.carrel/state").fetch()).status()).isEqualTo(404);
         assertThat(ada.visit("/wait/" + session.id()).status()).isEqualTo(404);
     }
 
     @Test
-    void who_has_the_link_comes_in_by_a_click_and_learns_whose_session_it_is() {
-        String code = link("{\"role\":\"work\"}");
+    void a_link_shows_the_owner_and_joins_the_session_only_after_a_click() {
+        String code = createLink("{\"role\":\"work\"}");
         assertThat(text(ben.visit("/join?code=" + code))).contains("\"owner\":\"ada\"", "\"role\":\"work\"");
-        assertThat(house.agent
+        assertThat(fixture.agent
                         .current()
                         .session(session.id())
                         .orElseThrow()
@@ -121,25 +121,26 @@ class JoinPagesTest {
                 .contains("\"sharing\":null");
         assertThat(text(ada.send(at("GET", "/.carrel/state").fetch())))
                 .contains("\"participants\":[{\"user\":\"ben\"", "\"roles\":[\"work\"]");
-        assertThat(house.audited.toString())
+        assertThat(fixture.audited.toString())
                 .contains("SHARE_MADE", "SHARE_JOINED")
                 .doesNotContain(code);
     }
 
     @Test
-    void a_participant_invites_nobody_and_ends_nothing() {
-        join("code=" + link("{}"));
+    void a_participant_cannot_share_stop_or_extend_the_session() {
+        join("code=" + createLink("{}"));
         ben.visit("http://" + origin + "/");
         for (String path : new String[] {"share", "unshare", "stop", "extend"})
-            assertThat(ben.send(asked(path, "{}")).status()).as(path).isEqualTo(404);
+            assertThat(ben.send(toolbarPost(path, "{}")).status()).as(path).isEqualTo(404);
     }
 
     @Test
-    void the_owner_sends_somebody_away() {
-        String code = link("{}");
+    void the_owner_can_remove_a_participant() {
+        String code = createLink("{}");
         join("code=" + code);
         ben.visit("http://" + origin + "/");
-        assertThat(ada.send(asked("unshare", "{\"user\":\"ben\"}")).status()).isEqualTo(200);
+        assertThat(ada.send(toolbarPost("unshare", "{\"user\":\"ben\"}")).status())
+                .isEqualTo(200);
         assertThat(ben.send(at("GET", "/.carrel/state").fetch()).status()).isEqualTo(404);
         Answer.Whole again = join("code=" + code);
         assertThat(again.status()).isEqualTo(410);
@@ -147,26 +148,26 @@ class JoinPagesTest {
     }
 
     @Test
-    void who_came_by_a_link_that_has_ended_finds_back_by_it() {
-        String code = link("{}");
+    void a_revoked_link_still_redirects_an_existing_participant_to_the_session() {
+        String code = createLink("{}");
         join("code=" + code);
-        String id = ShareCode.read(code).orElseThrow().digest().substring(0, 12);
-        assertThat(ada.send(asked("unshare", "{\"link\":\"" + id + "\"}")).status())
+        String id = ShareCode.parse(code).orElseThrow().digest().substring(0, 12);
+        assertThat(ada.send(toolbarPost("unshare", "{\"link\":\"" + id + "\"}")).status())
                 .isEqualTo(200);
         Answer.Whole again = ben.send(TestRequest.get("/join?code=" + code).navigation());
         assertThat(header(again, "Location")).startsWith("http://" + origin);
     }
 
     @Test
-    void in_path_mode_the_link_has_the_name_by_which_the_portal_is_used() throws IOException {
-        house.close();
-        house = new PageHouse(directory, Optional.empty());
-        String beside = "/s/" + house.ready("ada").id() + "/.carrel/";
+    void in_path_mode_the_link_uses_the_host_name_of_the_request() throws IOException {
+        fixture.close();
+        fixture = new PortalPagesFixture(directory, Optional.empty());
+        String beside = "/s/" + fixture.readySession("ada").id() + "/.carrel/";
         String lab = "http://lab.example:8080";
-        ada = house.visitor();
+        ada = fixture.newBrowser();
         ada.send(atLab(TestRequest.post("/sign-in")).form("user=ada&password=ada-pw&next=/"));
         Answer.Whole made = ada.send(atLab(TestRequest.post(beside + "share"))
-                .with(ApiWords.CSRF_HEADER, "bar")
+                .with(ApiProtocol.CSRF_HEADER, "bar")
                 .json("{}"));
         assertThat(text(made)).contains("\"url\":\"" + lab + "/join?code=");
         assertThat(text(ada.send(atLab(TestRequest.get(beside + "state")).fetch())))
@@ -174,19 +175,19 @@ class JoinPagesTest {
     }
 
     @Test
-    void in_path_mode_nobody_opens_pages_that_could_act_for_them_in_the_portal() throws IOException {
-        house.close();
-        house = new PageHouse(directory, Optional.empty());
-        session = house.ready("ada");
-        ada = house.visitor();
+    void in_path_mode_joining_is_refused_if_the_page_could_act_as_the_participant() throws IOException {
+        fixture.close();
+        fixture = new PortalPagesFixture(directory, Optional.empty());
+        session = fixture.readySession("ada");
+        ada = fixture.newBrowser();
         ada.signIn("ada");
-        ben = house.visitor();
+        ben = fixture.newBrowser();
         ben.signIn("ben");
         String beside = "/s/" + session.id() + "/.carrel/";
         assertThat(text(ada.send(TestRequest.get(beside + "state").fetch()))).contains("\"roles\":[]");
         Matcher url = URL.matcher(text(ada.send(TestRequest.post(beside + "share")
                 .with("Origin", PORTAL)
-                .with(ApiWords.CSRF_HEADER, "bar")
+                .with(ApiProtocol.CSRF_HEADER, "bar")
                 .json("{}"))));
         assertThat(url.find()).isTrue();
         assertThat(text(ben.visit("/join?code=" + url.group(1)))).contains("with your permissions");
@@ -198,19 +199,19 @@ class JoinPagesTest {
     }
 
     @Test
-    void signing_out_waits_for_no_silent_machine() {
-        join("code=" + link("{}"));
-        house.agent.runsAt(session.id(), new NodeName("n2"));
-        house.agent.sees(Members.silent(2, Instant.now().minusSeconds(10)));
+    void signing_out_does_not_wait_for_an_unreachable_node() {
+        join("code=" + createLink("{}"));
+        fixture.agent.moveTo(session.id(), new NodeName("n2"));
+        fixture.agent.putMember(TestMembers.unreachable(2, Instant.now().minusSeconds(10)));
         ben.send(TestRequest.post("/sign-out").with("Origin", PORTAL).form("csrf=" + csrf(text(ben.visit("/")))));
-        assertThat(house.audited.toString()).contains("SIGN_OUT").doesNotContain("SHARE_ENDED");
+        assertThat(fixture.audited.toString()).contains("SIGN_OUT").doesNotContain("SHARE_ENDED");
     }
 
     @Test
-    void who_signs_out_leaves() {
-        join("code=" + link("{}"));
+    void signing_out_removes_the_user_from_joined_sessions() {
+        join("code=" + createLink("{}"));
         ben.send(TestRequest.post("/sign-out").with("Origin", PORTAL).form("csrf=" + csrf(text(ben.visit("/")))));
-        assertThat(house.agent
+        assertThat(fixture.agent
                         .current()
                         .session(session.id())
                         .orElseThrow()
@@ -220,8 +221,8 @@ class JoinPagesTest {
     }
 
     @Test
-    void an_administrator_asks_and_others_cant() {
-        Visitor admin = house.visitor();
+    void only_an_administrator_can_request_access() {
+        PortalTestBrowser admin = fixture.newBrowser();
         admin.signIn("admin");
         String page = "/join?session=" + session.id();
         assertThat(ben.visit(page).status()).isEqualTo(403);
@@ -232,7 +233,7 @@ class JoinPagesTest {
                 .form("csrf=" + csrf + "&role=work&session=" + session.id()));
         assertThat(header(asked, "Location")).isEqualTo(page);
         assertThat(text(admin.visit(page))).contains("\"asked\":true");
-        assertThat(ada.send(asked("answer", "{\"user\":\"admin\",\"yes\":true}"))
+        assertThat(ada.send(toolbarPost("answer", "{\"user\":\"admin\",\"yes\":true}"))
                         .status())
                 .isEqualTo(200);
         assertThat(header(admin.send(TestRequest.get(page).navigation()), "Location"))
@@ -240,18 +241,19 @@ class JoinPagesTest {
     }
 
     @Test
-    void what_cant_be_is_said() {
-        assertThat(text(ada.send(asked("share", "{\"minutes\":2000}")))).contains("minutes: must be from 1 to 1440");
-        assertThat(ada.send(asked("answer", "{}")).status()).isEqualTo(400);
-        assertThat(text(ada.send(asked("share", "{\"role\":\"king\"}")))).contains("must be `view` or `work`");
+    void rejects_invalid_requests_with_an_explanation() {
+        assertThat(text(ada.send(toolbarPost("share", "{\"minutes\":2000}"))))
+                .contains("minutes: must be from 1 to 1440");
+        assertThat(ada.send(toolbarPost("answer", "{}")).status()).isEqualTo(400);
+        assertThat(text(ada.send(toolbarPost("share", "{\"role\":\"king\"}")))).contains("must be `view` or `work`");
         assertThat(ben.visit("/join?code=" + session.id() + "-" + "0".repeat(32))
                         .status())
                 .isEqualTo(410);
         assertThat(join("code=nonsense").status()).isEqualTo(410);
     }
 
-    private String link(String wanted) {
-        Answer.Whole made = ada.send(asked("share", wanted));
+    private String createLink(String wanted) {
+        Answer.Whole made = ada.send(toolbarPost("share", wanted));
         assertThat(made.status()).as(text(made)).isEqualTo(201);
         Matcher url = URL.matcher(text(made));
         assertThat(url.find()).as(text(made)).isTrue();
@@ -270,10 +272,10 @@ class JoinPagesTest {
         return found.group(1);
     }
 
-    private TestRequest asked(String verb, String body) {
+    private TestRequest toolbarPost(String verb, String body) {
         return at("POST", "/.carrel/" + verb)
                 .with("Origin", "http://" + origin)
-                .with(ApiWords.CSRF_HEADER, "bar")
+                .with(ApiProtocol.CSRF_HEADER, "bar")
                 .json(body);
     }
 

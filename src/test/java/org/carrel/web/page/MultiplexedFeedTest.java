@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class MultiplexedFeedTest {
     @Test
     void closing_wakes_the_reader() throws Exception {
-        MultiplexedFeed joined = new MultiplexedFeed(List.of(Optional.of(new Silent())));
+        MultiplexedFeed joined = new MultiplexedFeed(List.of(Optional.of(new IdleFeed())));
         FutureTask<Optional<Event>> read = new FutureTask<>(() -> joined.next(Duration.ofHours(1)));
         Thread reader = Thread.ofPlatform().daemon().start(read);
         while (reader.getState() != Thread.State.TIMED_WAITING) Thread.sleep(1);
@@ -24,12 +24,12 @@ class MultiplexedFeedTest {
         assertThat(joined.ended()).isTrue();
     }
 
-    private static final class Silent implements Feed<Event> {
+    private static final class IdleFeed implements Feed<Event> {
         private final CountDownLatch closed = new CountDownLatch(1);
 
         @Override
-        public Optional<Event> next(Duration patience) throws InterruptedException {
-            boolean _ = closed.await(patience.toNanos(), TimeUnit.NANOSECONDS);
+        public Optional<Event> next(Duration timeout) throws InterruptedException {
+            boolean _ = closed.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
             return Optional.empty();
         }
 

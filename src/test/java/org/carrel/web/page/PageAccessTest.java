@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.regex.Pattern;
+import org.carrel.base.http.Handler;
+import org.carrel.base.http.Routes;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.route.Destination;
 import org.carrel.domain.session.SessionId;
-import org.carrel.base.http.Handler;
-import org.carrel.base.http.Routes;
 import org.carrel.support.AccessMatrix;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Every portal page and toolbar route, with every kind of credential and every combination of scopes.
+/// Checks every portal page and toolbar route with every kind of credential and every combination of scopes.
 class PageAccessTest {
     private static final Pattern DENIAL = Pattern.compile(
             "^401 |^302 .*/sign-in|^403 .*(portal pages require|Sign in and try again)", Pattern.DOTALL);
@@ -23,8 +23,8 @@ class PageAccessTest {
 
     @Test
     void every_page_admits_exactly_the_callers_that_its_rule_allows() throws Exception {
-        try (PageHouse house = new PageHouse(directory)) {
-            assertThat(AccessMatrix.check(house.pages::portal, pages(house, false), DENIAL.asPredicate()))
+        try (PortalPagesFixture fixture = new PortalPagesFixture(directory)) {
+            assertThat(AccessMatrix.check(fixture.pages::portal, pages(fixture, false), DENIAL.asPredicate()))
                     .as("the public pages")
                     .containsOnly(
                             "/web/*",
@@ -41,31 +41,32 @@ class PageAccessTest {
 
     @Test
     void administration_pages_are_refused_to_other_users() throws Exception {
-        try (PageHouse house = new PageHouse(directory)) {
-            Routes routes = pages(house, true);
+        try (PortalPagesFixture fixture = new PortalPagesFixture(directory)) {
+            Routes routes = pages(fixture, true);
             assertThat(routes.rows()).extracting(Routes.Row::pattern).contains("/admin", "/audit", "/pools", "/people");
-            AccessMatrix.check(house.pages::portal, routes, DENIAL.asPredicate().or(it -> it.startsWith("403 ")));
+            AccessMatrix.check(
+                    fixture.pages::portal, routes, DENIAL.asPredicate().or(it -> it.startsWith("403 ")));
         }
     }
 
     @Test
     void every_toolbar_route_admits_exactly_the_callers_that_its_rule_allows() throws Exception {
-        try (PageHouse house = new PageHouse(directory)) {
-            SessionId id = house.ready("ada").id();
-            Handler toolbar = request ->
-                    house.pages.beside(request, beside(id, request.head().path()));
-            assertThat(AccessMatrix.check(toolbar, house.pages.routes(beside(id, "/")), DENIAL.asPredicate()))
+        try (PortalPagesFixture fixture = new PortalPagesFixture(directory)) {
+            SessionId id = fixture.readySession("ada").id();
+            Handler toolbar = request -> fixture.pages.sessionResource(
+                    request, beside(id, request.head().path()));
+            assertThat(AccessMatrix.check(toolbar, fixture.pages.routes(beside(id, "/")), DENIAL.asPredicate()))
                     .as("the public routes")
                     .containsOnly("/enter", "/handover", "*");
         }
     }
 
-    private static Destination.Beside beside(SessionId id, String path) {
-        return new Destination.Beside(id, "", true, path);
+    private static Destination.SessionResource beside(SessionId id, String path) {
+        return new Destination.SessionResource(id, "", true, path);
     }
 
-    private static Routes pages(PageHouse house, boolean administration) {
-        Routes all = house.pages.routes();
+    private static Routes pages(PortalPagesFixture fixture, boolean administration) {
+        Routes all = fixture.pages.routes();
         return new Routes(
                 all.rows().stream()
                         .filter(row -> (row.rule() == AccessRule.ADMIN_PAGE) == administration)

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.carrel.base.http.Answer.Event;
+import org.carrel.base.http.Feed;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Visitor;
-import org.carrel.base.http.Answer.Event;
-import org.carrel.base.http.Feed;
 import org.carrel.session.access.Admission.Verdict;
 import org.carrel.session.access.Lease;
 import org.junit.jupiter.api.Test;
@@ -26,9 +26,9 @@ class PresenceFeedTest {
     private final AtomicInteger leases = new AtomicInteger(1);
 
     @Test
-    void whoever_reads_it_has_a_page_open() throws Exception {
-        Verdict open = new Verdict.Open(new Endpoint.Tcp(1), ProxyRules.PLAIN, List.of(), new Counted());
-        Feed<Event> feed = PresenceFeed.of(new Silent(), _ -> open, SESSION, VISITOR);
+    void an_open_feed_counts_as_an_open_page() throws Exception {
+        Verdict open = new Verdict.Open(new Endpoint.Tcp(1), ProxyRules.PLAIN, List.of(), new CountingLease());
+        Feed<Event> feed = PresenceFeed.of(new IdleFeed(), _ -> open, SESSION, VISITOR);
         assertThat(pages).hasValue(1);
         feed.close();
         feed.close();
@@ -37,15 +37,15 @@ class PresenceFeedTest {
     }
 
     @Test
-    void while_the_session_starts_there_is_no_page_to_count() throws Exception {
-        Feed<Event> feed = new Silent();
+    void no_page_is_counted_while_the_session_is_starting() throws Exception {
+        Feed<Event> feed = new IdleFeed();
         assertThat(PresenceFeed.of(feed, _ -> new Verdict.Absent(), SESSION, VISITOR))
                 .isSameAs(feed);
     }
 
-    private final class Counted implements Lease {
+    private final class CountingLease implements Lease {
         @Override
-        public void sawInput(long bytes) {}
+        public void recordInput(long bytes) {}
 
         @Override
         public void connections(int change) {
@@ -63,9 +63,9 @@ class PresenceFeedTest {
         }
     }
 
-    private static final class Silent implements Feed<Event> {
+    private static final class IdleFeed implements Feed<Event> {
         @Override
-        public Optional<Event> next(Duration patience) {
+        public Optional<Event> next(Duration timeout) {
             return Optional.empty();
         }
 

@@ -1,8 +1,8 @@
 package org.carrel.web.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.carrel.web.page.PageHouse.header;
-import static org.carrel.web.page.PageHouse.text;
+import static org.carrel.web.page.PortalPagesFixture.header;
+import static org.carrel.web.page.PortalPagesFixture.text;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,25 +15,25 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Feed;
+import org.carrel.cluster.view.View;
 import org.carrel.domain.app.AppChanges;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.Choice;
 import org.carrel.domain.app.Choices;
+import org.carrel.domain.app.LogReaders;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.PlacementStage;
-import org.carrel.domain.app.LogReaders;
 import org.carrel.domain.route.Destination;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.http.Answer;
-import org.carrel.base.http.Feed;
-import org.carrel.session.access.Admission.Verdict;
 import org.carrel.session.SessionRequest;
-import org.carrel.cluster.view.View;
+import org.carrel.session.access.Admission.Verdict;
 import org.carrel.support.FakeAgent;
-import org.carrel.support.Members;
+import org.carrel.support.TestMembers;
 import org.carrel.support.TestRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,55 +46,57 @@ class StartPagesTest {
     @TempDir
     Path directory;
 
-    private PageHouse house;
-    private Visitor ada;
+    private PortalPagesFixture fixture;
+    private PortalTestBrowser ada;
 
     @BeforeEach
     void open() throws IOException {
-        house = new PageHouse(directory);
-        ada = house.visitor();
+        fixture = new PortalPagesFixture(directory);
+        ada = fixture.newBrowser();
         ada.signIn("ada");
     }
 
     @AfterEach
     void close() throws IOException {
-        house.close();
+        fixture.close();
     }
 
     @Test
-    void an_address_that_was_typed_starts_and_leads_to_where_one_waits() {
+    void a_typed_url_starts_a_session_and_redirects_to_the_wait_page() {
         Answer.Whole answer = ada.send(TestRequest.get("/app/faithful").navigation("none"));
         assertThat(answer.status()).isEqualTo(302);
-        assertThat(header(answer, "Location")).isEqualTo("/wait/" + only().id());
-        Answer.Whole waiting = ada.visit("/wait/" + only().id());
+        assertThat(header(answer, "Location"))
+                .isEqualTo("/wait/" + onlySession().id());
+        Answer.Whole waiting = ada.visit("/wait/" + onlySession().id());
         assertThat(waiting.status()).isEqualTo(200);
         assertThat(text(waiting))
-                .contains("\"eventsUrl\":\"/api/v1/sessions/" + only().id() + "/events\"")
+                .contains("\"eventsUrl\":\"/api/v1/sessions/" + onlySession().id() + "/events\"")
                 .contains("\"usualMs\":800");
     }
 
     @Test
-    void who_asks_for_what_starts_at_once_is_led_straight_to_it() throws Exception {
-        house.agent.usualStart = Duration.ofMillis(100);
+    void an_app_that_starts_quickly_skips_the_wait_page() throws Exception {
+        fixture.agent.typicalStartTime = Duration.ofMillis(100);
         try (ExecutorService browser = Executors.newVirtualThreadPerTaskExecutor();
-                Feed<View> views = house.agent.follow()) {
+                Feed<View> views = fixture.agent.follow()) {
             Future<Answer.Whole> answer = browser.submit(
                     () -> ada.send(TestRequest.get("/app/faithful").navigation("none")));
             while (views.next(Duration.ofSeconds(10)).orElseThrow().sessions().isEmpty()) Thread.onSpinWait();
-            house.agent.ready(only().id());
-            assertThat(header(answer.get(), "Location")).isEqualTo("http://" + only().id() + ".localhost:8080/");
+            fixture.agent.ready(onlySession().id());
+            assertThat(header(answer.get(), "Location"))
+                    .isEqualTo("http://" + onlySession().id() + ".localhost:8080/");
         }
     }
 
     @Test
-    void a_click_on_our_own_page_starts() {
+    void a_same_origin_link_starts_a_session() {
         ada.send(TestRequest.get("/app/faithful").navigation("same-origin"));
         assertThat(sessions()).hasSize(1);
     }
 
     @Test
-    void a_session_that_is_ready_is_led_to_on_its_own_origin() {
-        Session session = house.ready("ada");
+    void redirects_to_the_origin_of_a_ready_session() {
+        Session session = fixture.readySession("ada");
         Answer.Whole answer = ada.send(TestRequest.get("/app/faithful").navigation());
         assertThat(answer.status()).isEqualTo(302);
         assertThat(header(answer, "Location")).isEqualTo("http://" + session.id() + ".localhost:8080/");
@@ -102,8 +104,8 @@ class StartPagesTest {
     }
 
     @Test
-    void a_session_on_a_silent_machine_is_begun_anew_elsewhere_by_one_click() {
-        Session old = onSilentMachine("ada", Duration.ofSeconds(10));
+    void a_session_on_an_unreachable_node_can_be_restarted_elsewhere_with_one_click() {
+        Session old = sessionOnUnreachableNode("ada", Duration.ofSeconds(10));
         Answer.Whole choice = ada.send(TestRequest.get("/app/faithful?x=1").navigation());
         assertThat(choice.status()).isEqualTo(200);
         assertThat(text(choice))
@@ -111,18 +113,18 @@ class StartPagesTest {
                 .contains("\"elsewhereUrl\":\"/app/faithful?carrel-elsewhere=1\\u0026x=1\"")
                 .contains("\"anewAt\"");
         assertThat(sessions()).hasSize(1);
-        Answer.Whole begun =
+        Answer.Whole started =
                 ada.send(TestRequest.get("/app/faithful?carrel-elsewhere=1&x=1").navigation());
-        assertThat(house.agent.asked.getLast().elsewhere()).isTrue();
-        assertThat(header(begun, "Location"))
+        assertThat(fixture.agent.requests.getLast().elsewhere()).isTrue();
+        assertThat(header(started, "Location"))
                 .startsWith("/wait/")
                 .doesNotContain(old.id().value())
                 .endsWith("?x=1");
     }
 
     @Test
-    void after_a_while_the_link_begins_anew_by_itself_unless_somebody_elses_page_led_there() {
-        onSilentMachine("ada", Duration.ofMinutes(3));
+    void after_a_delay_a_link_restarts_the_session_elsewhere_unless_it_is_cross_site() {
+        sessionOnUnreachableNode("ada", Duration.ofMinutes(3));
         assertThat(ada.send(TestRequest.get("/app/faithful").navigation("cross-site"))
                         .status())
                 .isEqualTo(200);
@@ -136,13 +138,13 @@ class StartPagesTest {
     }
 
     @Test
-    void a_page_of_a_session_whose_machine_is_silent_leads_to_that_choice() throws InterruptedException {
-        Session old = onSilentMachine("ada", Duration.ofSeconds(10));
+    void a_session_page_on_an_unreachable_node_redirects_to_the_restart_offer() throws InterruptedException {
+        Session old = sessionOnUnreachableNode("ada", Duration.ofSeconds(10));
         Destination.InSession place = new Destination.InSession(old.id(), "", true);
         TestRequest page = TestRequest.get("/").navigation().as("ada");
-        Answer.Whole answer = (Answer.Whole) house.pages.instead(page, place, new Verdict.Unreachable("no route"));
+        Answer.Whole answer = (Answer.Whole) fixture.pages.proxyError(page, place, new Verdict.Unreachable("no route"));
         assertThat(header(answer, "Location")).endsWith("/app/faithful");
-        Answer.Whole script = (Answer.Whole) house.pages.instead(
+        Answer.Whole script = (Answer.Whole) fixture.pages.proxyError(
                 TestRequest.get("/data").with("Accept", "application/json").as("ada"),
                 place,
                 new Verdict.Unreachable("no route"));
@@ -150,82 +152,84 @@ class StartPagesTest {
     }
 
     @Test
-    void a_machine_that_may_have_the_session_is_waited_for_no_longer() {
+    void stops_waiting_for_an_unreachable_node_that_may_have_the_session() {
         NodeName there = new NodeName("n2");
-        house.agent.waiting = new PlacementStage.HolderSilent(List.of(there));
-        house.agent.sees(Members.silent(2, Instant.now().minusSeconds(10)));
+        fixture.agent.waiting = new PlacementStage.HolderUnresponsive(List.of(there));
+        fixture.agent.putMember(TestMembers.unreachable(2, Instant.now().minusSeconds(10)));
         ada.send(TestRequest.get("/app/faithful").navigation());
         assertThat(sessions()).isEmpty();
-        house.agent.sees(Members.silent(2, Instant.now().minusSeconds(130)));
+        fixture.agent.putMember(TestMembers.unreachable(2, Instant.now().minusSeconds(130)));
         ada.send(TestRequest.get("/app/faithful").navigation());
         assertThat(sessions()).hasSize(1);
     }
 
-    private Session onSilentMachine(String user, Duration silence) {
-        Session session = house.ready(user);
-        house.agent.runsAt(session.id(), new NodeName("n2"));
-        house.agent.sees(Members.silent(2, Instant.now().minus(silence)));
+    private Session sessionOnUnreachableNode(String user, Duration downtime) {
+        Session session = fixture.readySession(user);
+        fixture.agent.moveTo(session.id(), new NodeName("n2"));
+        fixture.agent.putMember(TestMembers.unreachable(2, Instant.now().minus(downtime)));
         return session;
     }
 
     @Test
-    void what_stands_behind_the_question_mark_is_the_apps() {
+    void passes_the_query_string_to_the_app() {
         String link = "/app/faithful?_state_id_=3f%2F&to=report/3&carrel-on=n1";
         Answer.Whole answer = ada.send(TestRequest.get(link).navigation());
-        assertThat(header(answer, "Location")).isEqualTo("/wait/" + only().id() + "?_state_id_=3f%2F&to=report/3");
-        assertThat(text(ada.visit("/wait/" + only().id() + "?bins=5"))).contains("\"landing\":\"?bins=5\"");
-        house.agent.ready(only().id());
+        assertThat(header(answer, "Location"))
+                .isEqualTo("/wait/" + onlySession().id() + "?_state_id_=3f%2F&to=report/3");
+        assertThat(text(ada.visit("/wait/" + onlySession().id() + "?bins=5"))).contains("\"landing\":\"?bins=5\"");
+        fixture.agent.ready(onlySession().id());
         assertThat(header(ada.send(TestRequest.get(link).navigation()), "Location"))
-                .isEqualTo("http://" + only().id() + ".localhost:8080/report/3?_state_id_=3f%2F");
+                .isEqualTo("http://" + onlySession().id() + ".localhost:8080/report/3?_state_id_=3f%2F");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"on=Monday&station=7", "ask=price", "ticket=17", "enter=1", "elsewhere=1", "on=n1"})
-    void parameters_that_our_pages_have_words_for_too_reach_the_app(String query) {
-        Session session = house.ready("ada");
+    void parameters_named_like_portal_parameters_still_reach_the_app(String query) {
+        Session session = fixture.readySession("ada");
         Answer.Whole answer = ada.send(TestRequest.get("/app/faithful?" + query).navigation());
         assertThat(header(answer, "Location")).isEqualTo("http://" + session.id() + ".localhost:8080/?" + query);
     }
 
     @Test
-    void a_link_may_name_the_machine_and_what_is_none_of_ours_names_none() {
+    void a_link_can_select_a_node_and_an_unknown_node_name_is_ignored() {
         ada.send(TestRequest.get("/app/faithful?on=Monday").navigation());
         ada.send(TestRequest.get("/app/faithful/second?on=n1").navigation());
-        assertThat(house.agent.asked)
+        assertThat(fixture.agent.requests)
                 .extracting(SessionRequest::on)
                 .containsExactly(Optional.empty(), Optional.of(new NodeName("n1")));
     }
 
     @Test
-    void a_link_may_choose_of_what_the_app_offers_and_the_app_sees_it_too() {
+    void a_link_can_select_options_and_the_app_also_receives_them() {
         Choice size = new Choice(
                 "size",
                 "Size",
                 Stream.of("small", "large")
                         .map(name -> new Choice.Option(name, name, Audience.EVERYBODY, AppChanges.NONE))
                         .toList());
-        house.agent.offer(
-                FakeAgent.app("desk", "Desk", Audience.EVERYBODY).offering(new Choices(List.of(size), Selection.NONE)),
+        fixture.agent.offer(
+                FakeAgent.app("desk", "Desk", Audience.EVERYBODY)
+                        .withChoices(new Choices(List.of(size), Selection.NONE)),
                 Optional.empty());
         Answer.Whole answer =
                 ada.send(TestRequest.get("/app/desk?size=large&station=7").navigation());
         assertThat(header(answer, "Location")).endsWith("?size=large&station=7");
-        assertThat(house.agent.asked.getFirst().selection()).hasToString("size=large");
+        assertThat(fixture.agent.requests.getFirst().selection()).hasToString("size=large");
         Answer.Whole refused =
                 ada.send(TestRequest.get("/app/desk/other?size=huge").navigation());
         assertThat(refused.status()).isEqualTo(400);
         assertThat(text(refused)).contains("valid options: small, large");
-        assertThat(house.agent.asked).hasSize(1);
+        assertThat(fixture.agent.requests).hasSize(1);
     }
 
-    /// As ShinyProxy did; its own addresses of pages below an app are translated.
+    /// ShinyProxy behaves the same way. ShinyProxy's own URLs for pages within an app are translated.
     @Test
-    void where_links_are_whole_the_app_gets_to_as_well() throws IOException {
-        try (PageHouse whole =
-                new PageHouse(directory.resolve("whole"), Optional.of("localhost"), Optional.empty(), true)) {
-            Visitor ben = whole.visitor();
+    void with_whole_links_the_app_also_receives_the_to_parameter() throws IOException {
+        try (PortalPagesFixture whole =
+                new PortalPagesFixture(directory.resolve("whole"), Optional.of("localhost"), Optional.empty(), true)) {
+            PortalTestBrowser ben = whole.newBrowser();
             ben.signIn("ben");
-            String below = "http://" + whole.ready("ben").id() + ".localhost:8080/";
+            String below = "http://" + whole.readySession("ben").id() + ".localhost:8080/";
             String dates = "?from=2026-01-01&to=2026-12-31";
             assertThat(header(ben.send(TestRequest.get("/app/faithful" + dates).navigation()), "Location"))
                     .isEqualTo(below + dates);
@@ -238,15 +242,15 @@ class StartPagesTest {
     }
 
     @Test
-    void a_link_from_elsewhere_asks_before_it_leads_to_a_place_in_a_session() {
-        Session session = house.ready("ada");
+    void a_cross_site_deep_link_requires_confirmation() {
+        Session session = fixture.readySession("ada");
         Answer.Whole plain = ada.send(TestRequest.get("/app/faithful").navigation("cross-site"));
         assertThat(header(plain, "Location")).isEqualTo("http://" + session.id() + ".localhost:8080/");
         Answer.Whole deep = ada.send(TestRequest.get("/app/faithful?delete=all").navigation("cross-site"));
         assertThat(deep.status()).isEqualTo(200);
         assertThat(text(deep)).contains("\"action\":\"/app/faithful?delete=all\"");
-        // also when it first led through the sign-in
-        Answer.Whole form = house.visitor()
+        // Confirmation is also required if the link first went through the sign-in page.
+        Answer.Whole form = fixture.newBrowser()
                 .send(TestRequest.get("/sign-in?next=%2Fapp%2Ffaithful%3Fdelete%3Dall")
                         .navigation("cross-site"));
         assertThat(text(form)).contains("\"next\":\"/app/faithful?carrel-ask=1\\u0026delete=all\"");
@@ -258,14 +262,14 @@ class StartPagesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"/other.example", "%5Cx", "..%2Fadmin", "a/%2e%2e/b", "a/%252e%252e/b", "a%3Fb", "%zz", "a%0Ab"})
-    void a_place_out_of_the_session_is_none(String to) {
-        Session session = house.ready("ada");
+    void ignores_a_target_path_outside_the_session(String to) {
+        Session session = fixture.readySession("ada");
         Answer.Whole answer = ada.send(TestRequest.get("/app/faithful?to=" + to).navigation());
         assertThat(header(answer, "Location")).isEqualTo("http://" + session.id() + ".localhost:8080/");
     }
 
     @Test
-    void several_sessions_of_one_app_are_told_apart_by_name() {
+    void sessions_of_the_same_app_are_distinguished_by_name() {
         ada.send(TestRequest.get("/app/faithful").navigation());
         ada.send(TestRequest.get("/app/faithful/second").navigation());
         ada.send(TestRequest.get("/app/faithful/second/").navigation());
@@ -274,7 +278,7 @@ class StartPagesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"cross-site", "same-site"})
-    void a_link_from_elsewhere_asks_first(String site) {
+    void a_link_from_another_origin_requires_confirmation(String site) {
         Answer.Whole answer = ada.send(TestRequest.get("/app/faithful?x=1").navigation(site));
         assertThat(answer.status()).isEqualTo(200);
         assertThat(text(answer)).contains("\"appTitle\":\"Old Faithful\"").contains("\"action\":\"/app/faithful?x=1\"");
@@ -282,8 +286,8 @@ class StartPagesTest {
     }
 
     @Test
-    void a_link_from_elsewhere_asks_also_when_it_first_led_through_the_sign_in() {
-        Visitor stranger = house.visitor();
+    void a_cross_site_link_still_requires_confirmation_after_a_sign_in() {
+        PortalTestBrowser stranger = fixture.newBrowser();
         Answer.Whole first = stranger.send(TestRequest.get("/app/faithful").navigation("cross-site"));
         String signIn = header(first, "Location");
         Answer.Whole form = stranger.send(TestRequest.get(signIn).navigation("cross-site"));
@@ -294,7 +298,7 @@ class StartPagesTest {
     }
 
     @Test
-    void the_button_of_the_consent_page_starts() {
+    void submitting_the_consent_form_starts_a_session() {
         String csrf = csrf();
         Answer.Whole answer = ada.send(TestRequest.post("/app/faithful")
                 .with("Origin", "http://localhost:8080")
@@ -304,9 +308,9 @@ class StartPagesTest {
     }
 
     @Test
-    void a_form_of_somebody_else_starts_nothing() {
+    void a_form_from_another_user_or_origin_starts_nothing() {
         String csrf = csrf();
-        Visitor ben = house.visitor();
+        PortalTestBrowser ben = fixture.newBrowser();
         ben.signIn("ben");
         String form = "csrf=" + PageContext.encoded(csrf);
         assertThat(ben.send(TestRequest.post("/app/faithful")
@@ -327,7 +331,7 @@ class StartPagesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"image", "script", "iframe", "empty", "style", "object"})
-    void nothing_but_a_page_that_somebody_looks_at_starts_anything(String destination) {
+    void only_a_top_level_navigation_starts_a_session(String destination) {
         Answer.Whole answer = ada.send(TestRequest.get("/app/faithful")
                 .with("Sec-Fetch-Site", "same-origin")
                 .with("Sec-Fetch-Dest", destination)
@@ -339,7 +343,7 @@ class StartPagesTest {
     }
 
     @Test
-    void without_fetch_metadata_the_referer_and_what_is_accepted_decide() {
+    void uses_the_referer_and_accept_headers_if_fetch_metadata_is_missing() {
         TestRequest image = TestRequest.get("/app/faithful").with("Accept", "image/avif,image/*,*/*;q=0.8");
         ada.send(image);
         TestRequest page = TestRequest.get("/app/faithful").with("Accept", "text/html");
@@ -360,7 +364,7 @@ class StartPagesTest {
     }
 
     @Test
-    void an_app_for_others_is_as_absent_as_one_that_never_was() {
+    void a_restricted_app_is_indistinguishable_from_an_unknown_app() {
         String secret = text(ada.visit("/app/secret"));
         String never = text(ada.visit("/app/never"));
         assertThat(ada.visit("/app/secret").status()).isEqualTo(404);
@@ -369,13 +373,13 @@ class StartPagesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/app/", "/app/A", "/app/faithful/a/b", "/app/faithful/%2e", "/app/../x", "/app/a;id"})
-    void what_is_no_app_or_no_name_is_absent(String path) {
+    void an_invalid_app_or_session_name_returns_404(String path) {
         assertThat(ada.send(TestRequest.get(path).navigation()).status()).isEqualTo(404);
         assertThat(sessions()).isEmpty();
     }
 
     @Test
-    void a_full_machine_says_what_is_missing_and_when_to_come_again() {
+    void a_full_node_reports_the_shortage_and_when_to_retry() {
         for (String name : List.of("a", "b", "c"))
             ada.send(TestRequest.get("/app/faithful/" + name).navigation());
         Answer.Whole answer = ada.send(TestRequest.get("/app/faithful").navigation());
@@ -385,8 +389,8 @@ class StartPagesTest {
     }
 
     @Test
-    void who_waits_in_line_gets_an_address_that_keeps_the_place() {
-        house.agent.waiting = new PlacementStage.InLine(3);
+    void a_queued_user_gets_a_url_that_keeps_the_queue_position() {
+        fixture.agent.waiting = new PlacementStage.Queued(3);
         Answer.Whole first = ada.send(TestRequest.get("/app/faithful").navigation());
         assertThat(first.status()).isEqualTo(303);
         String place = header(first, "Location");
@@ -400,26 +404,27 @@ class StartPagesTest {
                 .contains("\"ticketUrl\":\"/tickets/faithful/default/" + ticket + "\"")
                 .contains("\"retryAfterSeconds\":2")
                 .contains("\"elsewhereUrl\":null");
-        assertThat(house.agent.asked).allMatch(it -> it.ticket().value().equals(ticket));
-        house.agent.waiting = null;
+        assertThat(fixture.agent.requests).allMatch(it -> it.ticket().value().equals(ticket));
+        fixture.agent.waiting = null;
         assertThat(ada.send(TestRequest.get(place).navigation()).status()).isEqualTo(302);
         assertThat(sessions()).hasSize(1);
     }
 
-    /// The address of a place once said `ticket`; an app's own word of that name is none.
+    /// Earlier versions named the queue parameter `ticket`. An app's own parameter with that name must not be taken
+    /// for a ticket.
     @Test
-    void a_place_in_line_outlives_an_upgrade() {
-        house.agent.waiting = new PlacementStage.InLine(3);
+    void a_queue_position_survives_an_upgrade() {
+        fixture.agent.waiting = new PlacementStage.Queued(3);
         Answer.Whole line =
                 ada.send(TestRequest.get("/app/faithful?ticket=00c0ffee0017").navigation());
         assertThat(text(line)).contains("/tickets/faithful/default/00c0ffee0017\"");
         ada.send(TestRequest.get("/app/faithful/second?ticket=17").navigation());
-        assertThat(house.agent.asked.getLast().ticket().value()).isNotEqualTo("17");
+        assertThat(fixture.agent.requests.getLast().ticket().value()).isNotEqualTo("17");
     }
 
     @Test
-    void who_waits_for_a_silent_machine_may_go_elsewhere() {
-        house.agent.waiting = new PlacementStage.HolderSilent(List.of(new NodeName("n2")));
+    void a_user_waiting_for_an_unreachable_node_can_start_on_another_node() {
+        fixture.agent.waiting = new PlacementStage.HolderUnresponsive(List.of(new NodeName("n2")));
         String place = header(ada.send(TestRequest.get("/app/faithful").navigation()), "Location");
         assertThat(text(ada.send(TestRequest.get(place).navigation())))
                 .contains("\"kind\":\"holder-silent\"")
@@ -432,33 +437,34 @@ class StartPagesTest {
     }
 
     @Test
-    void a_link_from_elsewhere_can_not_speak_for_who_waits() {
-        house.agent.waiting = new PlacementStage.HolderSilent(List.of(new NodeName("n2")));
+    void a_cross_site_link_cannot_choose_another_node_for_a_waiting_user() {
+        fixture.agent.waiting = new PlacementStage.HolderUnresponsive(List.of(new NodeName("n2")));
         String place = header(ada.send(TestRequest.get("/app/faithful").navigation()), "Location");
         ada.send(TestRequest.get(place + "&carrel-elsewhere=1").navigation("cross-site"));
         assertThat(sessions()).isEmpty();
     }
 
     @Test
-    void an_app_that_cannot_run_says_why() {
+    void an_app_that_cannot_run_shows_the_reason() {
         Answer.Whole answer = ada.send(TestRequest.get("/app/counter").navigation());
         assertThat(answer.status()).isEqualTo(503);
         assertThat(text(answer)).contains("R is missing");
     }
 
     @Test
-    void a_drained_machine_says_so() {
-        house.agent.drain(true);
+    void a_draining_node_returns_503_with_an_explanation() {
+        fixture.agent.drain(true);
         Answer.Whole answer = ada.send(TestRequest.get("/app/faithful").navigation());
         assertThat(answer.status()).isEqualTo(503);
         assertThat(text(answer)).contains("\"kind\":\"draining\"");
     }
 
     @Test
-    void a_start_that_failed_shows_the_cause_and_the_last_lines() {
+    void a_failed_start_shows_the_cause_and_the_last_log_lines() {
         ada.send(TestRequest.get("/app/faithful").navigation());
-        house.agent.end(only().id(), new End.Failed("it ended with status 1", List.of("Error in <library(x)>")));
-        Answer.Whole answer = ada.visit("/wait/" + only().id());
+        fixture.agent.end(
+                onlySession().id(), new End.Failed("it ended with status 1", List.of("Error in <library(x)>")));
+        Answer.Whole answer = ada.visit("/wait/" + onlySession().id());
         assertThat(answer.status()).isEqualTo(200);
         assertThat(text(answer))
                 .contains("it ended with status 1")
@@ -467,35 +473,35 @@ class StartPagesTest {
     }
 
     @Test
-    void the_last_lines_of_a_published_app_are_shown_to_its_owners_alone() {
+    void only_the_owners_of_a_published_app_see_its_last_log_lines() {
         ada.send(TestRequest.get("/app/faithful").navigation());
-        house.agent.end(only().id(), new End.Failed("it ended with status 1", List.of("KEY=sesame")));
-        house.agent.published.put(only().app(), new LogReaders(Set.of(new UserId("ben"))));
-        assertThat(text(ada.visit("/wait/" + only().id())))
+        fixture.agent.end(onlySession().id(), new End.Failed("it ended with status 1", List.of("KEY=sesame")));
+        fixture.agent.published.put(onlySession().app(), new LogReaders(Set.of(new UserId("ben"))));
+        assertThat(text(ada.visit("/wait/" + onlySession().id())))
                 .contains("\"appOwners\":[\"ben\"]")
                 .doesNotContain("sesame");
-        house.agent.published.put(only().app(), new LogReaders(Set.of(new UserId("ada"))));
-        assertThat(text(ada.visit("/wait/" + only().id()))).contains("sesame");
+        fixture.agent.published.put(onlySession().app(), new LogReaders(Set.of(new UserId("ada"))));
+        assertThat(text(ada.visit("/wait/" + onlySession().id()))).contains("sesame");
     }
 
     @Test
-    void nobody_waits_for_somebody_elses_session() {
+    void the_wait_page_of_another_users_session_returns_404() {
         ada.send(TestRequest.get("/app/faithful").navigation());
-        Visitor ben = house.visitor();
+        PortalTestBrowser ben = fixture.newBrowser();
         ben.signIn("ben");
-        assertThat(ben.visit("/wait/" + only().id()).status()).isEqualTo(404);
+        assertThat(ben.visit("/wait/" + onlySession().id()).status()).isEqualTo(404);
         assertThat(ben.visit("/wait/nonsense").status()).isEqualTo(404);
     }
 
     private String csrf() {
-        return house.auth.csrf().tokenFor(ada.withCookies(TestRequest.get("/")));
+        return fixture.auth.csrf().tokenFor(ada.withCookies(TestRequest.get("/")));
     }
 
-    private Session only() {
+    private Session onlySession() {
         return sessions().getFirst();
     }
 
     private List<Session> sessions() {
-        return List.copyOf(house.agent.current().sessions().values());
+        return List.copyOf(fixture.agent.current().sessions().values());
     }
 }

@@ -1,7 +1,7 @@
 package org.carrel.web.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.carrel.web.page.PageHouse.header;
+import static org.carrel.web.page.PortalPagesFixture.header;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -20,19 +20,19 @@ class StaticFilesTest {
     private final StaticFiles files = StaticFiles.load();
 
     @Test
-    void a_file_is_sent_once_and_then_only_confirmed() {
-        Answer.Whole answer = files.answer(GET, "style.css").orElseThrow();
+    void a_request_with_a_matching_etag_returns_304() {
+        Answer.Whole answer = files.serve(GET, "style.css").orElseThrow();
         assertThat(answer.status()).isEqualTo(200);
         assertThat(header(answer, "Content-Type")).isEqualTo("text/css; charset=utf-8");
         assertThat(header(answer, "X-Content-Type-Options")).isEqualTo("nosniff");
         TestRequest again = GET.with("If-None-Match", header(answer, "ETag"));
-        assertThat(files.answer(again, "style.css").orElseThrow().status()).isEqualTo(304);
+        assertThat(files.serve(again, "style.css").orElseThrow().status()).isEqualTo(304);
     }
 
     @Test
-    void who_takes_gzip_gets_the_same_file_in_fewer_bytes() throws IOException {
-        byte[] plain = files.answer(GET, "style.css").orElseThrow().body();
-        Answer.Whole answer = files.answer(GET.with("Accept-Encoding", "gzip, br"), "style.css")
+    void compresses_a_file_for_a_client_that_accepts_gzip() throws IOException {
+        byte[] plain = files.serve(GET, "style.css").orElseThrow().body();
+        Answer.Whole answer = files.serve(GET.with("Accept-Encoding", "gzip, br"), "style.css")
                 .orElseThrow();
         assertThat(header(answer, "Content-Encoding")).isEqualTo("gzip");
         assertThat(answer.body()).hasSizeLessThan(plain.length);
@@ -57,8 +57,8 @@ class StaticFilesTest {
                 "style.css\u0000",
                 "org/carrel/main/Main.class"
             })
-    void nothing_but_our_own_files_by_their_own_names_is_served(String name) {
-        assertThat(files.answer(GET, name)).isEmpty();
+    void serves_only_static_assets_by_their_exact_names(String name) {
+        assertThat(files.serve(GET, name)).isEmpty();
     }
 
     @Test

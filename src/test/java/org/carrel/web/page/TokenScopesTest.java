@@ -23,37 +23,37 @@ class TokenScopesTest {
 
     @Test
     void sessions_on_their_own_host_need_the_use_scope() throws IOException {
-        try (PageHouse house = new PageHouse(directory)) {
-            String host = house.ready("admin").id() + ".localhost:8080";
+        try (PortalPagesFixture fixture = new PortalPagesFixture(directory)) {
+            String host = fixture.readySession("admin").id() + ".localhost:8080";
             for (String path : List.of("/", "/.carrel/state"))
-                assertNeedsUse(house, TestRequest.get(path).at("http", host));
+                assertNeedsUse(fixture, TestRequest.get(path).at("http", host));
         }
     }
 
     @Test
     void sessions_below_the_portal_and_portal_pages_need_the_use_scope() throws IOException {
-        try (PageHouse house = new PageHouse(directory, Optional.empty())) {
-            Session session = house.ready("admin");
+        try (PortalPagesFixture fixture = new PortalPagesFixture(directory, Optional.empty())) {
+            Session session = fixture.readySession("admin");
             for (String path : List.of("/s/" + session.id() + "/", "/", "/account", "/history", "/admin"))
-                assertNeedsUse(house, TestRequest.get(path));
+                assertNeedsUse(fixture, TestRequest.get(path));
         }
     }
 
-    private static void assertNeedsUse(PageHouse house, TestRequest request) throws IOException {
+    private static void assertNeedsUse(PortalPagesFixture fixture, TestRequest request) throws IOException {
         for (Scope scope : EnumSet.complementOf(EnumSet.of(Scope.USE)))
-            assertThat(status(house, request, EnumSet.of(scope, Scope.PUBLISH)))
+            assertThat(status(fixture, request, EnumSet.of(scope, Scope.PUBLISH)))
                     .as("%s with %s", request.path(), scope)
                     .isIn(401, 403);
-        assertThat(status(house, request, Set.of(Scope.USE, Scope.ADMIN)))
+        assertThat(status(fixture, request, Set.of(Scope.USE, Scope.ADMIN)))
                 .as(request.path())
                 .isEqualTo(200);
     }
 
-    private static int status(PageHouse house, TestRequest request, Set<Scope> scopes) throws IOException {
-        String token = house.auth
+    private static int status(PortalPagesFixture fixture, TestRequest request, Set<Scope> scopes) throws IOException {
+        String token = fixture.auth
                 .tokens()
-                .make(new UserId("admin"), scopes, Duration.ofDays(1))
+                .create(new UserId("admin"), scopes, Duration.ofDays(1))
                 .token();
-        return house.whole(request.with("Authorization", "Bearer " + token)).status();
+        return fixture.send(request.with("Authorization", "Bearer " + token)).status();
     }
 }

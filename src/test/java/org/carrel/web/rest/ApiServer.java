@@ -11,16 +11,16 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import org.carrel.domain.user.Principal;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Feed;
 import org.carrel.base.http.Header;
-import org.carrel.base.http.Request.Proof;
+import org.carrel.base.http.Request.AuthMethod;
+import org.carrel.domain.user.Principal;
 import org.carrel.support.TestRequest;
 
-/// The real API behind a real HTTP server on loopback, for tests of clients.
+/// Serves the real REST API over HTTP on a loopback port, for tests of API clients.
 public final class ApiServer implements AutoCloseable {
-    public final ApiHouse house = new ApiHouse();
+    public final RestApiFixture fixture = new RestApiFixture();
     private final HttpServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
@@ -43,7 +43,7 @@ public final class ApiServer implements AutoCloseable {
 
     private void serve(HttpExchange exchange) throws IOException {
         try (exchange) {
-            switch (house.api.answer(requestOf(exchange))) {
+            switch (fixture.api.answer(requestOf(exchange))) {
                 case Answer.Whole whole -> write(exchange, whole);
                 case Answer.Events events -> write(exchange, events);
             }
@@ -62,8 +62,8 @@ public final class ApiServer implements AutoCloseable {
                 for (String value : field.getValue()) request = request.with(field.getKey(), value);
         String type = exchange.getRequestHeaders().getFirst("Content-Type");
         if (body.length > 0) request = request.body(String.valueOf(type), body);
-        Optional<Principal> who = house.bearer(request.header("Authorization"));
-        return who.isPresent() ? request.by(who.get(), Proof.TOKEN) : request;
+        Optional<Principal> who = fixture.bearer(request.header("Authorization"));
+        return who.isPresent() ? request.by(who.get(), AuthMethod.TOKEN) : request;
     }
 
     private static void write(HttpExchange exchange, Answer.Whole whole) throws IOException {

@@ -4,48 +4,50 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Set;
-import org.carrel.web.api.ApiWords;
+import org.carrel.base.audit.Audit;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.http.Answer;
-import org.carrel.base.http.Request.Proof;
-import org.carrel.base.audit.Audit;
 import org.carrel.support.TestRequest;
+import org.carrel.web.api.ApiProtocol;
 import org.junit.jupiter.api.Test;
 
-/// Who gets a backup, which holds every secret of the cluster.
+/// Tests access control for backups, which contain every secret of the cluster.
 class BackupTest {
     private static final Principal ADMIN = new Principal(new UserId("root"), Set.of("admin"), Set.of(Scope.values()));
 
-    private final ApiHouse house = new ApiHouse();
+    private final RestApiFixture fixture = new RestApiFixture();
 
     @Test
-    void only_the_machine_s_own_socket_gets_one() throws Exception {
-        for (Proof proof : List.of(Proof.COOKIE, Proof.TOKEN, Proof.PASSWORD)) {
-            assertThat(house.askMeant(TestRequest.post(ApiWords.BACKUPS)
-                                    .by(ADMIN, proof)
+    void backups_are_available_only_on_the_local_socket() throws Exception {
+        for (AuthMethod authMethod : List.of(AuthMethod.COOKIE, AuthMethod.TOKEN, AuthMethod.PASSWORD)) {
+            assertThat(fixture.sendWithCsrf(TestRequest.post(ApiProtocol.BACKUPS)
+                                    .by(ADMIN, authMethod)
                                     .json("{}"))
                             .status())
-                    .as(proof.toString())
+                    .as(authMethod.toString())
                     .isEqualTo(403);
-            assertThat(house.ask(TestRequest.get(ApiWords.BACKUPS + "/b1/0").by(ADMIN, proof))
+            assertThat(fixture.send(TestRequest.get(ApiProtocol.BACKUPS + "/b1/0")
+                                    .by(ADMIN, authMethod))
                             .status())
-                    .as(proof.toString())
+                    .as(authMethod.toString())
                     .isEqualTo(403);
         }
-        assertThat(house.audited).isEmpty();
+        assertThat(fixture.audited).isEmpty();
 
-        Answer.Whole begun = house.askMeant(
-                TestRequest.post(ApiWords.BACKUPS).by(ADMIN, Proof.LOCAL).json("{}"));
-        assertThat(begun.status()).isEqualTo(201);
-        assertThat(house.audited)
+        Answer.Whole started = fixture.sendWithCsrf(TestRequest.post(ApiProtocol.BACKUPS)
+                .by(ADMIN, AuthMethod.LOCAL)
+                .json("{}"));
+        assertThat(started.status()).isEqualTo(201);
+        assertThat(fixture.audited)
                 .singleElement()
-                .satisfies(entry -> assertThat(entry.what()).isEqualTo(Audit.What.BACKUP));
+                .satisfies(entry -> assertThat(entry.what()).isEqualTo(Audit.EventType.BACKUP));
         Answer.Whole piece =
-                house.ask(TestRequest.get(ApiWords.BACKUPS + "/b1/0").by(ADMIN, Proof.LOCAL));
-        assertThat(ApiHouse.body(piece).path("missing").get(0).asText()).contains("n2");
-        assertThat(house.ask(TestRequest.get(ApiWords.BACKUPS + "/b2/0").by(ADMIN, Proof.LOCAL))
+                fixture.send(TestRequest.get(ApiProtocol.BACKUPS + "/b1/0").by(ADMIN, AuthMethod.LOCAL));
+        assertThat(RestApiFixture.body(piece).path("missing").get(0).asText()).contains("n2");
+        assertThat(fixture.send(TestRequest.get(ApiProtocol.BACKUPS + "/b2/0").by(ADMIN, AuthMethod.LOCAL))
                         .status())
                 .isEqualTo(409);
     }

@@ -6,33 +6,34 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.web.api.ApiWords;
+import org.carrel.base.http.Answer;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.SessionId;
-import org.carrel.base.http.Answer;
 import org.carrel.support.TestRequest;
+import org.carrel.web.api.ApiProtocol;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A new user has the name of a removed account, which has one running and one ended session.
+/// Tests the REST API for a new user who has the name of a removed account. The removed account has one running and one
+/// ended session.
 class FormerAccountTest {
-    private final ApiHouse house = new ApiHouse();
+    private final RestApiFixture fixture = new RestApiFixture();
     private SessionId ended;
     private SessionId running;
 
     @BeforeEach
     void replaceAda() throws Exception {
-        ended = ApiHouse.id(house.start("ada", "faithful"));
-        house.agent.end(ended, new End.Stopped("ada"));
-        running = ApiHouse.id(house.start("ada", "faithful"));
-        house.agent.ready(running);
-        house.agent.users.replace("ada");
+        ended = RestApiFixture.id(fixture.start("ada", "faithful"));
+        fixture.agent.end(ended, new End.Stopped("ada"));
+        running = RestApiFixture.id(fixture.start("ada", "faithful"));
+        fixture.agent.ready(running);
+        fixture.agent.users.replace("ada");
     }
 
     @Test
     void no_route_of_a_session_finds_the_former_accounts_sessions() throws Exception {
-        List<Route> routes = house.api.routes().stream()
-                .filter(route -> route.path().text().startsWith(SessionResources.ONE)
+        List<Route> routes = fixture.api.routes().stream()
+                .filter(route -> route.path().text().startsWith(SessionResources.SESSION_PATH)
                         && !route.id().equals("askToJoin"))
                 .toList();
         assertThat(routes).extracting(Route::id).contains("getSessionLog", "stopSession", "makeShareLink");
@@ -40,7 +41,7 @@ class FormerAccountTest {
             for (SessionId id : List.of(running, ended)) {
                 String path = route.path().text().replace("{id}", id.value()).replaceAll("\\{\\w+}", "ben");
                 String body = route.id().equals("answerJoinRequest") ? "{\"yes\":true}" : "{}";
-                assertThat(house.askMeant(TestRequest.of(route.method(), path)
+                assertThat(fixture.sendWithCsrf(TestRequest.of(route.method(), path)
                                         .as("ada")
                                         .json(body))
                                 .status())
@@ -50,20 +51,20 @@ class FormerAccountTest {
     }
 
     @Test
-    void lists_and_history_leave_them_out_until_an_administrator_hands_them_over() throws Exception {
-        assertThat(ids(TestRequest.get(ApiWords.SESSIONS).as("ada"))).isEmpty();
-        assertThat(ids(TestRequest.get(ApiWords.HISTORY).as("ada"))).isEmpty();
-        assertThat(ids(TestRequest.get(ApiWords.HISTORY + "?user=ada").as("root", "admin")))
+    void lists_and_history_omit_the_former_accounts_sessions_until_they_are_transferred() throws Exception {
+        assertThat(ids(TestRequest.get(ApiProtocol.SESSIONS).as("ada"))).isEmpty();
+        assertThat(ids(TestRequest.get(ApiProtocol.HISTORY).as("ada"))).isEmpty();
+        assertThat(ids(TestRequest.get(ApiProtocol.HISTORY + "?user=ada").as("root", "admin")))
                 .containsExactly(ended.value());
-        house.agent.users.handOver("ada");
-        assertThat(ids(TestRequest.get(ApiWords.HISTORY).as("ada"))).containsExactly(ended.value());
+        fixture.agent.users.handOver("ada");
+        assertThat(ids(TestRequest.get(ApiProtocol.HISTORY).as("ada"))).containsExactly(ended.value());
     }
 
     @Test
-    void the_event_stream_leaves_them_out() throws Exception {
+    void the_event_stream_omits_the_former_accounts_sessions() throws Exception {
         List<String> sent = new ArrayList<>();
         try (var feed = ((Answer.Events)
-                        house.api.answer(TestRequest.get(ApiWords.EVENTS).as("ada")))
+                        fixture.api.answer(TestRequest.get(ApiProtocol.EVENTS).as("ada")))
                 .feed()) {
             Optional<Answer.Event> event;
             while ((event = feed.next(Duration.ofMillis(200))).isPresent())
@@ -73,6 +74,6 @@ class FormerAccountTest {
     }
 
     private List<String> ids(TestRequest request) throws Exception {
-        return ApiHouse.body(house.ask(request)).findValuesAsText("id");
+        return RestApiFixture.body(fixture.send(request)).findValuesAsText("id");
     }
 }

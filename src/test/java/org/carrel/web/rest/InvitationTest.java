@@ -6,63 +6,67 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
-import org.carrel.web.api.ApiWords;
+import org.carrel.base.audit.Audit;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Request.AuthMethod;
+import org.carrel.cluster.Invites.Invited;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.http.Answer;
-import org.carrel.base.http.Request.Proof;
-import org.carrel.base.audit.Audit;
-import org.carrel.cluster.Invites.Invited;
 import org.carrel.support.TestRequest;
+import org.carrel.web.api.ApiProtocol;
 import org.junit.jupiter.api.Test;
 
-/// Who may let machines into the cluster.
+/// Tests creating join tokens for new nodes through the REST API.
 class InvitationTest {
     private static final Instant LATER = Instant.parse("2026-11-22T12:15:00Z");
     private static final Principal ADMIN = new Principal(new UserId("root"), Set.of("admin"), Set.of(Scope.values()));
 
-    private final ApiHouse house = new ApiHouse();
+    private final RestApiFixture fixture = new RestApiFixture();
 
-    private Answer.Whole invite(Principal by, Proof proof, String body) throws IOException, InterruptedException {
-        return house.askMeant(
-                TestRequest.post(ApiWords.INVITATIONS).by(by, proof).json(body));
+    private Answer.Whole invite(Principal by, AuthMethod authMethod, String body)
+            throws IOException, InterruptedException {
+        return fixture.sendWithCsrf(
+                TestRequest.post(ApiProtocol.INVITATIONS).by(by, authMethod).json(body));
     }
 
     @Test
-    void only_the_machine_s_own_socket_gets_a_token() throws Exception {
-        house.invited = new Invited.Token("carrel-join-abc", "0a1b2c3d", LATER);
-        for (Proof proof : List.of(Proof.COOKIE, Proof.TOKEN, Proof.PASSWORD))
-            assertThat(invite(ADMIN, proof, "{}").status()).as(proof.toString()).isEqualTo(403);
-        assertThat(house.ask(TestRequest.post(ApiWords.INVITATIONS).json("{}")).status())
+    void join_tokens_are_available_only_on_the_local_socket() throws Exception {
+        fixture.invited = new Invited.Token("carrel-join-abc", "0a1b2c3d", LATER);
+        for (AuthMethod authMethod : List.of(AuthMethod.COOKIE, AuthMethod.TOKEN, AuthMethod.PASSWORD))
+            assertThat(invite(ADMIN, authMethod, "{}").status())
+                    .as(authMethod.toString())
+                    .isEqualTo(403);
+        assertThat(fixture.send(TestRequest.post(ApiProtocol.INVITATIONS).json("{}"))
+                        .status())
                 .isEqualTo(401);
-        assertThat(house.audited).isEmpty();
-        Answer.Whole made = invite(ADMIN, Proof.LOCAL, "{\"expiresIn\":60,\"roles\":[\"agent\"]}");
-        assertThat(house.invitedFor).containsExactly("agent");
+        assertThat(fixture.audited).isEmpty();
+        Answer.Whole made = invite(ADMIN, AuthMethod.LOCAL, "{\"expiresIn\":60,\"roles\":[\"agent\"]}");
+        assertThat(fixture.invitedRoles).containsExactly("agent");
         assertThat(made.status()).isEqualTo(201);
-        assertThat(ApiHouse.body(made).path("token").asText()).isEqualTo("carrel-join-abc");
-        assertThat(house.audited).singleElement().satisfies(entry -> {
-            assertThat(entry.what()).isEqualTo(Audit.What.NODE_INVITED);
+        assertThat(RestApiFixture.body(made).path("token").asText()).isEqualTo("carrel-join-abc");
+        assertThat(fixture.audited).singleElement().satisfies(entry -> {
+            assertThat(entry.what()).isEqualTo(Audit.EventType.NODE_INVITED);
             assertThat(entry.more()).containsEntry("token", "0a1b2c3d").containsEntry("roles", "agent");
             assertThat(entry.toString()).doesNotContain("abc");
         });
     }
 
     @Test
-    void bounds_and_obstacles_are_said() throws Exception {
+    void reports_invalid_parameters_and_why_a_token_cannot_be_created() throws Exception {
         for (String body : List.of(
                 "{\"expiresIn\":59}",
                 "{\"expiresIn\":86401}",
                 "{\"expires\":60}",
                 "{\"roles\":[]}",
                 "{\"roles\":[\"root\"]}"))
-            assertThat(invite(ADMIN, Proof.LOCAL, body).status()).as(body).isEqualTo(400);
-        house.invited = new Invited.Impossible("no cluster here");
-        Answer.Whole impossible = invite(ADMIN, Proof.LOCAL, "{}");
+            assertThat(invite(ADMIN, AuthMethod.LOCAL, body).status()).as(body).isEqualTo(400);
+        fixture.invited = new Invited.Impossible("no cluster here");
+        Answer.Whole impossible = invite(ADMIN, AuthMethod.LOCAL, "{}");
         assertThat(impossible.status()).isEqualTo(409);
-        assertThat(ApiHouse.body(impossible).path("detail").asText()).contains("no cluster here");
-        house.invited = new Invited.Crowded();
-        assertThat(invite(ADMIN, Proof.LOCAL, "{}").status()).isEqualTo(429);
-        assertThat(house.audited).isEmpty();
+        assertThat(RestApiFixture.body(impossible).path("detail").asText()).contains("no cluster here");
+        fixture.invited = new Invited.TooManyTokens();
+        assertThat(invite(ADMIN, AuthMethod.LOCAL, "{}").status()).isEqualTo(429);
+        assertThat(fixture.audited).isEmpty();
     }
 }

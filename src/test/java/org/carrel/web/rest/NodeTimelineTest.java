@@ -9,36 +9,36 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.carrel.web.api.HappenedInfo;
+import org.carrel.cluster.view.NodeFacts;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.ViewPublisher;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.node.Metadata;
-import org.carrel.cluster.view.NodeFacts;
-import org.carrel.cluster.view.OtherNode;
-import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.ViewBoard;
+import org.carrel.web.api.HappenedInfo;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class NodeTimelineTest {
     private static final Instant NOW = Instant.parse("2026-06-01T12:00:00Z");
-    private static final NodeMapper FOLDING =
-            new NodeMapper(new NodeMapper.Own(() -> Set.of("agent"), Map.of(), Set::of));
+    private static final NodeMapper MAPPER =
+            new NodeMapper(new NodeMapper.LocalProperties(() -> Set.of("agent"), Map.of(), Set::of));
 
     private Instant now = NOW;
-    private final NodeTimeline nodeTimeline = new NodeTimeline(silent(), FOLDING, () -> now);
+    private final NodeTimeline nodeTimeline = new NodeTimeline(closedBoard(), MAPPER, () -> now);
 
     @AfterEach
     void close() {
         nodeTimeline.close();
     }
 
-    /// It tells of no views: these are taken by hand.
-    private static ViewBoard silent() {
-        ViewBoard board = new ViewBoard();
+    /// Returns a closed board that publishes no views, because the tests pass views to the timeline directly.
+    private static ViewPublisher closedBoard() {
+        ViewPublisher board = new ViewPublisher();
         board.close();
         return board;
     }
@@ -80,32 +80,32 @@ class NodeTimelineTest {
                         NOW)));
     }
 
-    private void sees(OtherNode... others) {
+    private void observe(OtherNode... others) {
         now = now.plus(Duration.ofSeconds(1));
         Map<NodeName, OtherNode> byName = new java.util.HashMap<>();
         for (OtherNode other : others) byName.put(other.name(), other);
-        nodeTimeline.take(new View(1, Map.of(), Map.of(), List.of(), byName));
+        nodeTimeline.update(new View(1, Map.of(), Map.of(), List.of(), byName));
     }
 
-    private List<String> words() {
-        List<String> words = new ArrayList<>();
-        for (HappenedInfo it : nodeTimeline.happened())
-            words.addFirst(it.node() + " " + it.what() + " "
+    private List<String> describeEvents() {
+        List<String> descriptions = new ArrayList<>();
+        for (HappenedInfo it : nodeTimeline.events())
+            descriptions.addFirst(it.node() + " " + it.what() + " "
                     + Optional.ofNullable(it.state())
                             .or(() -> Optional.ofNullable(it.version()))
                             .orElse(""));
-        return words;
+        return descriptions;
     }
 
     @Test
-    void what_happens_to_nodes_is_kept_newest_first() {
-        sees(other("n1", OtherNode.State.UP, NOW, "1"));
-        sees(other("n1", OtherNode.State.UP, NOW, "1"));
-        sees(other("n1", OtherNode.State.UNREACHABLE, NOW, "1"));
-        sees(other("n1", OtherNode.State.UP, NOW, "1"));
-        sees(other("n1", OtherNode.State.UP, NOW.plusSeconds(60), "2"));
-        sees();
-        assertThat(words())
+    void records_node_events_newest_first() {
+        observe(other("n1", OtherNode.State.UP, NOW, "1"));
+        observe(other("n1", OtherNode.State.UP, NOW, "1"));
+        observe(other("n1", OtherNode.State.UNREACHABLE, NOW, "1"));
+        observe(other("n1", OtherNode.State.UP, NOW, "1"));
+        observe(other("n1", OtherNode.State.UP, NOW.plusSeconds(60), "2"));
+        observe();
+        assertThat(describeEvents())
                 .containsExactly(
                         "n1 seen up",
                         "n1 became unreachable",
@@ -113,16 +113,16 @@ class NodeTimelineTest {
                         "n1 restarted ",
                         "n1 version 2",
                         "n1 gone ");
-        assertThat(nodeTimeline.happened().getFirst().time())
-                .isAfter(nodeTimeline.happened().getLast().time());
+        assertThat(nodeTimeline.events().getFirst().time())
+                .isAfter(nodeTimeline.events().getLast().time());
     }
 
     @Test
-    void a_flapping_machine_does_not_fill_the_memory() {
-        for (int i = 0; i < NodeTimeline.MOST; i++) {
-            sees(other("n1", OtherNode.State.UP, NOW, "1"));
-            sees(other("n1", OtherNode.State.SUSPECT, NOW, "1"));
+    void the_number_of_events_is_limited_for_a_flapping_node() {
+        for (int i = 0; i < NodeTimeline.MAX_EVENTS; i++) {
+            observe(other("n1", OtherNode.State.UP, NOW, "1"));
+            observe(other("n1", OtherNode.State.SUSPECT, NOW, "1"));
         }
-        assertThat(nodeTimeline.happened()).hasSize(NodeTimeline.MOST);
+        assertThat(nodeTimeline.events()).hasSize(NodeTimeline.MAX_EVENTS);
     }
 }

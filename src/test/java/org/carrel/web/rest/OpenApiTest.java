@@ -13,60 +13,60 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import org.carrel.web.api.ApiWords;
-import org.carrel.feature.courses.CourseRequest;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.base.json.Json;
-import org.carrel.web.api.SignedTokenRequest;
+import org.carrel.cluster.Invites;
+import org.carrel.cluster.Members;
+import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.MachineApp;
-import org.carrel.feature.courses.model.Course;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.quota.Grant;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.sharing.ShareRole;
 import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.http.Answer;
-import org.carrel.base.http.Request.Proof;
-import org.carrel.config.catalog.AppCatalog;
-import org.carrel.cluster.Invites;
-import org.carrel.cluster.Members;
-import org.carrel.support.CourseHouse;
+import org.carrel.feature.courses.CourseRequest;
+import org.carrel.feature.courses.model.Course;
+import org.carrel.support.CourseFixture;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakePublishing;
 import org.carrel.support.SigningClient;
 import org.carrel.support.TestRequest;
+import org.carrel.web.api.ApiProtocol;
+import org.carrel.web.api.SignedTokenRequest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The description is made from the table that the router uses; this holds it against what the operations really
-/// answer.
+/// Checks the OpenAPI document, which is generated from the routing table, against the actual responses of the
+/// operations.
 class OpenApiTest {
-    private static final Course COURSE = CourseHouse.course("stats", "faithful", 60, Duration.ZERO);
+    private static final Course COURSE = CourseFixture.course("stats", "faithful", 60, Duration.ZERO);
     private static final String NEW_PASSWORD = "{\"password\":\"a desk by the window\"}";
 
-    private final ApiHouse house = new ApiHouse();
+    private final RestApiFixture fixture = new RestApiFixture();
     private JsonNode document = NullNode.getInstance();
     private String session = "";
-    /// ben's
-    private String others = "";
+    /// The ID of ben's session.
+    private String otherSession = "";
 
     @BeforeEach
     void start_a_session_and_read_the_description() throws Exception {
-        SessionId id = ApiHouse.id(house.start("root", "faithful"));
-        house.agent.ready(id);
-        house.agent.observe(id, 1.5, new IdleVerdict.Keep("in use", FakeAgent.NOW.plusSeconds(60)));
-        house.ask(TestRequest.post(ApiWords.TOKENS).with("Authorization", password()));
-        house.agent.sees(ApiTest.silent());
-        house.forgot = new Members.Forgot.Done();
+        SessionId id = RestApiFixture.id(fixture.start("root", "faithful"));
+        fixture.agent.ready(id);
+        fixture.agent.observe(id, 1.5, new IdleVerdict.Keep("in use", FakeAgent.NOW.plusSeconds(60)));
+        fixture.send(TestRequest.post(ApiProtocol.TOKENS).with("Authorization", password()));
+        fixture.agent.putMember(RestApiTest.unreachableNode());
+        fixture.forgetResult = new Members.ForgetResult.Done();
         session = id.value();
-        SessionId other = ApiHouse.id(house.start("ben", "faithful"));
-        house.agent.ready(other);
-        others = other.value();
-        house.agent.share(id, new UserId("ada"), new SharingChange.Ask(ShareRole.VIEW, false));
-        document = ApiHouse.body(house.ask(TestRequest.get(ApiWords.OPENAPI)));
+        SessionId other = RestApiFixture.id(fixture.start("ben", "faithful"));
+        fixture.agent.ready(other);
+        otherSession = other.value();
+        fixture.agent.share(id, new UserId("ada"), new SharingChange.Ask(ShareRole.VIEW, false));
+        document = RestApiFixture.body(fixture.send(TestRequest.get(ApiProtocol.OPENAPI)));
     }
 
     @Test
@@ -78,7 +78,7 @@ class OpenApiTest {
                         .properties()
                         .forEach(operation ->
                                 described.add(operation.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey())));
-        List<String> routed = house.api.routes().stream()
+        List<String> routed = fixture.api.routes().stream()
                 .map(route -> route.method() + " " + route.path().text())
                 .toList();
         assertThat(described).containsExactlyInAnyOrderElementsOf(routed);
@@ -87,13 +87,13 @@ class OpenApiTest {
     }
 
     @Test
-    void operations_have_names_of_their_own() {
+    void operation_ids_are_unique() {
         List<String> names = document.findValuesAsText("operationId");
-        assertThat(names).doesNotHaveDuplicates().hasSameSizeAs(house.api.routes());
+        assertThat(names).doesNotHaveDuplicates().hasSameSizeAs(fixture.api.routes());
     }
 
     @Test
-    void every_reference_leads_somewhere() {
+    void every_reference_resolves() {
         for (String reference : document.findValuesAsText("$ref"))
             assertThat(document.at(reference.substring(1)).isMissingNode())
                     .as(reference)
@@ -101,14 +101,14 @@ class OpenApiTest {
     }
 
     @Test
-    void every_operation_answers_as_described() throws Exception {
-        house.invited = new Invites.Invited.Token("carrel-join-abc", "0a1b2c3d", FakeAgent.NOW);
-        house.agent.machines = List.of(new MachineApp(new AppId("desk"), "rstudio", "Desk", "", Audience.EVERYBODY));
-        house.courses.courses.book().put(COURSE);
-        house.pools.want("rstudio", new UserId("root"));
-        house.shutOuts.shutOut("0000000000000007");
+    void every_response_matches_its_schema() throws Exception {
+        fixture.invited = new Invites.Invited.Token("carrel-join-abc", "0a1b2c3d", FakeAgent.NOW);
+        fixture.agent.machines = List.of(new MachineApp(new AppId("desk"), "rstudio", "Desk", "", Audience.EVERYBODY));
+        fixture.courses.courses.store().put(COURSE);
+        fixture.pools.requestMachine("rstudio", new UserId("root"));
+        fixture.revokedNodes.revoke("0000000000000007");
         Path picture = Path.of("src/main/resources/web/logo.svg");
-        house.agent.logos.put(new AppId("faithful"), new AppCatalog.Logo(picture, "image/svg+xml"));
+        fixture.agent.logos.put(new AppId("faithful"), new AppCatalog.Logo(picture, "image/svg+xml"));
         Grant grant = new Grant(
                 session,
                 new UserId("ada"),
@@ -116,14 +116,14 @@ class OpenApiTest {
                 0,
                 Instant.now().plusSeconds(3600),
                 "root");
-        house.grants.add(grant);
-        house.registered.with("leaver").users.desk().remove(new UserId("leaver"));
-        List<Route> routes = house.api.routes().stream()
+        fixture.grants.add(grant);
+        fixture.registered.with("leaver").users.service().remove(new UserId("leaver"));
+        List<Route> routes = fixture.api.routes().stream()
                 .sorted((a, b) ->
                         Boolean.compare(a.method().equals("DELETE"), b.method().equals("DELETE")))
                 .toList();
         for (Route route : routes) {
-            Answer answer = house.api.answer(requestFor(route));
+            Answer answer = fixture.api.answer(requestFor(route));
             if (answer instanceof Answer.Events events) {
                 events.feed().close();
                 assertThat(route.produces()).isEqualTo("text/event-stream");
@@ -131,34 +131,34 @@ class OpenApiTest {
             }
             Answer.Whole whole = (Answer.Whole) answer;
             assertThat(whole.status()).as(route.id()).isBetween(200, 299);
-            assertFits(route, whole);
+            assertMatchesSchema(route, whole);
         }
     }
 
     @Test
-    void errors_are_as_described_too() throws Exception {
-        for (Route route : house.api.routes()) {
+    void every_error_response_matches_its_schema() throws Exception {
+        for (Route route : fixture.api.routes()) {
             Answer.Whole answer = (Answer.Whole)
                     (route.access() == AccessRule.ANYONE
-                            ? house.api.answer(requestFor(route).with("Accept", "image/png"))
-                            : house.api.answer(TestRequest.of(route.method(), pathOf(route))));
+                            ? fixture.api.answer(requestFor(route).with("Accept", "image/png"))
+                            : fixture.api.answer(TestRequest.of(route.method(), pathOf(route))));
             assertThat(answer.status()).as(route.id()).isIn(401, 406);
-            assertFits(route, answer);
+            assertMatchesSchema(route, answer);
         }
     }
 
     @Test
-    void the_checker_itself_sees_what_does_not_fit() throws Exception {
+    void the_schema_checker_detects_mismatches() throws Exception {
         JsonNode schema = tree("{\"$ref\":\"#/components/schemas/Problem\"}");
         SchemaCheck check = new SchemaCheck(document);
-        assertThat(check.faults(schema, tree("{\"type\":\"x\",\"title\":\"x\",\"status\":1}")))
+        assertThat(check.validate(schema, tree("{\"type\":\"x\",\"title\":\"x\",\"status\":1}")))
                 .isEmpty();
-        assertThat(check.faults(schema, tree("{\"type\":\"x\",\"title\":7,\"extra\":1}")))
+        assertThat(check.validate(schema, tree("{\"type\":\"x\",\"title\":7,\"extra\":1}")))
                 .hasSize(3);
-        assertThat(check.faults(schema, tree("[]"))).hasSize(1);
+        assertThat(check.validate(schema, tree("[]"))).hasSize(1);
     }
 
-    private void assertFits(Route route, Answer.Whole answer) throws Exception {
+    private void assertMatchesSchema(Route route, Answer.Whole answer) throws Exception {
         JsonNode described = document.get("paths")
                 .get(route.path().text())
                 .get(route.method().toLowerCase(Locale.ROOT))
@@ -170,19 +170,20 @@ class OpenApiTest {
             return;
         }
         String type = described.get("content").fieldNames().next();
-        assertThat(ApiHouse.header(answer, "Content-Type").orElse("")).startsWith(type.replace("*", ""));
+        assertThat(RestApiFixture.header(answer, "Content-Type").orElse("")).startsWith(type.replace("*", ""));
         if (!type.endsWith("json")) return;
         JsonNode schema = described.get("content").get(type).get("schema");
-        assertThat(new SchemaCheck(document).faults(schema, ApiHouse.body(answer)))
+        assertThat(new SchemaCheck(document).validate(schema, RestApiFixture.body(answer)))
                 .as(route.id())
                 .isEmpty();
     }
 
     private TestRequest requestFor(Route route) {
-        TestRequest request = TestRequest.of(route.method(), pathOf(route)).with(ApiWords.CSRF_HEADER, ApiHouse.CSRF);
+        TestRequest request =
+                TestRequest.of(route.method(), pathOf(route)).with(ApiProtocol.CSRF_HEADER, RestApiFixture.CSRF);
         if (route.id().equals("confirmClient"))
             return request.as("root", "admin")
-                    .with(ApiWords.CONFIRMATION_HEADER, ApiHouse.CONFIRMED)
+                    .with(ApiProtocol.CONFIRMATION_HEADER, RestApiFixture.CONFIRMED)
                     .json(Json.text(new SignedTokenRequest(
                             "c".repeat(43), SigningClient.ONE.key().text())));
         if (route.access() == AccessRule.PASSWORD) {
@@ -191,17 +192,19 @@ class OpenApiTest {
         }
         request = request.as("root", "admin");
         if (route.access() == AccessRule.ADMIN_PASSWORD)
-            return request.by(request.principal().orElseThrow(), Proof.LOCAL).json(ofUsers(route));
+            return request.by(request.principal().orElseThrow(), AuthMethod.LOCAL)
+                    .json(userRouteBody(route));
         if (route.access() == AccessRule.PUBLISH)
-            return request.with(ApiWords.CONFIRMATION_HEADER, ApiHouse.CONFIRMED)
+            return request.with(ApiProtocol.CONFIRMATION_HEADER, RestApiFixture.CONFIRMED)
                     .json(route.id().equals("trustPublished") ? "{\"trusted\":true}" : "{}");
         if (route.id().equals("confirm")) return request.json("{\"password\":\"pw-root\"}");
         if (route.id().equals("announce")) return request.json("{\"text\":\"Closed on Monday\"}");
         if (Set.of("planCourse", "changeCourse").contains(route.id()))
             return request.json(Json.text(CourseRequest.of(COURSE)));
         if (route.id().equals("moveHome")) return request.json("{\"to\":\"n1\"}");
-        if (route.id().equals("invite") || route.path().text().startsWith(ApiWords.BACKUPS))
-            return request.by(request.principal().orElseThrow(), Proof.LOCAL).json("{}");
+        if (route.id().equals("invite") || route.path().text().startsWith(ApiProtocol.BACKUPS))
+            return request.by(request.principal().orElseThrow(), AuthMethod.LOCAL)
+                    .json("{}");
         if (route.id().equals("grantMore")) return request.json("{\"seconds\":3600}");
         if (route.id().equals("answerJoinRequest")) return request.json("{\"yes\":true}");
         if (route.id().equals("resizePool")) return request.json("{\"max\":5}");
@@ -209,7 +212,7 @@ class OpenApiTest {
         return route.id().equals("startSession") ? request.json("{\"app\":\"faithful\"}") : request;
     }
 
-    private static String ofUsers(Route route) {
+    private static String userRouteBody(Route route) {
         return switch (route.id()) {
             case "addUser" -> "{\"user\":\"cyd\"}";
             case "setPassword" -> NEW_PASSWORD;
@@ -221,8 +224,8 @@ class OpenApiTest {
     }
 
     private String pathOf(Route route) {
-        if (route.id().equals("getWrittenFiles")) return ApiWords.APPS + "/faithful/written-files/n1/" + session;
-        boolean pool = route.path().text().startsWith(ApiWords.POOLS);
+        if (route.id().equals("getWrittenFiles")) return ApiProtocol.APPS + "/faithful/written-files/n1/" + session;
+        boolean pool = route.path().text().startsWith(ApiProtocol.POOLS);
         String node = pool ? "rstudio" : route.id().equals("forgetNode") ? "n7" : "n1";
         String path = route.path()
                 .text()
@@ -231,17 +234,18 @@ class OpenApiTest {
                 .replace("{slot}", "1")
                 .replace("{user}", route.id().equals("handOverUser") ? "leaver" : "ada")
                 .replace("{group}", "stats")
-                .replace("{app}", route.path().text().startsWith(ApiWords.SERVICES) ? "site" : "faithful");
-        if (path.startsWith(ApiWords.PUBLISHED))
+                .replace("{app}", route.path().text().startsWith(ApiProtocol.SERVICES) ? "site" : "faithful");
+        if (path.startsWith(ApiProtocol.PUBLISHED))
             return path.replace("faithful", FakePublishing.GUID).replace("{id}", FakePublishing.DEPLOYMENT);
-        if (path.startsWith(ApiWords.MACHINES)) return path.replace("faithful", "desk");
-        if (path.startsWith(ApiWords.TICKETS)) return path.replace("{ticket}", "t-1");
-        if (path.startsWith(ApiWords.APPS)) return path.replace("{id}", "faithful");
-        if (path.startsWith(ApiWords.COURSES)) return path.replace("{id}", COURSE.id());
-        if (path.startsWith(ApiWords.TOKENS)) return path.replace("{id}", "t1");
-        if (path.startsWith(ApiWords.BACKUPS)) return path.replace("{id}", "b1").replace("{piece}", "0");
-        if (path.startsWith(ApiWords.CONNECTIONS)) return path.replace("{id}", "n1-4711");
-        return path.replace("{id}", route.id().equals("askToJoin") ? others : session);
+        if (path.startsWith(ApiProtocol.MACHINES)) return path.replace("faithful", "desk");
+        if (path.startsWith(ApiProtocol.TICKETS)) return path.replace("{ticket}", "t-1");
+        if (path.startsWith(ApiProtocol.APPS)) return path.replace("{id}", "faithful");
+        if (path.startsWith(ApiProtocol.COURSES)) return path.replace("{id}", COURSE.id());
+        if (path.startsWith(ApiProtocol.TOKENS)) return path.replace("{id}", "t1");
+        if (path.startsWith(ApiProtocol.BACKUPS))
+            return path.replace("{id}", "b1").replace("{piece}", "0");
+        if (path.startsWith(ApiProtocol.CONNECTIONS)) return path.replace("{id}", "n1-4711");
+        return path.replace("{id}", route.id().equals("askToJoin") ? otherSession : session);
     }
 
     private static JsonNode tree(String json) throws Exception {

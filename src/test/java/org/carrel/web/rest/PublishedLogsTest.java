@@ -7,46 +7,47 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.carrel.web.api.ApiWords;
+import org.carrel.base.http.Answer;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.LogReaders;
-import org.carrel.feature.publishing.model.PublishedApp;
-import org.carrel.feature.publishing.model.Variables;
-import org.carrel.feature.publishing.model.VersionHistory;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.PageError;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.http.Answer;
+import org.carrel.feature.publishing.model.PublishedApp;
+import org.carrel.feature.publishing.model.Variables;
+import org.carrel.feature.publishing.model.VersionHistory;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.TestRequest;
+import org.carrel.web.api.ApiProtocol;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// ben uses an app of ada's, which prints its secret.
+/// Tests who can read the logs of a published app. In each test, ben uses an app that ada owns and that prints a
+/// secret.
 class PublishedLogsTest {
     private static final String SECRET = "KEY=sesame";
     private static final End FAILURE = new End.Failed("it broke", List.of(SECRET));
 
-    private final ApiHouse house = new ApiHouse();
+    private final RestApiFixture fixture = new RestApiFixture();
     private SessionId id;
     private String session;
 
     @BeforeEach
     void start() throws Exception {
-        house.agent.published.put(new AppId("faithful"), new LogReaders(Set.of(new UserId("ada"))));
-        id = ApiHouse.id(house.start("ben", "faithful"));
-        session = ApiWords.SESSIONS + "/" + id;
-        house.agent.print(id, SECRET);
+        fixture.agent.published.put(new AppId("faithful"), new LogReaders(Set.of(new UserId("ada"))));
+        id = RestApiFixture.id(fixture.start("ben", "faithful"));
+        session = ApiProtocol.SESSIONS + "/" + id;
+        fixture.agent.print(id, SECRET);
     }
 
     private String read(String path, String user, String... groups) throws Exception {
-        return new String(house.ask(TestRequest.get(path).as(user, groups)).body(), StandardCharsets.UTF_8);
+        return new String(fixture.send(TestRequest.get(path).as(user, groups)).body(), StandardCharsets.UTF_8);
     }
 
     @Test
-    void the_log_is_for_owners_and_administrators_and_its_user_reads_whom_to_tell() throws Exception {
+    void only_app_owners_and_administrators_can_read_the_log_and_the_user_gets_a_contact() throws Exception {
         assertThat(read(session + "/logs", "ada")).contains(SECRET);
         assertThat(read(session + "/logs", "root", "admin")).contains(SECRET);
         assertThat(read(session + "/logs", "ben"))
@@ -56,9 +57,9 @@ class PublishedLogsTest {
     }
 
     @Test
-    void so_are_its_last_lines_in_every_list() throws Exception {
-        house.agent.end(id, FAILURE);
-        for (String path : List.of(session, ApiWords.SESSIONS + "?all=true", ApiWords.HISTORY + "?all=true")) {
+    void session_lists_hide_the_last_log_lines_from_the_user() throws Exception {
+        fixture.agent.end(id, FAILURE);
+        for (String path : List.of(session, ApiProtocol.SESSIONS + "?all=true", ApiProtocol.HISTORY + "?all=true")) {
             assertThat(read(path, "ben"))
                     .contains("it broke", "\"appOwners\":[\"ada\"]")
                     .doesNotContain(SECRET);
@@ -67,24 +68,24 @@ class PublishedLogsTest {
     }
 
     @Test
-    void and_in_events() throws Exception {
+    void events_hide_the_last_log_lines_from_the_user() throws Exception {
         List<Answer> streams = List.of(
-                house.api.answer(TestRequest.get(session + "/events").as("ben")),
-                house.api.answer(TestRequest.get(ApiWords.EVENTS).as("ben")));
-        house.agent.end(id, FAILURE);
+                fixture.api.answer(TestRequest.get(session + "/events").as("ben")),
+                fixture.api.answer(TestRequest.get(ApiProtocol.EVENTS).as("ben")));
+        fixture.agent.end(id, FAILURE);
         for (Answer stream : streams) {
-            StringBuilder told = new StringBuilder();
+            StringBuilder received = new StringBuilder();
             try (var feed = ((Answer.Events) stream).feed()) {
-                for (Optional<?> event; (event = feed.next(Duration.ZERO)).isPresent(); ) told.append(event);
+                for (Optional<?> event; (event = feed.next(Duration.ZERO)).isPresent(); ) received.append(event);
             }
-            assertThat(told).contains("it broke").doesNotContain(SECRET);
+            assertThat(received).contains("it broke").doesNotContain(SECRET);
         }
     }
 
     @Test
-    void who_takes_the_name_of_a_former_app_reads_nothing_of_its_sessions() {
-        PublishedApp app = house.published.app;
-        Session own = house.agent.current().session(id).orElseThrow();
+    void the_owner_of_a_reused_app_name_cannot_read_the_former_apps_logs() {
+        PublishedApp app = fixture.published.app;
+        Session own = fixture.agent.current().session(id).orElseThrow();
         Session former = new Session(
                 id, own.key(), own.kind(), own.demand(), own.node(), FakeAgent.NOW.minusSeconds(1), own.state());
         assertThat(LogReaders.of(app, own).names()).containsExactly("ada");
@@ -106,11 +107,11 @@ class PublishedLogsTest {
     }
 
     @Test
-    void a_page_error_counts_as_a_failure_and_its_message_has_the_readers_of_the_log() throws Exception {
-        String failures = ApiWords.HISTORY + "?all=true&failed=true";
-        house.agent.end(id, new End.Stopped("ben"));
+    void a_page_error_counts_as_a_failure_and_only_log_readers_see_its_message() throws Exception {
+        String failures = ApiProtocol.HISTORY + "?all=true&failed=true";
+        fixture.agent.end(id, new End.Stopped("ben"));
         assertThat(read(failures, "root", "admin")).doesNotContain(id.value());
-        house.pageErrors.put(id, new PageError(FakeAgent.NOW, FakeAgent.NOW, SECRET, 1));
+        fixture.pageErrors.put(id, new PageError(FakeAgent.NOW, FakeAgent.NOW, SECRET, 1));
         assertThat(read(failures, "root", "admin")).contains("\"failed\":true", SECRET);
         assertThat(read(failures, "ben")).contains("pageError").doesNotContain(SECRET);
     }

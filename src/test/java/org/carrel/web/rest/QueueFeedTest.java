@@ -6,21 +6,21 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.base.http.Answer.Event;
+import org.carrel.base.http.RequestId;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.placement.PlacementStage;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.http.Answer.Event;
-import org.carrel.base.http.RequestId;
-import org.carrel.session.Begun;
 import org.carrel.session.SessionRequest;
+import org.carrel.session.StartResult;
 import org.carrel.support.FakeAgent;
 import org.junit.jupiter.api.Test;
 
-/// Whoever follows the line keeps the place, hears of what changes, and is missed when gone.
+/// Verifies that the feed keeps a user's queue position, reports changes, and detects when the user leaves.
 class QueueFeedTest {
     private final FakeAgent agent = FakeAgent.withApps();
-    private final List<Begun> ended = new ArrayList<>();
+    private final List<StartResult> ended = new ArrayList<>();
     private int left;
 
     private QueueFeed follow() {
@@ -30,8 +30,8 @@ class QueueFeedTest {
     }
 
     @Test
-    void it_tells_the_place_until_there_is_no_more_to_wait_for() throws Exception {
-        agent.waiting = new PlacementStage.InLine(2);
+    void reports_the_queue_position_until_the_wait_ends() throws Exception {
+        agent.waiting = new PlacementStage.Queued(2);
         QueueFeed feed = follow();
         Event first = feed.next(Duration.ofSeconds(20)).orElseThrow();
         assertThat(first.name()).isEqualTo("waiting");
@@ -40,15 +40,15 @@ class QueueFeedTest {
         assertThat(feed.ended()).isFalse();
         agent.waiting = null;
         assertThat(feed.next(Duration.ofSeconds(20)).orElseThrow().name()).isEqualTo("over");
-        assertThat(ended).singleElement().isInstanceOf(Begun.Granted.class);
+        assertThat(ended).singleElement().isInstanceOf(StartResult.Granted.class);
         assertThat(feed.ended()).isTrue();
         feed.close();
         assertThat(left).isZero();
     }
 
     @Test
-    void who_closes_it_before_has_left() throws Exception {
-        agent.waiting = new PlacementStage.InLine(1);
+    void closing_the_feed_early_leaves_the_queue() throws Exception {
+        agent.waiting = new PlacementStage.Queued(1);
         QueueFeed feed = follow();
         feed.next(Duration.ofSeconds(20));
         feed.close();

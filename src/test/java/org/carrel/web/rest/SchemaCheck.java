@@ -6,8 +6,9 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Checks a value against as much of JSON Schema as our description uses: `$ref`, `type`, `properties`, `required`,
-/// `items`, `additionalProperties: false`, `format: date-time`. Beyond the schema it wants every property described.
+/// Validates a value against the subset of JSON Schema that Carrel's OpenAPI document uses: `$ref`, `type`,
+/// `properties`, `required`, `items`, `additionalProperties: false` and `format: date-time`. Unlike standard
+/// validation, every property must be described in the schema.
 final class SchemaCheck {
     private final JsonNode document;
 
@@ -15,34 +16,34 @@ final class SchemaCheck {
         this.document = document;
     }
 
-    /// @return what is wrong, each with its place; empty when it fits
-    List<String> faults(JsonNode schema, JsonNode value) {
-        List<String> faults = new ArrayList<>();
-        check(schema, value, "$", faults);
-        return faults;
+    /// Returns the validation errors with their JSON paths, or an empty list if the value is valid.
+    List<String> validate(JsonNode schema, JsonNode value) {
+        List<String> errors = new ArrayList<>();
+        check(schema, value, "$", errors);
+        return errors;
     }
 
-    private void check(JsonNode schema, JsonNode value, String place, List<String> faults) {
+    private void check(JsonNode schema, JsonNode value, String path, List<String> errors) {
         if (schema.has("$ref")) {
-            check(document.at(schema.get("$ref").asText().substring(1)), value, place, faults);
+            check(document.at(schema.get("$ref").asText().substring(1)), value, path, errors);
             return;
         }
         String type = schema.path("type").asText();
         if (!isA(type, value)) {
-            faults.add(place + " must be " + type + ", is " + value);
+            errors.add(path + " must be " + type + ", is " + value);
             return;
         }
         if (schema.path("format").asText().equals("date-time") && !isInstant(value.asText()))
-            faults.add(place + " is no date-time: " + value);
+            errors.add(path + " is no date-time: " + value);
         for (JsonNode name : schema.path("required"))
-            if (!value.has(name.asText())) faults.add(place + " lacks " + name);
+            if (!value.has(name.asText())) errors.add(path + " lacks " + name);
         for (int i = 0; schema.has("items") && i < value.size(); i++)
-            check(schema.get("items"), value.get(i), place + "[" + i + "]", faults);
+            check(schema.get("items"), value.get(i), path + "[" + i + "]", errors);
         if (!schema.has("properties")) return;
         value.properties().forEach(field -> {
             JsonNode property = schema.get("properties").get(field.getKey());
-            if (property == null) faults.add(place + " has " + field.getKey() + ", which isn't described");
-            else check(property, field.getValue(), place + "." + field.getKey(), faults);
+            if (property == null) errors.add(path + " has " + field.getKey() + ", which isn't described");
+            else check(property, field.getValue(), path + "." + field.getKey(), errors);
         });
     }
 

@@ -4,12 +4,13 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// Reads a body in chunks: `<hex length>[;extensions]\r\n<bytes>\r\n` … `0\r\n<trailers>\r\n`. Source: RFC 9112, 7.1.
+/// Decodes an HTTP body with chunked transfer encoding (RFC 9112, section 7.1). Each chunk has the form `<hex
+/// length>[;extensions] CRLF <bytes> CRLF`, and the body ends with `0 CRLF <trailers> CRLF`.
 final class ChunkedBody extends InputStream {
     private final InputStream in;
     private final int maxLine;
-    private long left;
-    private boolean begun;
+    private long remaining;
+    private boolean started;
     private boolean done;
 
     ChunkedBody(InputStream in, int maxLine) {
@@ -26,28 +27,28 @@ final class ChunkedBody extends InputStream {
     @Override
     public int read(byte[] into, int offset, int length) throws IOException {
         if (length == 0) return 0;
-        if (left == 0) nextChunk();
+        if (remaining == 0) nextChunk();
         if (done) return -1;
-        int count = in.read(into, offset, (int) Math.min(length, left));
+        int count = in.read(into, offset, (int) Math.min(length, remaining));
         if (count < 0) throw new EOFException("the response ended unexpectedly");
-        left -= count;
+        remaining -= count;
         return count;
     }
 
     private void nextChunk() throws IOException {
         if (done) return;
-        if (begun && !HttpExchange.line(in, maxLine).isEmpty())
+        if (started && !HttpExchange.readLine(in, maxLine).isEmpty())
             throw new IOException("the response contains a malformed chunk");
-        begun = true;
-        String line = HttpExchange.line(in, maxLine);
+        started = true;
+        String line = HttpExchange.readLine(in, maxLine);
         int semicolon = line.indexOf(';');
         String size = (semicolon < 0 ? line : line.substring(0, semicolon)).trim();
         if (!size.matches("[0-9a-fA-F]{1,12}")) throw new IOException("the response contains a malformed chunk");
-        left = Long.parseLong(size, 16);
-        if (left > 0) return;
+        remaining = Long.parseLong(size, 16);
+        if (remaining > 0) return;
         done = true;
         int trailers = 0;
-        while (!HttpExchange.line(in, maxLine).isEmpty())
+        while (!HttpExchange.readLine(in, maxLine).isEmpty())
             if (++trailers > 100) throw new IOException("the response has too many HTTP trailer fields");
     }
 }

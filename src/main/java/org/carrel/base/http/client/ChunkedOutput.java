@@ -9,19 +9,20 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Each write is a chunk (RFC 9112, 7.1), and has a deadline, which sockets don't give.
+/// Writes an HTTP body with chunked transfer encoding (RFC 9112, section 7.1), one chunk per write. Each write has a
+/// timeout, which sockets do not provide.
 final class ChunkedOutput extends OutputStream {
     private final OutputStream out;
     private final Closeable connection;
-    private final Duration silence;
+    private final Duration writeTimeout;
     private volatile boolean stalled;
     private boolean broken;
 
-    /// @param connection is closed when a chunk isn't taken within `silence`
-    ChunkedOutput(OutputStream out, Closeable connection, Duration silence) {
+    /// @param connection the connection, which is closed if a chunk cannot be written within `writeTimeout`
+    ChunkedOutput(OutputStream out, Closeable connection, Duration writeTimeout) {
         this.out = out;
         this.connection = connection;
-        this.silence = silence;
+        this.writeTimeout = writeTimeout;
     }
 
     @Override
@@ -31,24 +32,24 @@ final class ChunkedOutput extends OutputStream {
 
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
-        if (length > 0) chunk(bytes, offset, length);
+        if (length > 0) writeChunk(bytes, offset, length);
     }
 
-    /// The body is whole.
+    /// Writes the final chunk, which marks the body as complete.
     void finish() throws IOException {
-        chunk(new byte[0], 0, 0);
+        writeChunk(new byte[0], 0, 0);
     }
 
-    /// Whether the other side ended the connection, which it may have given a reason for.
+    /// Returns whether the server closed the connection. The server may have sent a response that explains why.
     boolean isBroken() {
         return broken;
     }
 
-    private void chunk(byte[] bytes, int offset, int length) throws IOException {
-        CompletableFuture<Boolean> taken =
-                new CompletableFuture<Boolean>().completeOnTimeout(false, silence.toMillis(), TimeUnit.MILLISECONDS);
+    private void writeChunk(byte[] bytes, int offset, int length) throws IOException {
+        CompletableFuture<Boolean> taken = new CompletableFuture<Boolean>()
+                .completeOnTimeout(false, writeTimeout.toMillis(), TimeUnit.MILLISECONDS);
         taken.thenAccept(inTime -> {
-            if (!inTime) giveUp();
+            if (!inTime) abort();
         });
         try {
             out.write((Integer.toHexString(length) + "\r\n").getBytes(StandardCharsets.US_ASCII));
@@ -65,12 +66,12 @@ final class ChunkedOutput extends OutputStream {
         }
     }
 
-    private void giveUp() {
+    private void abort() {
         stalled = true;
         try {
             connection.close();
         } catch (IOException alreadyBroken) {
-            // the writer learns of it either way
+            // The blocked write fails even if closing fails.
         }
     }
 }

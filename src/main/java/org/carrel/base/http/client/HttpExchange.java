@@ -27,14 +27,15 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
-/// One HTTP/1.1 request and its answer over a connection of its own; blocking.
+/// One blocking HTTP/1.1 request and its response, on a dedicated connection (RFC 9112).
 ///
-/// Not java.net.http: a command line lives for a moment. In a cold JVM (serial GC, C1, median of 7) one call costs that
-/// client 560 ms of CPU and this one 140 ms; and it can't speak over a unix socket. Source: RFC 9112.
+/// This class is used instead of java.net.http, which does not support Unix sockets and starts too slowly for a
+/// command-line tool. In a cold JVM (serial GC, C1, median of 7 runs), one request takes 560 ms of CPU time with
+/// java.net.http and 140 ms with this class.
 public final class HttpExchange implements Closeable {
     private static final int MAX_LINE = 16 * 1024;
     private static final int MAX_HEADERS = 100;
-    private static final Duration CONNECT = Duration.ofSeconds(10);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     private static final String CHUNKED = "Transfer-Encoding: chunked";
     private static final int CHUNK_BUFFER = 128 * 1024;
 
@@ -44,8 +45,8 @@ public final class HttpExchange implements Closeable {
     private final Map<String, String> headers = new HashMap<>();
     private InputStream body = InputStream.nullInputStream();
 
-    private interface Sending {
-        /// @param connection closing it ends a write that hangs
+    private interface RequestWriter {
+        /// @param connection the underlying connection, which can be closed to abort a blocked write
         void writeTo(OutputStream out, Closeable connection) throws IOException;
     }
 
@@ -54,38 +55,44 @@ public final class HttpExchange implements Closeable {
         this.in = new BufferedInputStream(in, 16 * 1024);
     }
 
-    /// @param tls     by whose certificates the server is believed; empty: those this machine knows
-    /// @param target  path and query
-    /// @param fields  header lines, without line ends
-    /// @param silence longest wait for the next byte
+    /// @param tls the TLS context that verifies the server, or empty to use the system's trust store
+    /// @param target the path and query
+    /// @param headerLines the header lines, without line terminators
+    /// @param idleTimeout the maximum time to wait for the next byte
     public static HttpExchange send(
             ServerAddress to,
             Optional<SSLContext> tls,
             String method,
             String target,
-            List<String> fields,
+            List<String> headerLines,
             byte[] content,
-            Duration silence)
+            Duration idleTimeout)
             throws IOException {
-        return send(to, tls, silence, whole(head(to.authority(), method, target, fields, content), content));
+        return send(
+                to,
+                tls,
+                idleTimeout,
+                bufferedRequest(head(to.authority(), method, target, headerLines, content), content));
     }
 
-    /// A `POST` whose body goes in chunks. A server that refuses it before its end is still heard.
-    /// @param fields with the `Content-Type`
+    /// Sends a `POST` request with a chunked body. If the server rejects the request before the body is complete,
+    /// its response is still read.
+    /// @param headerLines the header lines, including `Content-Type`
     public static HttpExchange upload(
             ServerAddress to,
             Optional<SSLContext> tls,
             String target,
-            List<String> fields,
-            Upload content,
-            Duration silence)
+            List<String> headerLines,
+            StreamingRequestBody content,
+            Duration idleTimeout)
             throws IOException {
-        List<String> all = new ArrayList<>(fields);
+        List<String> all = new ArrayList<>(headerLines);
         all.add(CHUNKED);
         byte[] head = head(to.authority(), "POST", target, all, new byte[0]);
-        return send(to, tls, silence, (out, connection) -> {
+        return send(to, tls, idleTimeout, (out, connection) -> {
             out.write(head);
-            ChunkedOutput chunks = new ChunkedOutput(new BufferedOutputStream(out, CHUNK_BUFFER), connection, silence);
+            ChunkedOutput chunks =
+                    new ChunkedOutput(new BufferedOutputStream(out, CHUNK_BUFFER), connection, idleTimeout);
             try {
                 content.writeTo(chunks);
                 chunks.finish();
@@ -95,10 +102,11 @@ public final class HttpExchange implements Closeable {
         });
     }
 
-    private static HttpExchange send(ServerAddress to, Optional<SSLContext> tls, Duration silence, Sending request)
+    private static HttpExchange send(
+            ServerAddress to, Optional<SSLContext> tls, Duration idleTimeout, RequestWriter request)
             throws IOException {
         return switch (to) {
-            case ServerAddress.Web web -> answered(over(web, tls, silence, request));
+            case ServerAddress.Web web -> awaitResponse(sendOver(web, tls, idleTimeout, request));
             case ServerAddress.Local(var socket) -> {
                 SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
                 try {
@@ -107,19 +115,27 @@ public final class HttpExchange implements Closeable {
                     channel.close();
                     throw broken;
                 }
-                yield answered(over(channel, silence, request));
+                yield awaitResponse(sendOver(channel, idleTimeout, request));
             }
         };
     }
 
-    /// The same over a connection that is there already, which ends with it.
+    /// Sends a request over an existing connection. Closing the exchange closes that connection.
     public static HttpExchange send(
-            SocketChannel over, String method, String target, List<String> fields, byte[] content, Duration silence)
+            SocketChannel channel,
+            String method,
+            String target,
+            List<String> headerLines,
+            byte[] content,
+            Duration idleTimeout)
             throws IOException {
-        return answered(over(over, silence, whole(head("localhost", method, target, fields, content), content)));
+        return awaitResponse(sendOver(
+                channel,
+                idleTimeout,
+                bufferedRequest(head("localhost", method, target, headerLines, content), content)));
     }
 
-    private static HttpExchange answered(HttpExchange exchange) throws IOException {
+    private static HttpExchange awaitResponse(HttpExchange exchange) throws IOException {
         try {
             exchange.readHead();
             return exchange;
@@ -146,32 +162,34 @@ public final class HttpExchange implements Closeable {
         connection.close();
     }
 
-    private static byte[] head(String authority, String method, String target, List<String> fields, byte[] content) {
+    private static byte[] head(
+            String authority, String method, String target, List<String> headerLines, byte[] content) {
         StringBuilder head = new StringBuilder(256);
         head.append(method).append(' ').append(target).append(" HTTP/1.1\r\n");
         head.append("Host: ").append(authority).append("\r\nConnection: close\r\n");
-        for (String field : fields) {
+        for (String field : headerLines) {
             if (field.indexOf('\r') >= 0 || field.indexOf('\n') >= 0)
                 throw new IllegalArgumentException("a header must not contain a line break");
             head.append(field).append("\r\n");
         }
-        boolean isTyped = fields.stream().anyMatch(field -> field.startsWith("Content-Type:"));
+        boolean isTyped = headerLines.stream().anyMatch(field -> field.startsWith("Content-Type:"));
         if (content.length > 0 && !isTyped) head.append("Content-Type: application/json\r\n");
-        if (content.length > 0 || method.equals("POST") && !fields.contains(CHUNKED))
+        if (content.length > 0 || method.equals("POST") && !headerLines.contains(CHUNKED))
             head.append("Content-Length: ").append(content.length).append("\r\n");
         return head.append("\r\n").toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    private static HttpExchange over(ServerAddress.Web web, Optional<SSLContext> tls, Duration silence, Sending request)
+    private static HttpExchange sendOver(
+            ServerAddress.Web web, Optional<SSLContext> tls, Duration idleTimeout, RequestWriter request)
             throws IOException {
         Socket plain = new Socket();
         Socket socket = plain;
         try {
             String host = web.host().replace("[", "").replace("]", "");
-            socket.connect(new InetSocketAddress(host, web.port()), (int) CONNECT.toMillis());
+            socket.connect(new InetSocketAddress(host, web.port()), (int) CONNECT_TIMEOUT.toMillis());
             socket.setTcpNoDelay(true);
-            socket.setSoTimeout((int) silence.toMillis());
-            if (web.tls()) socket = encrypted(socket, tls, host, web.port());
+            socket.setSoTimeout((int) idleTimeout.toMillis());
+            if (web.tls()) socket = startTls(socket, tls, host, web.port());
             request.writeTo(socket.getOutputStream(), plain);
             return new HttpExchange(socket, socket.getInputStream());
         } catch (IOException | RuntimeException broken) {
@@ -180,21 +198,23 @@ public final class HttpExchange implements Closeable {
         }
     }
 
-    private static Socket encrypted(Socket plain, Optional<SSLContext> tls, String host, int port) throws IOException {
+    private static Socket startTls(Socket plain, Optional<SSLContext> tls, String host, int port) throws IOException {
         SSLSocketFactory factory =
                 tls.map(SSLContext::getSocketFactory).orElseGet(() -> (SSLSocketFactory) SSLSocketFactory.getDefault());
         SSLSocket socket = (SSLSocket) factory.createSocket(plain, host, port, true);
         SSLParameters parameters = socket.getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm("HTTPS"); // sockets don't compare the name by themselves
+        // By default, an SSLSocket does not verify the host name.
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
         socket.setSSLParameters(parameters);
         socket.startHandshake();
         return socket;
     }
 
-    private static HttpExchange over(SocketChannel channel, Duration silence, Sending request) throws IOException {
+    private static HttpExchange sendOver(SocketChannel channel, Duration idleTimeout, RequestWriter request)
+            throws IOException {
         try {
             request.writeTo(Channels.newOutputStream(channel), channel);
-            TimedInput in = new TimedInput(channel, silence);
+            ChannelTimeoutInputStream in = new ChannelTimeoutInputStream(channel, idleTimeout);
             return new HttpExchange(in, in);
         } catch (IOException | RuntimeException broken) {
             channel.close();
@@ -202,7 +222,7 @@ public final class HttpExchange implements Closeable {
         }
     }
 
-    private static Sending whole(byte[] head, byte[] content) {
+    private static RequestWriter bufferedRequest(byte[] head, byte[] content) {
         return (out, _) -> {
             ByteArrayOutputStream whole = new ByteArrayOutputStream(head.length + content.length);
             whole.write(head);
@@ -215,11 +235,11 @@ public final class HttpExchange implements Closeable {
     private void readHead() throws IOException {
         do {
             headers.clear();
-            String[] parts = line().split(" ", 3);
+            String[] parts = readLine().split(" ", 3);
             if (parts.length < 2 || !parts[0].startsWith("HTTP/1.") || !parts[1].matches("[1-5][0-9][0-9]"))
                 throw new IOException("the server's response is not HTTP");
             status = Integer.parseInt(parts[1]);
-            for (String line = line(); !line.isEmpty(); line = line()) {
+            for (String line = readLine(); !line.isEmpty(); line = readLine()) {
                 int colon = line.indexOf(':');
                 if (colon <= 0 || headers.size() >= MAX_HEADERS)
                     throw new IOException("the server's response is malformed");
@@ -228,34 +248,34 @@ public final class HttpExchange implements Closeable {
                         line.substring(colon + 1).trim());
             }
         } while (status < 200);
-        body = status == 204 || status == 304 ? InputStream.nullInputStream() : framed();
+        body = status == 204 || status == 304 ? InputStream.nullInputStream() : openBody();
     }
 
-    private InputStream framed() throws IOException {
+    private InputStream openBody() throws IOException {
         if ("chunked".equalsIgnoreCase(headers.get("transfer-encoding"))) return new ChunkedBody(in, MAX_LINE);
         String length = headers.get("content-length");
-        if (length == null) return in; // until the server closes
+        if (length == null) return in; // The body ends when the server closes the connection.
         if (!length.matches("[0-9]{1,15}")) throw new IOException("the server's response is malformed");
         return new FixedBody(in, Long.parseLong(length));
     }
 
-    private String line() throws IOException {
-        return line(in, MAX_LINE);
+    private String readLine() throws IOException {
+        return readLine(in, MAX_LINE);
     }
 
-    /// @return one line without its end
-    public static String line(InputStream in, int most) throws IOException {
+    /// Reads one line and returns it without its terminator.
+    public static String readLine(InputStream in, int maxLength) throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream(128);
         for (int b = in.read(); b != '\n'; b = in.read()) {
             if (b < 0) throw new EOFException("the server closed the connection before responding");
-            if (line.size() >= most) throw new IOException("a line in the response is too long");
+            if (line.size() >= maxLength) throw new IOException("a line in the response is too long");
             line.write(b);
         }
         String text = line.toString(StandardCharsets.UTF_8);
         return text.endsWith("\r") ? text.substring(0, text.length() - 1) : text;
     }
 
-    /// A body of known length; ends early with an error, never silently.
+    /// A body of known length. Reading throws an exception if the body is truncated.
     private static final class FixedBody extends InputStream {
         private final InputStream in;
         private long left;

@@ -21,8 +21,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import org.carrel.base.file.CaFile;
 
-/// The HTTP client for identity providers and webhooks. A response must be complete within 10 seconds and may have up
-/// to 2 MiB. Redirects are not followed. Blocks: virtual threads only.
+/// The HTTP client for identity providers and webhooks. A response must be complete within 10 seconds and may be up to
+/// 2 MiB in size. Redirects are not followed. Calls block, so make them only on virtual threads.
 public final class OutboundHttp {
     private static final int MAX_BODY_BYTES = 2 << 20;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -41,8 +41,10 @@ public final class OutboundHttp {
         this.environment = environment;
     }
 
-    /// Requests are rare, so each has its own client. A new CA certificate therefore needs no restart.
-    /// @throws IOException with the server's name but not the path, which is a secret in a webhook's URL
+    /// Sends the request with a new client, so that a new CA certificate applies without a restart. Requests are
+    /// rare enough for this.
+    /// @throws IOException if the request fails; the message names the server but not the path, because a webhook's
+    ///     path is a secret
     public HttpResponse<String> send(HttpRequest request) throws IOException {
         HttpClient.Builder builder =
                 HttpClient.newBuilder().connectTimeout(TIMEOUT).sslContext(CaFile.trusting(caFile));
@@ -53,7 +55,8 @@ public final class OutboundHttp {
         HttpClient client = builder.build();
         try {
             return client.sendAsync(
-                            authorized(request, proxy), BodyHandlers.limiting(BodyHandlers.ofString(), MAX_BODY_BYTES))
+                            withProxyAuthorization(request, proxy),
+                            BodyHandlers.limiting(BodyHandlers.ofString(), MAX_BODY_BYTES))
                     .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException failed) {
             throw new IOException(server + describe(failed), failed);
@@ -82,8 +85,8 @@ public final class OutboundHttp {
         }
     }
 
-    /// For HTTPS, this needs the system property that `Main` sets.
-    private static HttpRequest authorized(HttpRequest request, Optional<WebProxy> proxy) {
+    /// Adds the proxy credentials to the request. For HTTPS, this needs the system property that `Main` sets.
+    private static HttpRequest withProxyAuthorization(HttpRequest request, Optional<WebProxy> proxy) {
         return proxy.flatMap(WebProxy::authorization)
                 .map(value -> HttpRequest.newBuilder(request, (_, _) -> true)
                         .header("Proxy-Authorization", value)

@@ -4,18 +4,18 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 
-/// Where the REST interface is reached.
+/// The address of the REST API, which is either an HTTP(S) URL or a local Unix socket.
 public sealed interface ServerAddress {
-    /// the value of `Host`
+    /// Returns the value for the `SimulatedHost` header.
     String authority();
 
-    /// as a user would write it
+    /// Returns the address in the form in which a user would type it.
     String text();
 
-    /// @return what a path of an answer means to a browser
+    /// Resolves a path from a response to a URL that a browser can open.
     String absolute(String url);
 
-    /// @param host name or address, IPv6 in brackets
+    /// @param host the host name or IP address; an IPv6 address is enclosed in brackets
     record Web(boolean tls, String host, int port) implements ServerAddress {
         @Override
         public String authority() {
@@ -40,7 +40,7 @@ public sealed interface ServerAddress {
         }
     }
 
-    /// The node's own socket, where the asker is known by its uid.
+    /// The node's local Unix socket, on which callers are identified by their UID.
     record Local(Path socket) implements ServerAddress {
         @Override
         public String authority() {
@@ -59,7 +59,7 @@ public sealed interface ServerAddress {
     }
 
     /// @param url `http://host[:port]`, `https://host[:port]` or `unix:/path/of/socket`
-    /// @throws IllegalArgumentException with a sentence that says what is wrong
+    /// @throws IllegalArgumentException if the address is invalid; the message gives the reason
     static ServerAddress parse(String url) {
         if (url.startsWith("unix:/")) return new Local(Path.of(url.substring("unix:".length())));
         URI uri;

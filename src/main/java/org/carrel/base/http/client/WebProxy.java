@@ -8,43 +8,45 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// An HTTP proxy that lets connections through (`CONNECT`, RFC 9110, 9.3.6).
-/// @param authorization for it, where its URL names a user
+/// An HTTP proxy that tunnels connections with `CONNECT` (RFC 9110, section 9.3.6).
+/// @param authorization the `Proxy-Authorization` value, if the proxy's URL contains credentials
 public record WebProxy(String host, int port, Optional<String> authorization) {
-    private static final int USUAL_PORT = 3128;
+    private static final int DEFAULT_PORT = 3128;
 
-    /// @param url `http://[user:password@]host[:port]`, also without `http://`
+    /// @param url `http://[user:password@]host[:port]`, where `http://` is optional
     public static WebProxy parse(String url) {
         try {
             URI uri = new URI(url.contains("://") ? url : "http://" + url);
             if ("http".equalsIgnoreCase(uri.getScheme()) && uri.getHost() != null)
                 return new WebProxy(
                         uri.getHost(),
-                        uri.getPort() < 0 ? USUAL_PORT : uri.getPort(),
+                        uri.getPort() < 0 ? DEFAULT_PORT : uri.getPort(),
                         Optional.ofNullable(uri.getUserInfo())
                                 .map(user -> "Basic "
                                         + Base64.getEncoder().encodeToString(user.getBytes(StandardCharsets.UTF_8))));
         } catch (URISyntaxException malformed) {
-            // said below, without what may be a password
+            // Throw the exception below instead, because this one's message may contain a password.
         }
         throw new IllegalArgumentException(
                 "The proxy address must have the form http://host:port. HTTPS proxies are not supported.");
     }
 
-    /// As other programs find theirs: `https_proxy` or `http_proxy`, by what is asked for, else `all_proxy`; none for
-    /// hosts in `no_proxy`.
+    /// Finds the proxy in the conventional environment variables: `https_proxy` or `http_proxy` depending on the
+    /// target, and then `all_proxy`. Hosts listed in `no_proxy` use no proxy.
     public static Optional<WebProxy> ofEnvironment(
             Function<String, Optional<String>> variable, ServerAddress.Web target) {
         Function<String, Optional<String>> either =
                 name -> variable.apply(name).or(() -> variable.apply(name.toUpperCase(Locale.ROOT)));
-        if (either.apply("no_proxy").filter(list -> isIn(list, target.host())).isPresent()) return Optional.empty();
-        // HTTP_PROXY in capitals may come from a request's header, where a web server runs this (httpoxy)
+        if (either.apply("no_proxy")
+                .filter(list -> matchesNoProxy(list, target.host()))
+                .isPresent()) return Optional.empty();
+        // Ignore upper-case HTTP_PROXY, because under a web server it can come from a request header (httpoxy).
         return (target.tls() ? either.apply("https_proxy") : variable.apply("http_proxy"))
                 .or(() -> either.apply("all_proxy"))
                 .map(WebProxy::parse);
     }
 
-    private static boolean isIn(String list, String host) {
+    private static boolean matchesNoProxy(String list, String host) {
         for (String entry : list.toLowerCase(Locale.ROOT).split(",")) {
             String domain = entry.strip();
             if (domain.startsWith(".")) domain = domain.substring(1);

@@ -7,9 +7,9 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import org.carrel.base.http.client.OutboundHttp;
 import org.carrel.base.json.Json;
 import org.carrel.base.mail.MailSettings;
-import org.carrel.base.http.client.OutboundHttp;
 
 /// Gets an access token for SMTP with the client credentials grant (RFC 6749, section 4.4). Microsoft 365 requires such
 /// a token instead of a password.

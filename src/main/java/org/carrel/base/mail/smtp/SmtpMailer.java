@@ -15,23 +15,23 @@ import java.time.Duration;
 import java.util.Date;
 import java.util.Optional;
 import java.util.Properties;
-import org.carrel.base.mail.MailSettings;
 import org.carrel.base.file.CaFile;
 import org.carrel.base.mail.Mail;
+import org.carrel.base.mail.MailSettings;
 import org.carrel.base.mail.Mailer;
 
-/// Speaks SMTP by Angus Mail. Mails are rare, so each has a connection of its own.
+/// Sends email over SMTP with Angus Mail. Emails are rare, so each uses a new connection.
 public record SmtpMailer(MailSettings settings) implements Mailer {
-    /// for each answer
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    /// The timeout for each response from the server.
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final String UTF_8 = StandardCharsets.UTF_8.name();
 
     @Override
     public void send(Mail mail) throws IOException {
         Thread thread = Thread.currentThread();
-        ClassLoader usual = thread.getContextClassLoader();
-        // where the library looks for its own parts
+        ClassLoader previous = thread.getContextClassLoader();
+        // The library finds its providers through the context class loader.
         thread.setContextClassLoader(SmtpMailer.class.getClassLoader());
         try {
             Session session = Session.getInstance(properties());
@@ -44,9 +44,10 @@ public record SmtpMailer(MailSettings settings) implements Mailer {
             }
         } catch (MessagingException refused) {
             throw new IOException(
-                    settings.server() + " did not accept the email to " + mail.to() + ": " + words(refused), refused);
+                    settings.server() + " did not accept the email to " + mail.to() + ": " + describe(refused),
+                    refused);
         } finally {
-            thread.setContextClassLoader(usual);
+            thread.setContextClassLoader(previous);
         }
     }
 
@@ -58,17 +59,17 @@ public record SmtpMailer(MailSettings settings) implements Mailer {
         message.setSubject(mail.subject(), UTF_8);
         message.setText(mail.text(), UTF_8);
         message.setSentDate(new Date());
-        // keeps those who are on holiday from answering; RFC 3834
+        // This header suppresses out-of-office replies (RFC 3834).
         message.setHeader("Auto-Submitted", "auto-generated");
         message.saveChanges();
         return message;
     }
 
-    /// Source: the package org.eclipse.angus.mail.smtp of its documentation.
+    /// Builds the session properties, which are documented in the package `org.eclipse.angus.mail.smtp`.
     private Properties properties() throws IOException {
         URI server = settings.server();
         boolean tls = server.getScheme().equals("smtps");
-        String patience = Long.toString(PATIENCE.toMillis());
+        String timeout = Long.toString(TIMEOUT.toMillis());
         Properties properties = new Properties();
         properties.setProperty("mail.from", settings.from().value());
         properties.setProperty("mail.smtp.host", server.getHost().replaceAll("[\\[\\]]", ""));
@@ -85,27 +86,26 @@ public record SmtpMailer(MailSettings settings) implements Mailer {
         properties.setProperty("mail.smtp.starttls.enable", Boolean.toString(!tls && settings.requireTls()));
         properties.setProperty("mail.smtp.starttls.required", Boolean.toString(!tls && settings.requireTls()));
         for (String each : new String[] {"connectiontimeout", "timeout", "writetimeout"})
-            properties.setProperty("mail.smtp." + each, patience);
+            properties.setProperty("mail.smtp." + each, timeout);
         return properties;
     }
 
-    /// Read each time: it may have been changed.
+    /// Returns the password or access token. The file is read every time, because it may have changed.
     private String password() throws IOException {
         Optional<Path> file = settings.passwordFile();
         String secret = file.isEmpty() ? "" : Files.readString(file.get()).strip();
         return settings.oauth().isPresent() ? MailToken.fetch(settings.oauth().get(), secret) : secret;
     }
 
-    /// What the server said is in the last of them.
-    private static String words(MessagingException refused) {
-        StringBuilder words = new StringBuilder();
+    /// Joins the messages of the chained exceptions. The last one contains the server's response.
+    private static String describe(MessagingException refused) {
+        StringBuilder text = new StringBuilder();
         Exception each = refused;
         for (int depth = 0; each != null && depth < 5; depth++) {
             if (each.getMessage() != null)
-                words.append(words.isEmpty() ? "" : "; ")
-                        .append(each.getMessage().strip());
+                text.append(text.isEmpty() ? "" : "; ").append(each.getMessage().strip());
             each = each instanceof MessagingException more ? more.getNextException() : null;
         }
-        return words.toString().replaceAll("\\p{Cc}+", " ");
+        return text.toString().replaceAll("\\p{Cc}+", " ");
     }
 }

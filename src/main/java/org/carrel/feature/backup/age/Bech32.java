@@ -3,64 +3,65 @@ package org.carrel.feature.backup.age;
 import java.io.ByteArrayOutputStream;
 import java.util.Locale;
 
-/// Bytes as text with a checksum, so that a key with a slip of the pen isn't taken for another one. Source: BIP 173,
-/// without its limit of 90 characters, as age has it.
+/// Encodes bytes as text with a checksum, so that a mistyped key is detected. The encoding follows BIP 173 but, like
+/// age, omits the limit of 90 characters.
 final class Bech32 {
-    private static final String LETTERS = "qpzry9x8gf2tvdw0s3jn54khce6mua7l";
+    private static final String ALPHABET = "qpzry9x8gf2tvdw0s3jn54khce6mua7l";
     private static final int[] GENERATOR = {0x3b6a57b2, 0x26508e6d, 0x1ea119fa, 0x3d4233dd, 0x2a1462b3};
-    private static final int CHECKSUM = 6;
+    private static final int CHECKSUM_LENGTH = 6;
 
     private Bech32() {}
 
-    /// @param kind stands in front, lower case
-    static String encode(String kind, byte[] bytes) {
-        byte[] fives = regroup(bytes, 8, 5, true);
-        StringBuilder text = new StringBuilder(kind).append('1');
-        for (byte five : fives) text.append(LETTERS.charAt(five));
-        int rest = checksum(kind, fives, new byte[CHECKSUM]) ^ 1;
-        for (int i = 0; i < CHECKSUM; i++) text.append(LETTERS.charAt(rest >>> 5 * (CHECKSUM - 1 - i) & 31));
+    /// @param prefix the human-readable prefix, in lowercase
+    static String encode(String prefix, byte[] bytes) {
+        byte[] groups = convertBits(bytes, 8, 5, true);
+        StringBuilder text = new StringBuilder(prefix).append('1');
+        for (byte group : groups) text.append(ALPHABET.charAt(group));
+        int rest = checksum(prefix, groups, new byte[CHECKSUM_LENGTH]) ^ 1;
+        for (int i = 0; i < CHECKSUM_LENGTH; i++)
+            text.append(ALPHABET.charAt(rest >>> 5 * (CHECKSUM_LENGTH - 1 - i) & 31));
         return text.toString();
     }
 
-    /// @param text all in one case
-    /// @throws IllegalArgumentException when it is of another kind, or was changed on its way
-    static byte[] decode(String kind, String text) {
+    /// @param text the encoded text, either all uppercase or all lowercase
+    /// @throws IllegalArgumentException if the text has a different prefix or is corrupt
+    static byte[] decode(String prefix, String text) {
         String lower = text.toLowerCase(Locale.ROOT);
         if (!text.equals(lower) && !text.equals(text.toUpperCase(Locale.ROOT)))
             throw new IllegalArgumentException("the key mixes uppercase and lowercase letters");
-        if (!lower.startsWith(kind + "1") || lower.length() < kind.length() + 1 + CHECKSUM)
-            throw new IllegalArgumentException("the key does not start with " + kind + "1");
-        byte[] fives = new byte[lower.length() - kind.length() - 1];
-        for (int i = 0; i < fives.length; i++) {
-            int five = LETTERS.indexOf(lower.charAt(kind.length() + 1 + i));
-            if (five < 0) throw new IllegalArgumentException("the key contains an invalid character");
-            fives[i] = (byte) five;
+        if (!lower.startsWith(prefix + "1") || lower.length() < prefix.length() + 1 + CHECKSUM_LENGTH)
+            throw new IllegalArgumentException("the key does not start with " + prefix + "1");
+        byte[] groups = new byte[lower.length() - prefix.length() - 1];
+        for (int i = 0; i < groups.length; i++) {
+            int group = ALPHABET.indexOf(lower.charAt(prefix.length() + 1 + i));
+            if (group < 0) throw new IllegalArgumentException("the key contains an invalid character");
+            groups[i] = (byte) group;
         }
-        if (checksum(kind, fives, new byte[0]) != 1)
+        if (checksum(prefix, groups, new byte[0]) != 1)
             throw new IllegalArgumentException("the key has an incorrect checksum");
-        byte[] data = new byte[fives.length - CHECKSUM];
-        System.arraycopy(fives, 0, data, 0, data.length);
-        return regroup(data, 5, 8, false);
+        byte[] data = new byte[groups.length - CHECKSUM_LENGTH];
+        System.arraycopy(groups, 0, data, 0, data.length);
+        return convertBits(data, 5, 8, false);
     }
 
-    private static int checksum(String kind, byte[] fives, byte[] more) {
+    private static int checksum(String prefix, byte[] groups, byte[] more) {
         int sum = 1;
-        for (int i = 0; i < kind.length(); i++) sum = step(sum, kind.charAt(i) >>> 5);
+        for (int i = 0; i < prefix.length(); i++) sum = step(sum, prefix.charAt(i) >>> 5);
         sum = step(sum, 0);
-        for (int i = 0; i < kind.length(); i++) sum = step(sum, kind.charAt(i) & 31);
-        for (byte five : fives) sum = step(sum, five);
-        for (byte five : more) sum = step(sum, five);
+        for (int i = 0; i < prefix.length(); i++) sum = step(sum, prefix.charAt(i) & 31);
+        for (byte group : groups) sum = step(sum, group);
+        for (byte group : more) sum = step(sum, group);
         return sum;
     }
 
-    private static int step(int sum, int five) {
+    private static int step(int sum, int group) {
         int top = sum >>> 25;
-        int next = (sum & 0x1ffffff) << 5 ^ five;
+        int next = (sum & 0x1ffffff) << 5 ^ group;
         for (int i = 0; i < GENERATOR.length; i++) if ((top >>> i & 1) == 1) next ^= GENERATOR[i];
         return next;
     }
 
-    private static byte[] regroup(byte[] from, int fromBits, int toBits, boolean pad) {
+    private static byte[] convertBits(byte[] from, int fromBits, int toBits, boolean pad) {
         ByteArrayOutputStream to = new ByteArrayOutputStream();
         int held = 0;
         int bits = 0;

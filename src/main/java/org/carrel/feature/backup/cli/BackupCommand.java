@@ -12,23 +12,23 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.carrel.base.json.Json;
 import org.carrel.cli.CommandEnvironment;
-import org.carrel.cli.Exit;
-import org.carrel.cli.Failure;
+import org.carrel.cli.CommandException;
+import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.cli.ServerOptions;
-import org.carrel.feature.backup.age.AgeOutput;
-import org.carrel.feature.backup.age.Lock;
-import org.carrel.feature.backup.service.Archive;
+import org.carrel.feature.backup.age.AgeOutputStream;
+import org.carrel.feature.backup.age.AgeRecipient;
+import org.carrel.feature.backup.service.BackupArchive;
 import org.carrel.feature.backup.web.BackupInfo;
 import org.carrel.feature.backup.web.BackupPiece;
 import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.ApiProtocol;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `carrel backup`
+/// Implements `carrel backup`, which creates or verifies an encrypted backup of the cluster.
 @Command(
         name = "backup",
         description = {
@@ -92,34 +92,36 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException, Failure {
+    public Integer call() throws IOException, InterruptedException, CommandException {
         List<String> missing = verify ? verify() : create();
         for (String what : missing) environment.err().println("missing: " + Formatting.clean(what));
-        return missing.isEmpty() ? Exit.OK.code() : Exit.UNAVAILABLE.code();
+        return missing.isEmpty() ? ExitCode.OK.code() : ExitCode.UNAVAILABLE.code();
     }
 
-    private List<String> verify() throws IOException, InterruptedException, Failure {
+    private List<String> verify() throws IOException, InterruptedException, CommandException {
         if (recipient.isPresent())
-            throw new Failure(Exit.USAGE, "--verify needs the private key. Use --key FILE instead of --recipient.");
+            throw new CommandException(
+                    ExitCode.USAGE, "--verify needs the private key. Use --key FILE instead of --recipient.");
         try (BackupFile backup = BackupFile.open(file, key, passphrase, environment)) {
-            Archive.Checked archive = backup.verify();
+            BackupArchive.Checked archive = backup.verify();
             if (server.json) printJson(archive.end().missing());
             else BackupFile.describe(archive, environment.out());
             return archive.end().missing();
         }
     }
 
-    private List<String> create() throws IOException, Failure {
+    private List<String> create() throws IOException, CommandException {
         if (key.isPresent())
-            throw new Failure(
-                    Exit.USAGE, "--key can only be used with --verify. To encrypt with a key, use --recipient.");
+            throw new CommandException(
+                    ExitCode.USAGE, "--key can only be used with --verify. To encrypt with a key, use --recipient.");
         if (recipient.isPresent() && passphrase.isPresent())
-            throw new Failure(Exit.USAGE, "--recipient and --passphrase-file cannot be used together.");
-        if (Files.exists(file)) throw new Failure(Exit.USAGE, file + " already exists. Choose another file name.");
+            throw new CommandException(ExitCode.USAGE, "--recipient and --passphrase-file cannot be used together.");
+        if (Files.exists(file))
+            throw new CommandException(ExitCode.USAGE, file + " already exists. Choose another file name.");
         ApiClient client = server.localClient(environment, "carrel backup");
-        Lock lock = recipient.isPresent()
-                ? Lock.of(recipient.get())
-                : Lock.ofPassphrase(Passphrase.choose(passphrase, environment));
+        AgeRecipient lock = recipient.isPresent()
+                ? AgeRecipient.of(recipient.get())
+                : AgeRecipient.ofPassphrase(Passphrase.choose(passphrase, environment));
         List<String> missing = write(client, lock);
         if (server.json) printJson(missing);
         else environment.out().println("Wrote " + file + " (" + Formatting.bytes(Files.size(file)) + ").");
@@ -133,15 +135,15 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     /// The file gets its final name only when it is complete.
-    private List<String> write(ApiClient client, Lock lock) throws IOException {
+    private List<String> write(ApiClient client, AgeRecipient lock) throws IOException {
         Path unfinished = file.resolveSibling(file.getFileName() + ".part");
         Files.deleteIfExists(unfinished);
         Files.createFile(
                 unfinished, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         try {
             List<String> missing;
-            try (AgeOutput archive =
-                    new AgeOutput(new BufferedOutputStream(Files.newOutputStream(unfinished), 256 << 10), lock)) {
+            try (AgeOutputStream archive =
+                    new AgeOutputStream(new BufferedOutputStream(Files.newOutputStream(unfinished), 256 << 10), lock)) {
                 missing = copy(client, archive);
             }
             Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
@@ -151,9 +153,9 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    private List<String> copy(ApiClient client, AgeOutput archive) throws IOException {
-        String pieces = ApiWords.BACKUPS + "/"
-                + client.post(ApiWords.BACKUPS, Map.of(), BackupInfo.class).id() + "/";
+    private List<String> copy(ApiClient client, AgeOutputStream archive) throws IOException {
+        String pieces = ApiProtocol.BACKUPS + "/"
+                + client.post(ApiProtocol.BACKUPS, Map.of(), BackupInfo.class).id() + "/";
         long bytes = 0;
         for (long number = 0; ; number++) {
             BackupPiece piece = client.get(pieces + number, BackupPiece.class);

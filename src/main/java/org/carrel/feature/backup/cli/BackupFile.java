@@ -12,12 +12,12 @@ import java.util.Optional;
 import org.carrel.base.file.TextFile;
 import org.carrel.cli.CommandEnvironment;
 import org.carrel.cli.Formatting;
-import org.carrel.feature.backup.age.AgeInput;
+import org.carrel.feature.backup.age.AgeIdentity;
+import org.carrel.feature.backup.age.AgeInputStream;
 import org.carrel.feature.backup.age.AgeKey;
-import org.carrel.feature.backup.age.Unlock;
-import org.carrel.feature.backup.service.Archive;
-import org.carrel.feature.backup.service.Archive.Checked;
-import org.carrel.feature.backup.service.Archive.OfNode;
+import org.carrel.feature.backup.service.BackupArchive;
+import org.carrel.feature.backup.service.BackupArchive.Checked;
+import org.carrel.feature.backup.service.BackupArchive.NodeEntry;
 import org.carrel.feature.backup.service.PartNames;
 
 /// An encrypted backup with the secret that opens it, for `carrel backup --verify` and `carrel restore`. The file is
@@ -26,10 +26,10 @@ public final class BackupFile implements AutoCloseable {
     private static final int MAX_KEY_BYTES = 64 << 10;
 
     private final Path file;
-    private final Unlock unlock;
+    private final AgeIdentity unlock;
     private final FileChannel channel;
 
-    private BackupFile(Path file, Unlock unlock) throws IOException {
+    private BackupFile(Path file, AgeIdentity unlock) throws IOException {
         this.file = file;
         this.unlock = unlock;
         this.channel = FileChannel.open(file);
@@ -40,28 +40,31 @@ public final class BackupFile implements AutoCloseable {
             Path file, Optional<Path> key, Optional<Path> passphrase, CommandEnvironment environment)
             throws IOException {
         if (key.isPresent())
-            return new BackupFile(file, new Unlock.SecretKey(AgeKey.parse(TextFile.read(key.get(), MAX_KEY_BYTES))));
-        AgeInput.Kind kind;
+            return new BackupFile(
+                    file, new AgeIdentity.SecretKey(AgeKey.parse(TextFile.read(key.get(), MAX_KEY_BYTES))));
+        AgeInputStream.Kind kind;
         try (InputStream head = new BufferedInputStream(Files.newInputStream(file))) {
-            kind = AgeInput.kind(head);
+            kind = AgeInputStream.kind(head);
         }
         return switch (kind) {
-            case PASSPHRASE -> new BackupFile(file, new Unlock.Passphrase(Passphrase.read(passphrase, environment)));
+            case PASSPHRASE ->
+                new BackupFile(file, new AgeIdentity.Passphrase(Passphrase.read(passphrase, environment)));
             case SECRET_KEY ->
                 throw new IllegalArgumentException(
                         file + " is encrypted with a public key; specify the matching private key with --key FILE");
         };
     }
 
-    /// The decrypted archive. The stream is valid until the next call, and the caller must not close it.
+    /// Returns the decrypted archive. The stream is valid until the next call, and the caller must not close it.
     public InputStream fromStart() throws IOException {
-        return new AgeInput(new BufferedInputStream(Channels.newInputStream(channel.position(0)), 256 << 10), unlock);
+        return new AgeInputStream(
+                new BufferedInputStream(Channels.newInputStream(channel.position(0)), 256 << 10), unlock);
     }
 
     /// Decrypts the whole file and verifies all checksums.
     public Checked verify() throws IOException, InterruptedException {
         try {
-            return Archive.check(fromStart());
+            return BackupArchive.check(fromStart());
         } catch (IOException damaged) {
             throw new IOException(
                     file + " is not a usable backup, and nothing was changed: " + damaged.getMessage(), damaged);
@@ -79,10 +82,10 @@ public final class BackupFile implements AutoCloseable {
                 + (archive.end().missing().isEmpty()
                         ? ". The file is complete and undamaged."
                         : ". The file is undamaged, but the backup is incomplete."));
-        for (OfNode node : archive.manifest().nodes()) {
+        for (NodeEntry node : archive.manifest().nodes()) {
             String prefix = node.name() + "/";
             long homes = archive.end().parts().stream()
-                    .map(Archive.Whole::name)
+                    .map(BackupArchive.CompletePart::name)
                     .filter(part -> part.startsWith(prefix) && PartNames.isHome(part.substring(prefix.length())))
                     .count();
             out.println(Formatting.clean(node.name() + "  Carrel " + node.version() + ", contains the files of " + homes

@@ -4,38 +4,40 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.carrel.cli.CommandEnvironment;
-import org.carrel.cli.Exit;
-import org.carrel.cli.Failure;
+import org.carrel.cli.CommandException;
+import org.carrel.cli.ExitCode;
 import org.carrel.cli.ServerOptions;
 
-/// What an archive is encrypted with: from a file, or typed. Never on the command line, where every user of the machine
-/// can read it.
+/// Reads the passphrase of a backup from a file or a prompt. The passphrase is never accepted on the command line,
+/// where every user of the machine could read it.
 public final class Passphrase {
-    static final int LEAST = 8;
+    static final int MIN_LENGTH = 8;
 
     private Passphrase() {}
 
-    /// @param file given on the command line
-    /// @throws IOException when there is none
+    /// @param file the passphrase file, or empty to prompt the user
+    /// @throws IOException if no passphrase is provided
     public static char[] read(Optional<Path> file, CommandEnvironment environment) throws IOException {
-        String words = file.isPresent()
-                ? ServerOptions.read(file.get(), environment)
-                : environment.askSecret().apply("Passphrase: ").orElse("");
-        if (words.isEmpty())
+        String passphrase = file.isPresent()
+                ? ServerOptions.readToken(file.get(), environment)
+                : environment.promptSecret().apply("Passphrase: ").orElse("");
+        if (passphrase.isEmpty())
             throw new IOException("A passphrase is required. Enter one at the prompt, or use --passphrase-file.");
-        return words.toCharArray();
+        return passphrase.toCharArray();
     }
 
-    /// For a new archive: typed twice.
-    static char[] choose(Optional<Path> file, CommandEnvironment environment) throws IOException, Failure {
-        char[] words = read(file, environment);
-        if (words.length < LEAST)
-            throw new Failure(Exit.USAGE, "The passphrase must be at least " + LEAST + " characters long.");
+    /// Reads the passphrase for a new backup. In a terminal, the user must enter it twice.
+    static char[] choose(Optional<Path> file, CommandEnvironment environment) throws IOException, CommandException {
+        char[] passphrase = read(file, environment);
+        if (passphrase.length < MIN_LENGTH)
+            throw new CommandException(
+                    ExitCode.USAGE, "The passphrase must be at least " + MIN_LENGTH + " characters long.");
         if (file.isEmpty() && environment.terminal()) {
-            String again = environment.askSecret().apply("Confirm passphrase: ").orElse("");
-            if (!again.equals(new String(words)))
-                throw new Failure(Exit.USAGE, "The passphrases do not match. No backup was created.");
+            String confirmation =
+                    environment.promptSecret().apply("Confirm passphrase: ").orElse("");
+            if (!confirmation.equals(new String(passphrase)))
+                throw new CommandException(ExitCode.USAGE, "The passphrases do not match. No backup was created.");
         }
-        return words;
+        return passphrase;
     }
 }

@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import org.carrel.feature.backup.service.Archive.Checked;
-import org.carrel.feature.backup.service.Archive.OfNode;
-import org.carrel.feature.backup.service.HomeRestore;
 import org.carrel.cli.CommandEnvironment;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.server.KindRegistry;
+import org.carrel.feature.backup.service.BackupArchive.Checked;
+import org.carrel.feature.backup.service.BackupArchive.NodeEntry;
+import org.carrel.feature.backup.service.HomeRestore;
 import org.carrel.feature.backup.service.NodeRestore;
+import org.carrel.server.KindRegistry;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -42,7 +42,7 @@ public final class RestoreCommand implements Callable<Integer> {
             paramLabel = "NAME",
             description = "Also restore another node's home directories and usage ledger onto this machine. Use"
                     + " this option if you do not plan to restore that node separately. Can be repeated.")
-    private List<String> others = List.of();
+    private List<String> additionalNodes = List.of();
 
     @Option(
             names = "--key",
@@ -83,15 +83,15 @@ public final class RestoreCommand implements Callable<Integer> {
             archive.end().missing().forEach(what -> environment.out().println("missing: " + what));
             return 0;
         }
-        OfNode node = find(name, archive.manifest().nodes());
+        NodeEntry node = findNode(name, archive.manifest().nodes());
         Set<NodeName> also = new HashSet<>();
-        for (String other : others)
+        for (String other : additionalNodes)
             also.add(new NodeName(
-                    find(Optional.of(other), archive.manifest().nodes()).name()));
-        NodeRestore.mustBeIdle(node);
+                    findNode(Optional.of(other), archive.manifest().nodes()).name()));
+        NodeRestore.requireStopped(node);
         String question = "Restore node " + node.name() + " on this machine from the backup dated "
                 + archive.manifest().made() + "? [y/N] ";
-        if (!yes && !(environment.terminal() && isYes(environment, question)))
+        if (!yes && !(environment.terminal() && confirm(environment, question)))
             throw new IOException("nothing was restored because the restore was not"
                     + " confirmed; use --yes to skip the confirmation");
         try (NodeRestore restore = new NodeRestore(archive, node, also, keepSettings, KindRegistry.ofThisMachine())) {
@@ -101,7 +101,7 @@ public final class RestoreCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static void report(NodeRestore.Result result, OfNode node) {
+    private static void report(NodeRestore.Result result, NodeEntry node) {
         HomeRestore.Result homes = result.homes();
         System.out.println("Restored node " + node.name() + " on this machine, with the files of " + homes.restored()
                 + " users and services.");
@@ -132,8 +132,8 @@ public final class RestoreCommand implements Callable<Integer> {
                 + " Carrel with `systemctl start carrel` or with: carrel up --config " + node.settings());
     }
 
-    private static OfNode find(Optional<String> name, List<OfNode> nodes) {
-        String names = nodes.stream().map(OfNode::name).collect(Collectors.joining(", "));
+    private static NodeEntry findNode(Optional<String> name, List<NodeEntry> nodes) {
+        String names = nodes.stream().map(NodeEntry::name).collect(Collectors.joining(", "));
         if (name.isEmpty() && nodes.size() == 1) return nodes.getFirst();
         if (name.isEmpty())
             throw new IllegalArgumentException(
@@ -145,9 +145,9 @@ public final class RestoreCommand implements Callable<Integer> {
                         "the backup has no node named " + name.get() + "; it contains: " + names));
     }
 
-    private static boolean isYes(CommandEnvironment environment, String question) {
+    private static boolean confirm(CommandEnvironment environment, String question) {
         return environment
-                .ask()
+                .prompt()
                 .apply(question)
                 .map(String::strip)
                 .filter(answer -> answer.equalsIgnoreCase("y") || answer.equalsIgnoreCase("yes"))

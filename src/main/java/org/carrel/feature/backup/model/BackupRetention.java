@@ -14,8 +14,9 @@ import java.util.TreeMap;
 public final class BackupRetention {
     private BackupRetention() {}
 
-    /// @param backups by the time at which they were started
-    /// @param keep    the number of newest backups that are always kept
+    /// Returns the start times of the backups to delete.
+    /// @param backups the completeness of each backup, keyed by start time
+    /// @param keep the number of newest backups that are always kept
     public static List<Instant> expired(Map<Instant, Completeness> backups, int keep) {
         List<Instant> expired = new ArrayList<>();
         int newer = 0;

@@ -18,9 +18,9 @@ public record HomeChoice(NodeName current, List<NodeName> setAside) {
         setAside = List.copyOf(setAside);
     }
 
-    /// The recorded location decides. If none of the directories is at that location, the largest one is chosen.
-    /// @param directories at least one
-    /// @param recorded    the node on which the cluster had recorded the user's home
+    /// Selects the directory on the recorded home node, or the largest directory if that node has none.
+    /// @param directories the user's directories; must not be empty
+    /// @param recorded the node on which the cluster had recorded the user's home
     public static HomeChoice of(List<Directory> directories, Optional<NodeName> recorded) {
         List<Directory> bestFirst = directories.stream()
                 .sorted(Comparator.comparing((Directory it) -> !recorded.equals(Optional.of(it.node())))

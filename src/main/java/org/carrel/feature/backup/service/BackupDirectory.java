@@ -19,12 +19,12 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.carrel.feature.backup.age.AgeOutput;
-import org.carrel.feature.backup.age.Lock;
+import org.carrel.base.file.AtomicFile;
 import org.carrel.base.json.Json;
+import org.carrel.feature.backup.age.AgeOutputStream;
+import org.carrel.feature.backup.age.AgeRecipient;
 import org.carrel.feature.backup.model.BackupRetention;
 import org.carrel.feature.backup.model.Completeness;
-import org.carrel.base.file.AtomicFile;
 
 /// The directory of scheduled backups. Files with other names are never touched.
 ///
@@ -36,7 +36,7 @@ record BackupDirectory(Path path) {
             DateTimeFormatter.ofPattern("'carrel-'yyyyMMdd'T'HHmmss'Z.age'").withZone(ZoneOffset.UTC);
     private static final String UNFINISHED = ".part";
 
-    /// The start times of the backups.
+    /// Returns the start times of the backups.
     NavigableSet<Instant> backups() throws IOException {
         NavigableSet<Instant> backups = new TreeSet<>();
         try (Stream<Path> files = Files.list(path)) {
@@ -60,13 +60,13 @@ record BackupDirectory(Path path) {
 
     BackupOutcome outcome(Instant started) {
         try {
-            return Json.readAnswer(Files.readAllBytes(outcomeFile(started)), BackupOutcome.class);
+            return Json.readResponse(Files.readAllBytes(outcomeFile(started)), BackupOutcome.class);
         } catch (IOException missingOrDamaged) {
             return BackupOutcome.UNKNOWN;
         }
     }
 
-    BackupOutcome write(Instant started, Lock lock, BackupCalendar.Writer writer)
+    BackupOutcome write(Instant started, AgeRecipient lock, BackupScheduler.Writer writer)
             throws IOException, InterruptedException {
         deleteUnfinished();
         Path unfinished = path.resolve(NAME.format(started) + UNFINISHED);
@@ -75,7 +75,7 @@ record BackupDirectory(Path path) {
         try {
             BackupOutcome outcome;
             try (OutputStream archive =
-                    new AgeOutput(new BufferedOutputStream(Files.newOutputStream(unfinished), 256 << 10), lock)) {
+                    new AgeOutputStream(new BufferedOutputStream(Files.newOutputStream(unfinished), 256 << 10), lock)) {
                 outcome = writer.write(archive);
             }
             // Older backups are deleted next, so this one must survive a power failure.

@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.Objects;
 import org.carrel.feature.backup.model.Completeness;
 
-/// @param missing a message for everything that is not in the backup, with whole nodes and parts first
+/// Describes how complete a backup is.
+/// @param missing a message for each item that is not in the backup. Whole nodes and parts are listed first
 public record BackupOutcome(Completeness completeness, List<String> missing) {
     static final BackupOutcome UNKNOWN = new BackupOutcome(Completeness.UNKNOWN, List.of());
 

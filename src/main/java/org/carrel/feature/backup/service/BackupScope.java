@@ -18,7 +18,7 @@ import org.carrel.server.StateDirectory;
 /// Decides which files of this node are backed up: every file that the settings name, and everything in the state
 /// directory that is not excluded here. A new feature's files are therefore included without any change to this class.
 public final class BackupScope {
-    /// Glob patterns, relative to the state directory.
+    /// The paths that are not backed up, as glob patterns relative to the state directory.
     private static final List<PathMatcher> EXCLUDED = Stream.of(
                     // These are separate parts of the backup.
                     "homes",
@@ -60,19 +60,22 @@ public final class BackupScope {
         settings.backup().ifPresent(backup -> excludedDirectories.add(backup.to()));
     }
 
-    /// @param named the files and directories that the settings name
-    public FilesPart files(Collection<Path> named) throws IOException {
+    /// @param configuredPaths the files and directories that the settings name
+    public FilesPart files(Collection<Path> configuredPaths) throws IOException {
         // Listing the entries one by one makes the backup follow those that are links to another disk.
         Stream<Path> ofState = stateEntries().stream().filter(path -> !isExcluded(path));
         return new FilesPart(
-                Stream.concat(named.stream(), ofState).sorted().toList(), this::isExcluded, Optional.of(clusterKey));
+                Stream.concat(configuredPaths.stream(), ofState).sorted().toList(),
+                this::isExcluded,
+                Optional.of(clusterKey));
     }
 
     private List<Path> stateEntries() throws IOException {
         try (Stream<Path> entries = Files.list(state)) {
             return entries.toList();
         } catch (AccessDeniedException onlyForRoot) {
-            // Carrel cannot create entries here either, so it has no others than those that root made for it.
+            // Carrel cannot create entries in this directory either, so its only entries are those that root created
+            // for it.
             return Stream.of(StateDirectory.values()).map(it -> it.in(state)).toList();
         }
     }

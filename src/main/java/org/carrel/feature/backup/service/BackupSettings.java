@@ -7,17 +7,18 @@ import java.time.format.DateTimeParseException;
 import java.util.Optional;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
-import org.carrel.feature.backup.age.Lock;
+import org.carrel.feature.backup.age.AgeRecipient;
 
-/// Backups by calendar.
-/// @param to        directory that they are written to
-/// @param recipient public key that they are encrypted for: who makes them can't read them
-/// @param at        by this machine's clock
-/// @param every     1 h to 31 d, counted from `at`
-/// @param keep      how many stay, the newest
+/// The settings for scheduled backups.
+/// @param to the directory to which backups are written
+/// @param recipient the public key with which backups are encrypted, so that the node that creates them cannot read
+///     them
+/// @param at the time of day, in this machine's time zone
+/// @param every the interval between backups, from 1 hour to 31 days, counted from `at`
+/// @param keep the number of recent backups to keep
 public record BackupSettings(Path to, String recipient, LocalTime at, Duration every, int keep) {
-    private static final LocalTime USUAL_TIME = LocalTime.of(3, 0);
-    private static final int USUAL_KEEP = 14;
+    private static final LocalTime DEFAULT_TIME = LocalTime.of(3, 0);
+    private static final int DEFAULT_KEEP = 14;
 
     public static Optional<BackupSettings> read(SectionReader section, Path base) {
         Optional<Path> to = section.location("to", base);
@@ -28,10 +29,10 @@ public record BackupSettings(Path to, String recipient, LocalTime at, Duration e
                         key,
                         "is missing; backups require a target directory (`to`)"
                                 + " and a public key for encryption (`recipient`)");
-        LocalTime at = section.value("at", BackupSettings::time).orElse(USUAL_TIME);
+        LocalTime at = section.value("at", BackupSettings::time).orElse(DEFAULT_TIME);
         Duration every = section.duration("every", Duration.ofHours(1), Duration.ofDays(31), Duration.ofDays(1));
-        int keep = section.number("keep", 1, 1000, USUAL_KEEP);
-        section.done();
+        int keep = section.number("keep", 1, 1000, DEFAULT_KEEP);
+        section.rejectUnknownKeys();
         return to.isEmpty() || recipient.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new BackupSettings(to.get(), recipient.get(), at, every, keep));
@@ -39,9 +40,9 @@ public record BackupSettings(Path to, String recipient, LocalTime at, Duration e
 
     private static String recipient(String text) {
         try {
-            Lock.of(text);
+            AgeRecipient.of(text);
             return text;
-        } catch (IllegalArgumentException unfit) {
+        } catch (IllegalArgumentException invalid) {
             throw new InvalidValueException("must be a public key from age-keygen (age1…)", text);
         }
     }
@@ -49,7 +50,7 @@ public record BackupSettings(Path to, String recipient, LocalTime at, Duration e
     private static LocalTime time(String text) {
         try {
             return LocalTime.parse(text);
-        } catch (DateTimeParseException notOne) {
+        } catch (DateTimeParseException invalid) {
             throw new InvalidValueException("must be a time such as \"03:00\"", text);
         }
     }

@@ -21,31 +21,33 @@ import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import org.carrel.base.file.OutgoingTransfer;
 import org.carrel.base.json.Json;
-import org.carrel.feature.backup.service.Archive.End;
-import org.carrel.feature.backup.service.Archive.Manifest;
-import org.carrel.feature.backup.service.Archive.OfNode;
-import org.carrel.feature.backup.service.Archive.Whole;
-import org.carrel.feature.backup.model.Completeness;
-import org.carrel.domain.machine.NodeName;
-import org.carrel.domain.placement.HomeLocations;
-import org.carrel.domain.user.Owner;
-import org.carrel.base.file.OutgoingBytes;
-import org.carrel.feature.backup.service.BackupDesk.Content;
-import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.Nodes;
+import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.user.Owner;
+import org.carrel.feature.backup.model.Completeness;
+import org.carrel.feature.backup.service.BackupArchive.CompletePart;
+import org.carrel.feature.backup.service.BackupArchive.Manifest;
+import org.carrel.feature.backup.service.BackupArchive.NodeEntry;
+import org.carrel.feature.backup.service.BackupArchive.Trailer;
+import org.carrel.feature.backup.service.BackupService.Content;
 
 /// Collects the parts of all nodes into one unencrypted archive. A node or part that fails is reported, and the backup
 /// continues with the others.
-public final class ClusterBackup implements BackupCalendar.Writer {
-    /// For parts and for files separately. It keeps `end.json` within the size that `Archive` reads.
+public final class ClusterBackup implements BackupScheduler.Writer {
+    /// The maximum number of messages about missing parts and, separately, about missing files. The limit keeps
+    /// `end.json` within the size that `BackupArchive` reads.
     static final int MAX_MISSING = 1_000;
 
     private static final int MAX_NAMED_USERS = 20;
-    /// A failed part can take minutes, so the node is given up if it also fails to respond this many times in a row.
+    /// A node's remaining parts are skipped after it has failed to respond this many times in a row, because each
+    /// failed part can take minutes.
     private static final int MAX_UNANSWERED = 3;
 
     private final Views views;
@@ -74,19 +76,19 @@ public final class ClusterBackup implements BackupCalendar.Writer {
             }
         };
         OutputStream buffered = new BufferedOutputStream(compressed, 64 << 10);
-        BackupOutcome outcome = new Writing(Tarballs.writer(buffered)).run();
+        BackupOutcome outcome = new BackupRun(Tarballs.writer(buffered)).run();
         buffered.flush();
         compressed.finish();
         return outcome;
     }
 
-    private final class Writing {
+    private final class BackupRun {
         private final TarArchiveOutputStream tar;
-        private final List<Whole> complete = new ArrayList<>();
+        private final List<CompletePart> complete = new ArrayList<>();
         private final MissingList missingParts = new MissingList(MAX_MISSING);
         private final MissingList missingFiles = new MissingList(MAX_MISSING);
 
-        Writing(TarArchiveOutputStream tar) {
+        BackupRun(TarArchiveOutputStream tar) {
             this.tar = tar;
         }
 
@@ -94,10 +96,10 @@ public final class ClusterBackup implements BackupCalendar.Writer {
             HomeLocations atStart = locations.get();
             Map<NodeName, Content> contents = contents();
             reportHomesOutside(contents.keySet(), atStart);
-            List<OfNode> announced = new ArrayList<>();
-            contents.forEach((name, content) -> announced.add(
-                    new OfNode(name.value(), content.version(), content.settings(), content.state(), content.parts())));
-            add(Archive.MANIFEST, Json.bytes(new Manifest(Archive.FORMAT, time.instant(), announced)));
+            List<NodeEntry> announced = new ArrayList<>();
+            contents.forEach((name, content) -> announced.add(new NodeEntry(
+                    name.value(), content.version(), content.settings(), content.state(), content.parts())));
+            add(BackupArchive.MANIFEST, Json.bytes(new Manifest(BackupArchive.FORMAT, time.instant(), announced)));
             if (key.isPresent()) addKey(key.get());
             for (Map.Entry<NodeName, Content> node : contents.entrySet())
                 addNode(node.getKey(), node.getValue().parts());
@@ -105,7 +107,7 @@ public final class ClusterBackup implements BackupCalendar.Writer {
             for (Map.Entry<NodeName, Content> node : contents.entrySet())
                 if (!node.getValue().sharedHomes()) reportAbsentHomes(node.getKey(), node.getValue(), atStart);
             BackupOutcome outcome = outcome();
-            add(Archive.END, Json.bytes(new End(complete, outcome.missing())));
+            add(BackupArchive.END, Json.bytes(new Trailer(complete, outcome.missing())));
             tar.finish();
             return outcome;
         }
@@ -128,12 +130,13 @@ public final class ClusterBackup implements BackupCalendar.Writer {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             key.write(bytes).forEach(missingFiles::add);
             if (key.files().isEmpty()) return;
-            add(Archive.KEY + "/000000", bytes.toByteArray());
-            String sum = HexFormat.of().formatHex(OutgoingBytes.sha256().digest(bytes.toByteArray()));
-            complete.add(new Whole(Archive.KEY, bytes.size(), sum));
+            add(BackupArchive.KEY + "/000000", bytes.toByteArray());
+            String sum = HexFormat.of().formatHex(OutgoingTransfer.sha256().digest(bytes.toByteArray()));
+            complete.add(new CompletePart(BackupArchive.KEY, bytes.size(), sum));
         }
 
-        /// This node comes first. Shared homes are taken from the first node that has them.
+        /// Asks each node for its list of parts, starting with this node. Shared homes are taken from the first
+        /// node that has them.
         private Map<NodeName, Content> contents() throws InterruptedException {
             View view = views.current();
             List<NodeName> names =
@@ -149,7 +152,7 @@ public final class ClusterBackup implements BackupCalendar.Writer {
             boolean hasSharedHomes = false;
             for (NodeName name : names)
                 try {
-                    Content content = nodes.at(name).api(BackupDesk.class).content();
+                    Content content = nodes.at(name).api(BackupService.class).content();
                     contents.put(name, hasSharedHomes && content.sharedHomes() ? withoutHomes(content) : content);
                     hasSharedHomes |= content.sharedHomes();
                 } catch (IOException failed) {
@@ -167,7 +170,7 @@ public final class ClusterBackup implements BackupCalendar.Writer {
 
         private boolean responds(NodeName node) throws InterruptedException {
             try {
-                nodes.at(node).api(BackupDesk.class).content();
+                nodes.at(node).api(BackupService.class).content();
                 return true;
             } catch (IOException failed) {
                 return false;
@@ -179,7 +182,7 @@ public final class ClusterBackup implements BackupCalendar.Writer {
         private boolean addPart(NodeName node, String part) throws IOException, InterruptedException {
             PartDownload download;
             try {
-                download = new PartDownload(nodes.at(node).api(BackupDesk.class), part);
+                download = new PartDownload(nodes.at(node).api(BackupService.class), part);
             } catch (IOException leftTheCluster) {
                 reportPart(node, part, String.valueOf(leftTheCluster.getMessage()));
                 return false;
@@ -196,7 +199,7 @@ public final class ClusterBackup implements BackupCalendar.Writer {
                         add(String.format(Locale.ROOT, "%s/%06d", name, number), piece.bytes());
                         bytes += piece.bytes().length;
                         if (!piece.last()) continue;
-                        complete.add(new Whole(name, bytes, piece.sum()));
+                        complete.add(new CompletePart(name, bytes, piece.sum()));
                         piece.missing().forEach(message -> missingFiles.add(node + ": " + message));
                         return true;
                     }
@@ -211,7 +214,7 @@ public final class ClusterBackup implements BackupCalendar.Writer {
             missingParts.add(node + "/" + part + " was not backed up: " + cause);
         }
 
-        /// This also covers nodes that are no longer cluster members.
+        /// Reports the homes on nodes that are not in the backup, including nodes that have left the cluster.
         private void reportHomesOutside(Set<NodeName> included, HomeLocations homes) {
             Map<NodeName, List<Owner>> outside = new TreeMap<>(Comparator.comparing(NodeName::value));
             homes.entries().forEach((user, home) -> {
@@ -222,13 +225,14 @@ public final class ClusterBackup implements BackupCalendar.Writer {
                     + " were not backed up, because they are on a node that could not be backed up: " + node));
         }
 
-        /// A location can lack a directory because the user's first session never started. So an absent home counts
-        /// only if its node knows that it existed, or if most homes of that node are absent, as on a new disk.
+        /// Reports homes that are assigned to a node but do not exist on it. This is normal if the user's first
+        /// session never started. A home is therefore reported only if the node knows that it existed, or if
+        /// most of the node's homes are absent, as on a new disk.
         private void reportAbsentHomes(NodeName node, Content content, HomeLocations atStart)
                 throws InterruptedException {
             HomeLocations now = locations.get();
             List<Owner> recorded = atStart.entries().keySet().stream()
-                    .filter(user -> user.hasLastingHome() && atStart.of(user).equals(Optional.of(node)))
+                    .filter(user -> user.hasPersistentHome() && atStart.of(user).equals(Optional.of(node)))
                     .filter(user -> now.of(user).equals(Optional.of(node)))
                     .toList();
             Set<String> announced = Set.copyOf(content.parts());
@@ -248,10 +252,11 @@ public final class ClusterBackup implements BackupCalendar.Writer {
                         + " were not backed up, because they are missing on " + node);
         }
 
-        /// Reads the whole part, so that the node can close it. The home of a system account may have been announced
-        /// under the account's name.
+        /// Returns whether a part that was not announced is empty. The part may exist, because the home of a
+        /// system account can be announced under the account's name. The whole part is read, so that the node
+        /// can close it.
         private boolean isEmpty(NodeName node, String part) throws IOException, InterruptedException {
-            PartDownload download = new PartDownload(nodes.at(node).api(BackupDesk.class), part);
+            PartDownload download = new PartDownload(nodes.at(node).api(BackupService.class), part);
             boolean isEmpty = true;
             while (true)
                 switch (download.next()) {
@@ -263,7 +268,8 @@ public final class ClusterBackup implements BackupCalendar.Writer {
                 }
         }
 
-        /// Such a home may have left its old node before that node was read, and its new node did not announce it.
+        /// Reports homes that moved during the backup. Such a home may have left its old node before that node
+        /// was read, and its new node did not announce it.
         private void reportHomesMovedSince(HomeLocations before) {
             HomeLocations now = locations.get();
             List<Owner> moved = before.entries().keySet().stream()

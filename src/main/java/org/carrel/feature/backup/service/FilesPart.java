@@ -28,12 +28,13 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 
 /// A tar archive of files and directories under their absolute names. A file that is replaced atomically is included in
-/// either its old or its new state. A file that grows is included up to the length that it had when it was opened.
-/// A file that cannot be read is reported and does not affect the others.
-/// @param paths    absolute. Symbolic links among them are followed, and paths that do not exist are ignored
-/// @param excluded the files and directories below `paths` that are left out
-/// @param secret   a directory that is left out even if one of `paths` or a link leads to it
-public record FilesPart(List<Path> paths, Predicate<Path> excluded, Optional<Path> secret) implements Part {
+/// either its old or its new state. A file that grows is included up to the length that it had when it was opened. A
+/// file that cannot be read is reported and does not affect the others.
+/// @param paths the absolute paths to include. Symbolic links among them are followed, and paths that do not exist are
+///     ignored
+/// @param excluded selects the files and directories below `paths` to omit
+/// @param secret a directory that is omitted even if one of `paths` or a link leads to it
+public record FilesPart(List<Path> paths, Predicate<Path> excluded, Optional<Path> secret) implements BackupPart {
     private static final int MAX_MISSING = 100;
 
     public FilesPart {
@@ -47,18 +48,18 @@ public record FilesPart(List<Path> paths, Predicate<Path> excluded, Optional<Pat
     @Override
     public List<String> write(OutputStream to) throws IOException {
         OutputStream buffered = new BufferedOutputStream(to, 64 << 10);
-        Writing writing = new Writing(Tarballs.writer(buffered));
-        for (Path path : paths) writing.add(path);
-        writing.tar.finish();
+        TarWriter writer = new TarWriter(Tarballs.writer(buffered));
+        for (Path path : paths) writer.add(path);
+        writer.tar.finish();
         buffered.flush();
-        return writing.missing.messages();
+        return writer.missing.messages();
     }
 
     private interface Read<T> {
         T run() throws IOException;
     }
 
-    private final class Writing {
+    private final class TarWriter {
         private final TarArchiveOutputStream tar;
         private final Set<Path> named = Set.copyOf(paths);
         private final Set<Path> written = new HashSet<>();
@@ -66,7 +67,7 @@ public record FilesPart(List<Path> paths, Predicate<Path> excluded, Optional<Pat
         private final Optional<Path> realSecret = secret.map(FilesPart::realPath);
         private final byte[] buffer = new byte[64 << 10];
 
-        Writing(TarArchiveOutputStream tar) {
+        TarWriter(TarArchiveOutputStream tar) {
             this.tar = tar;
         }
 
@@ -75,7 +76,7 @@ public record FilesPart(List<Path> paths, Predicate<Path> excluded, Optional<Pat
             LinkOption[] links =
                     named.contains(path) ? new LinkOption[0] : new LinkOption[] {LinkOption.NOFOLLOW_LINKS};
             Optional<TarArchiveEntry> found =
-                    attempt(path, () -> entry(path, links)).flatMap(entry -> entry);
+                    tryRead(path, () -> entry(path, links)).flatMap(entry -> entry);
             if (found.isEmpty()) return;
             TarArchiveEntry entry = found.get();
             if ((entry.isDirectory() || named.contains(path))
@@ -83,8 +84,8 @@ public record FilesPart(List<Path> paths, Predicate<Path> excluded, Optional<Pat
                 if (!realSecret.equals(Optional.of(realPath(path))))
                     missing.add(path + " was not backed up, because it is in the directory of the cluster key");
             } else if (entry.isSymbolicLink()) addEmpty(entry);
-            else if (entry.isDirectory()) directory(path, entry);
-            else file(path, entry, links);
+            else if (entry.isDirectory()) addDirectory(path, entry);
+            else addFile(path, entry, links);
         }
 
         private void addEmpty(TarArchiveEntry entry) throws IOException {
@@ -92,17 +93,17 @@ public record FilesPart(List<Path> paths, Predicate<Path> excluded, Optional<Pat
             tar.closeArchiveEntry();
         }
 
-        private void directory(Path directory, TarArchiveEntry entry) throws IOException {
-            Optional<List<Path>> children = attempt(directory, () -> children(directory));
+        private void addDirectory(Path directory, TarArchiveEntry entry) throws IOException {
+            Optional<List<Path>> children = tryRead(directory, () -> children(directory));
             if (children.isEmpty()) return;
             addEmpty(entry);
             for (Path child : children.get()) add(child);
         }
 
-        private void file(Path file, TarArchiveEntry entry, LinkOption[] links) throws IOException {
+        private void addFile(Path file, TarArchiveEntry entry, LinkOption[] links) throws IOException {
             Set<OpenOption> options = new HashSet<>(List.of(links));
             options.add(StandardOpenOption.READ);
-            Optional<SeekableByteChannel> opened = attempt(file, () -> Files.newByteChannel(file, options));
+            Optional<SeekableByteChannel> opened = tryRead(file, () -> Files.newByteChannel(file, options));
             if (opened.isEmpty()) return;
             try (SeekableByteChannel content = opened.get()) {
                 // The file may have been replaced since its attributes were read.
@@ -118,7 +119,7 @@ public record FilesPart(List<Path> paths, Predicate<Path> excluded, Optional<Pat
             long left = size;
             while (left > 0) {
                 ByteBuffer into = ByteBuffer.wrap(buffer, 0, (int) Math.min(left, buffer.length));
-                Optional<Integer> read = attempt(file, () -> content.read(into));
+                Optional<Integer> read = tryRead(file, () -> content.read(into));
                 if (read.isEmpty()) break;
                 if (read.get() < 0) {
                     missing.add(file + " was truncated while it was being backed up");
@@ -130,15 +131,17 @@ public record FilesPart(List<Path> paths, Predicate<Path> excluded, Optional<Pat
             return left;
         }
 
-        /// The entry's size has already been written.
+        /// Fills the rest of an entry with zeros, because the entry's size has already been written to its
+        /// header.
         private void padWithZeros(long bytes) throws IOException {
             if (bytes > 0) Arrays.fill(buffer, (byte) 0);
             for (long left = bytes; left > 0; left -= buffer.length)
                 tar.write(buffer, 0, (int) Math.min(left, buffer.length));
         }
 
-        /// Only reads go through this method, so a failure to write the archive still ends the part.
-        private <T> Optional<T> attempt(Path path, Read<T> read) {
+        /// Runs a read operation and reports its failure as a missing file. Writes do not use this method, so a
+        /// write error still fails the whole part.
+        private <T> Optional<T> tryRead(Path path, Read<T> read) {
             try {
                 return Optional.of(read.run());
             } catch (NoSuchFileException deleted) {

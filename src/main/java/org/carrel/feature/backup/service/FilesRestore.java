@@ -17,21 +17,23 @@ import java.util.function.Predicate;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
-/// Puts the files of a `FilesPart` back at their original paths. An existing file that differs is renamed, not
+/// Restores the files of a `FilesPart` to their original paths. An existing file that differs is renamed, not
 /// overwritten.
-/// @param kept the paths that stay as they are, although the backup contains them
-/// @param aside  the suffix for renamed files
-/// @param owners whether to restore the owners, which requires root
-/// @param trustedUids the users whose symbolic links are followed. Any other user could direct root's writes anywhere
-public record FilesRestore(Predicate<Path> kept, String aside, boolean owners, IntPredicate trustedUids) {
-    /// The same limit as in Linux; see path_resolution(7).
+/// @param kept selects the paths that are left unchanged even if the backup contains them
+/// @param renameSuffix the suffix for renamed files
+/// @param restoresOwners whether to restore file ownership, which requires root
+/// @param trustedUids selects the users whose symbolic links are followed. Any other user could use a link to redirect
+///     root's writes
+public record FilesRestore(
+        Predicate<Path> kept, String renameSuffix, boolean restoresOwners, IntPredicate trustedUids) {
+    /// Linux has the same limit. See path_resolution(7).
     private static final int MAX_LINKS = 40;
 
     /// @param replaced the number of existing files that were renamed
     /// @param refused  the untrusted links below which nothing was restored
     public record Result(int replaced, List<Path> refused) {}
 
-    public Result put(InputStream from) throws IOException {
+    public Result restore(InputStream from) throws IOException {
         Set<Path> refused = new TreeSet<>();
         TarArchiveInputStream tar = Tarballs.reader(from);
         int replaced = 0;
@@ -42,14 +44,14 @@ public record FilesRestore(Predicate<Path> kept, String aside, boolean owners, I
             link.ifPresent(refused::add);
             if (link.isPresent()) continue;
             if (path.getParent() != null) Files.createDirectories(path.getParent());
-            if (entry.isSymbolicLink()) link(entry, path);
-            else if (entry.isDirectory()) directory(entry, path);
-            else if (file(entry, path, tar)) replaced++;
+            if (entry.isSymbolicLink()) restoreLink(entry, path);
+            else if (entry.isDirectory()) restoreDirectory(entry, path);
+            else if (restoreFile(entry, path, tar)) replaced++;
         }
         return new Result(replaced, List.copyOf(refused));
     }
 
-    /// The first untrusted link on the way to a directory, including the links in the targets of trusted links.
+    /// Returns the first untrusted link in the path of a directory. The targets of trusted links are checked too.
     private Optional<Path> untrustedLink(Path directory, int followed) throws IOException {
         Path step = Path.of("/");
         for (Path name : directory) {
@@ -63,43 +65,44 @@ public record FilesRestore(Predicate<Path> kept, String aside, boolean owners, I
         return Optional.empty();
     }
 
-    private void directory(TarArchiveEntry entry, Path path) throws IOException {
+    private void restoreDirectory(TarArchiveEntry entry, Path path) throws IOException {
         if (Files.isDirectory(path)) return;
         Files.createDirectory(path);
         setAttributes(entry, path);
     }
 
-    private void link(TarArchiveEntry entry, Path path) throws IOException {
+    private void restoreLink(TarArchiveEntry entry, Path path) throws IOException {
         if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) return;
         Files.createSymbolicLink(path, Path.of(entry.getLinkName()));
-        // Otherwise a user's link would become a trusted link of root.
-        if (owners) Files.setAttribute(path, "unix:uid", (int) entry.getLongUserId(), LinkOption.NOFOLLOW_LINKS);
+        // Restore the link's owner, because a user's link would otherwise belong to root and become trusted.
+        if (restoresOwners)
+            Files.setAttribute(path, "unix:uid", (int) entry.getLongUserId(), LinkOption.NOFOLLOW_LINKS);
     }
 
-    private boolean file(TarArchiveEntry entry, Path path, InputStream content) throws IOException {
-        Path fresh = Files.createTempFile(
+    private boolean restoreFile(TarArchiveEntry entry, Path path, InputStream content) throws IOException {
+        Path temporary = Files.createTempFile(
                 path.resolveSibling(""),
                 ".restore.",
                 null,
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         try {
-            // Files.copy would create the file again, and other users could then read a secret.
-            try (OutputStream to = Files.newOutputStream(fresh)) {
+            // Files.copy would recreate the file with default permissions, which could expose a secret to other users.
+            try (OutputStream to = Files.newOutputStream(temporary)) {
                 content.transferTo(to);
             }
             boolean present = Files.exists(path, LinkOption.NOFOLLOW_LINKS);
-            if (present && Files.isRegularFile(path) && Files.mismatch(path, fresh) < 0) return false;
-            setAttributes(entry, fresh);
-            if (present) Files.move(path, path.resolveSibling(path.getFileName() + aside));
-            Files.move(fresh, path, StandardCopyOption.ATOMIC_MOVE);
+            if (present && Files.isRegularFile(path) && Files.mismatch(path, temporary) < 0) return false;
+            setAttributes(entry, temporary);
+            if (present) Files.move(path, path.resolveSibling(path.getFileName() + renameSuffix));
+            Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
             return present;
         } finally {
-            Files.deleteIfExists(fresh);
+            Files.deleteIfExists(temporary);
         }
     }
 
     private void setAttributes(TarArchiveEntry entry, Path path) throws IOException {
-        if (owners) {
+        if (restoresOwners) {
             Files.setAttribute(path, "unix:uid", (int) entry.getLongUserId());
             Files.setAttribute(path, "unix:gid", (int) entry.getLongGroupId());
         }

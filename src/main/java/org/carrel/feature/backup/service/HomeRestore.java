@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
-import org.carrel.feature.backup.model.HomeChoice;
-import org.carrel.feature.backup.model.HomeChoice.Directory;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.backup.model.HomeChoice;
+import org.carrel.feature.backup.model.HomeChoice.Directory;
 import org.carrel.launch.storage.HomeFiles;
 
 /// Restores home directories from a backup. No directory that contains files is discarded: it either becomes the home
@@ -47,7 +47,7 @@ public final class HomeRestore {
 
         public void add(NodeName node, Owner owner, long bytes, InputStream tar) throws IOException {
             TarArchiveInputStream entries = Tarballs.reader(tar);
-            entries.getNextEntry(); // the directory itself
+            entries.getNextEntry(); // Skip the entry for the directory itself.
             boolean hasFiles = entries.getNextEntry() != null;
             directories.computeIfAbsent(owner, _ -> new ArrayList<>()).add(new Directory(node, hasFiles ? bytes : 0));
         }
@@ -59,8 +59,8 @@ public final class HomeRestore {
         }
     }
 
-    /// @param choices a user without an entry has only one directory in the backup
-    /// @param inUse   the users whose homes on this machine are newer than the backup and must stay
+    /// @param choices the directory to restore for each user who has several directories in the backup
+    /// @param inUse the users whose homes on this machine are newer than the backup and must be kept
     public HomeRestore(HomeFiles files, RestoredOwners owners, Map<Owner, HomeChoice> choices, Set<Owner> inUse)
             throws IOException {
         this.files = files;
@@ -70,7 +70,7 @@ public final class HomeRestore {
         this.existing = new HashSet<>(files.present());
     }
 
-    /// Whether `restoreOutdated` has anything to do.
+    /// Returns whether `restoreOutdated` has anything to do.
     public boolean hasOutdated() {
         return choices.values().stream().anyMatch(choice -> !choice.setAside().isEmpty());
     }

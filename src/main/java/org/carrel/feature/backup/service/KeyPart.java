@@ -12,10 +12,10 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
-/// The cluster key, as a tar archive of the files in its directory. It is always read on the node that makes the
+/// The cluster key, as a tar archive of the files in its directory. The key is always read on the node that creates the
 /// backup, so that a node without the key cannot obtain it from another node.
-/// @param files by name; empty if this node joined with a token
-public record KeyPart(Map<String, byte[]> files) implements Part {
+/// @param files the file contents by name, or an empty map if this node joined with a token
+public record KeyPart(Map<String, byte[]> files) implements BackupPart {
     private static final int MAX_FILE_BYTES = 64 << 10;
 
     public KeyPart {

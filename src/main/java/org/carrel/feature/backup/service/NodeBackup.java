@@ -8,33 +8,33 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.carrel.base.file.OutgoingBytes;
+import org.carrel.base.file.OutgoingTransfer;
 
-/// Gives out parts in pieces, at most `OPEN_MOST` at once. What nobody asks for any more is given up when another one
-/// is opened.
-public final class NodeBackup implements BackupDesk, AutoCloseable {
-    private static final int OPEN_MOST = 4;
-    private static final Duration SILENCE_MOST = Duration.ofMinutes(5);
-    /// with a disk that gives nothing
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+/// Serves this node's backup parts in pieces. At most `MAX_OPEN_PARTS` parts can be open at a time. Parts that are no
+/// longer being read are closed when another part is opened.
+public final class NodeBackup implements BackupService, AutoCloseable {
+    private static final int MAX_OPEN_PARTS = 4;
+    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
+    /// How long to wait for a disk that returns no data.
+    private static final Duration READ_TIMEOUT = Duration.ofMinutes(5);
 
     private final Source source;
-    private final Map<String, OutgoingBytes> open = new ConcurrentHashMap<>();
+    private final Map<String, OutgoingTransfer> open = new ConcurrentHashMap<>();
 
-    /// Where the parts come from, each time anew.
+    /// Provides the parts. Every call reflects the current state.
     public interface Source {
         Content content() throws IOException, InterruptedException;
 
-        /// @throws IOException when there is no such part
-        Part part(String name) throws IOException, InterruptedException;
+        /// @throws IOException if there is no such part
+        BackupPart part(String name) throws IOException, InterruptedException;
     }
 
     public NodeBackup(Source source) {
         this.source = source;
     }
 
-    /// A single part, whatever it is asked for by.
-    public static Source only(Part part) {
+    /// Returns a source that provides the same part for every name.
+    public static Source singlePartSource(BackupPart part) {
         return new Source() {
             @Override
             public Content content() {
@@ -42,7 +42,7 @@ public final class NodeBackup implements BackupDesk, AutoCloseable {
             }
 
             @Override
-            public Part part(String name) {
+            public BackupPart part(String name) {
                 return part;
             }
         };
@@ -55,35 +55,36 @@ public final class NodeBackup implements BackupDesk, AutoCloseable {
 
     @Override
     public synchronized String open(String part) throws IOException, InterruptedException {
-        for (Map.Entry<String, OutgoingBytes> one : List.copyOf(open.entrySet()))
-            if (one.getValue().silence().compareTo(SILENCE_MOST) > 0
-                    || open.size() == OPEN_MOST && one.getValue().isOver()) close(one.getKey());
-        if (open.size() == OPEN_MOST)
+        for (Map.Entry<String, OutgoingTransfer> one : List.copyOf(open.entrySet()))
+            if (one.getValue().idleTime().compareTo(IDLE_TIMEOUT) > 0
+                    || open.size() == MAX_OPEN_PARTS && one.getValue().isFinished()) close(one.getKey());
+        if (open.size() == MAX_OPEN_PARTS)
             throw new IOException("too many backups are in progress; wait until they"
-                    + " finish. An interrupted backup times out after " + SILENCE_MOST.toMinutes() + " minutes");
+                    + " finish. An interrupted backup times out after " + IDLE_TIMEOUT.toMinutes() + " minutes");
         byte[] random = new byte[16];
         new SecureRandom().nextBytes(random);
         String name = HexFormat.of().formatHex(random);
-        open.put(name, new OutgoingBytes("backup-part", PIECE, PATIENCE, source.part(part)::write));
+        open.put(name, new OutgoingTransfer("backup-part", MAX_PIECE_BYTES, READ_TIMEOUT, source.part(part)::write));
         return name;
     }
 
-    /// The last one can be asked for again until another part needs the room.
+    /// Returns one piece of a part. The last piece can be requested again until the part is closed to make room for
+    /// another.
     @Override
-    public Piece piece(String opened, long number) throws IOException, InterruptedException {
-        OutgoingBytes part = open.get(opened);
+    public Piece piece(String handle, long number) throws IOException, InterruptedException {
+        OutgoingTransfer part = open.get(handle);
         if (part == null) throw new IOException("this part of the backup was canceled; start the backup again");
         try {
-            OutgoingBytes.Piece piece = part.piece(number);
+            OutgoingTransfer.Chunk piece = part.chunk(number);
             return new Piece(piece.bytes(), piece.last(), piece.sum(), piece.missing());
         } catch (IOException failed) {
-            close(opened);
+            close(handle);
             throw failed;
         }
     }
 
     private void close(String name) {
-        OutgoingBytes part = open.remove(name);
+        OutgoingTransfer part = open.remove(name);
         if (part != null) part.close();
     }
 

@@ -4,24 +4,14 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.carrel.base.ProgramVersion;
-import org.carrel.base.Troubles;
-import org.carrel.cluster.Nodes;
-import org.carrel.cluster.trust.ClusterKey;
-import org.carrel.cluster.view.Views;
 import org.carrel.config.LiveAppCatalog;
 import org.carrel.config.Settings;
-import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.Owner;
-import org.carrel.feature.backup.age.Lock;
-import org.carrel.feature.backup.service.BackupDesk.Content;
-import org.carrel.feature.usage.UsageLedger;
+import org.carrel.feature.backup.service.BackupService.Content;
 import org.carrel.feature.usage.api.LedgerSnapshots;
 import org.carrel.launch.storage.HomeFiles;
 import org.carrel.server.Launchers;
@@ -29,18 +19,22 @@ import org.carrel.server.Launchers;
 /// Provides this node's parts of a backup. `NodeRestore` puts the parts back.
 public final class NodeBackupSource implements NodeBackup.Source {
     private final Settings settings;
-    private final Path file;
+    private final Path settingsFile;
     private final LiveAppCatalog catalog;
     private final Optional<HomeFiles> homes;
     private final LedgerSnapshots ledger;
-    /// @param file the settings file
-    public NodeBackupSource(Settings settings, Path file, LiveAppCatalog catalog, Optional<HomeFiles> homes, LedgerSnapshots ledger) {
+
+    public NodeBackupSource(
+            Settings settings,
+            Path settingsFile,
+            LiveAppCatalog catalog,
+            Optional<HomeFiles> homes,
+            LedgerSnapshots ledger) {
         this.settings = settings;
-        this.file = file;
+        this.settingsFile = settingsFile;
         this.catalog = catalog;
         this.homes = homes;
         this.ledger = ledger;
-        
     }
 
     @Override
@@ -48,22 +42,23 @@ public final class NodeBackupSource implements NodeBackup.Source {
         List<String> parts = new ArrayList<>(List.of(PartNames.FILES, PartNames.LEDGER));
         if (homes.isPresent())
             for (Owner owner : homes.get().present())
-                if (isKept(owner) && parts.size() < BackupDesk.PARTS_MOST) parts.add(PartNames.home(owner));
+                if (isBackedUp(owner) && parts.size() < BackupService.MAX_PARTS) parts.add(PartNames.home(owner));
         return new Content(
                 ProgramVersion.current().number(),
-                file.toString(),
+                settingsFile.toString(),
                 settings.stateDirectory().toString(),
                 settings.sharedHomes().isPresent(),
                 parts);
     }
 
-    /// The homes that are used to fetch apps and to keep sessions warm are created again when needed.
-    private static boolean isKept(Owner owner) {
+    /// Returns whether the owner's home is backed up. The homes that are used to fetch apps and to run warm
+    /// sessions are skipped, because they are recreated when needed.
+    private static boolean isBackedUp(Owner owner) {
         return !owner.is(Owner.Role.ITSELF) && !owner.is(Owner.Role.WARM);
     }
 
     @Override
-    public Part part(String name) throws IOException {
+    public BackupPart part(String name) throws IOException {
         if (name.equals(PartNames.FILES)) return this::writeFiles;
         if (name.equals(PartNames.LEDGER)) return this::writeLedger;
         if (!PartNames.isHome(name) || homes.isEmpty())
@@ -80,7 +75,8 @@ public final class NodeBackupSource implements NodeBackup.Source {
         List<String> missing =
                 new ArrayList<>(new BackupScope(settings).files(inputs.paths()).write(to));
         if (!inputs.areValid())
-            missing.add("the backup has no valid settings, because " + file + " has errors; see `carrel check`");
+            missing.add(
+                    "the backup has no valid settings, because " + settingsFile + " has errors; see `carrel check`");
         return missing;
     }
 
@@ -96,5 +92,4 @@ public final class NodeBackupSource implements NodeBackup.Source {
         }
         return List.of();
     }
-
-    }
+}

@@ -25,13 +25,13 @@ import org.carrel.config.Settings;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.Owner;
-import org.carrel.feature.backup.service.Archive.Checked;
-import org.carrel.feature.backup.service.Archive.OfNode;
-import org.carrel.feature.backup.service.Archive.Whole;
+import org.carrel.feature.backup.service.BackupArchive.Checked;
+import org.carrel.feature.backup.service.BackupArchive.CompletePart;
+import org.carrel.feature.backup.service.BackupArchive.NodeEntry;
 import org.carrel.feature.homes.HomesFeature;
 import org.carrel.feature.homes.service.HomeRecord;
 import org.carrel.feature.homes.service.HomeRegistry;
-import org.carrel.feature.usage.Books;
+import org.carrel.feature.usage.LedgerStore;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.storage.HomeFiles;
 import org.carrel.server.KindRegistry;
@@ -52,10 +52,10 @@ public final class NodeRestore implements AutoCloseable {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
-    private final OfNode node;
-    private final Instant made;
+    private final NodeEntry node;
+    private final Instant backupTime;
     private final Set<NodeName> others;
-    private final Map<String, Whole> completeParts;
+    private final Map<String, CompletePart> completeParts;
     private final boolean keepSettings;
     private final KindRegistry plugIns;
     private final String suffix = ".before-restore-" + TIME.format(Instant.now());
@@ -86,19 +86,20 @@ public final class NodeRestore implements AutoCloseable {
     /// @param node   the node in the archive that this machine becomes
     /// @param others the nodes whose homes and ledgers this machine also takes
     /// @param keepSettings whether the settings file on this machine stays as it is
-    public NodeRestore(Checked archive, OfNode node, Set<NodeName> others, boolean keepSettings, KindRegistry plugIns) {
+    public NodeRestore(
+            Checked archive, NodeEntry node, Set<NodeName> others, boolean keepSettings, KindRegistry plugIns) {
         this.keepSettings = keepSettings;
         this.node = node;
-        this.made = archive.manifest().made();
+        this.backupTime = archive.manifest().made();
         this.others = others.stream()
                 .filter(other -> !other.value().equals(node.name()))
                 .collect(Collectors.toSet());
         this.plugIns = plugIns;
-        this.completeParts = archive.end().parts().stream().collect(Collectors.toMap(Whole::name, part -> part));
+        this.completeParts = archive.end().parts().stream().collect(Collectors.toMap(CompletePart::name, part -> part));
     }
 
-    /// @throws IOException when a Carrel runs here with that state
-    public static void mustBeIdle(OfNode node) throws IOException {
+    /// @throws IOException if Carrel is running with the node's state directory
+    public static void requireStopped(NodeEntry node) throws IOException {
         Path state = Path.of(node.state());
         if (StartupChecks.isInUse(StateDirectory.AGENT.in(state)))
             throw new IOException("Carrel is running with the state directory " + state
@@ -111,22 +112,23 @@ public final class NodeRestore implements AutoCloseable {
             read(archive, this::restoreFiles, this::surveyHome);
             if (homes().hasOutdated()) read(archive, this::restoreOutdatedHome);
             read(archive, this::restoreData);
-            // Last, so that a restore that is interrupted and repeated chooses the same homes.
-            HomeRegistry.takeOver(Launchers.homeDirectory(restored()), others);
+            // Do this last, so that a restore that is interrupted and repeated chooses the same homes.
+            HomeRegistry.takeOver(Launchers.homeDirectory(restoredSettings()), others);
         }
         return new Result(
                 homes == null ? HomeRestore.Result.NOTHING : homes.result(),
                 restoredFiles,
                 suffix,
-                Launchers.directories(restored()).homes(),
-                restored().node().name());
+                Launchers.directories(restoredSettings()).homes(),
+                restoredSettings().node().name());
     }
 
-    /// One pass over the complete parts of the nodes that are being restored.
+    /// Makes one pass over the archive, applying the actions to each complete part of the nodes that are being
+    /// restored.
     private void read(Source archive, PartAction... actions) throws IOException, InterruptedException {
-        Archive.read(archive.fromStart(), (name, content) -> {
+        BackupArchive.read(archive.fromStart(), (name, content) -> {
             if (!completeParts.containsKey(name)) return;
-            if (name.equals(Archive.KEY)) key = Optional.of(KeyPart.read(content));
+            if (name.equals(BackupArchive.KEY)) key = Optional.of(KeyPart.read(content));
             int slash = name.indexOf('/');
             if (slash < 0) return;
             NodeName of = new NodeName(name.substring(0, slash));
@@ -141,7 +143,7 @@ public final class NodeRestore implements AutoCloseable {
 
     private void surveyHome(NodeName of, String part, InputStream content) throws IOException {
         Optional<Owner> owner = PartNames.ownerOf(part);
-        Whole whole = completeParts.get(of + "/" + part);
+        CompletePart whole = completeParts.get(of + "/" + part);
         if (owner.isPresent() && whole != null) survey.add(of, owner.get(), whole.bytes(), content);
     }
 
@@ -154,7 +156,7 @@ public final class NodeRestore implements AutoCloseable {
     private void restoreData(NodeName of, String part, InputStream content) throws IOException, InterruptedException {
         Optional<Owner> owner = PartNames.ownerOf(part);
         if (owner.isPresent()) homes().restoreCurrent(of, owner.get(), content);
-        else if (part.equals(PartNames.LEDGER)) ledger(content);
+        else if (part.equals(PartNames.LEDGER)) restoreLedger(content);
     }
 
     private void files(InputStream from) throws IOException {
@@ -175,18 +177,19 @@ public final class NodeRestore implements AutoCloseable {
                         suffix,
                         Privileges.isRoot(),
                         trusted::contains)
-                .put(from);
+                .restore(from);
         settings = load();
         Path ledger = Launchers.ledgerDirectory(settings);
-        if (!hasSessions) Books.layAside(ledger, ledger.resolve("ledger" + suffix));
+        if (!hasSessions) LedgerStore.moveTo(ledger, ledger.resolve("ledger" + suffix));
         Path directory = settings.cluster().key();
         if (key.isPresent() && Files.notExists(directory)) {
             Files.createDirectories(directory.resolveSibling(""));
-            ClusterKey.put(directory, key.get().files());
+            ClusterKey.writeDirectory(directory, key.get().files());
         }
     }
 
-    /// Root, the user who runs the restore, and the user that Carrel has run as on this machine.
+    /// Returns the uids of root, the user who runs the restore, and the user that Carrel has run as on this
+    /// machine.
     private static Set<Integer> trustedUids(Path state) throws IOException {
         Set<Integer> uids = new HashSet<>(List.of(0, Privileges.uid()));
         Path agent = StateDirectory.AGENT.in(state);
@@ -203,7 +206,7 @@ public final class NodeRestore implements AutoCloseable {
 
     private Settings load() throws IOException {
         Path file = Path.of(node.settings());
-        Configuration configuration = Configuration.here(
+        Configuration configuration = Configuration.forThisProcess(
                 Files.exists(file) ? Optional.of(file) : Optional.empty(), Map.of(), plugIns.traits());
         return switch (configuration.loadToJoin()) {
             case Loaded.Usable(var usable, var _) -> usable;
@@ -214,38 +217,38 @@ public final class NodeRestore implements AutoCloseable {
     }
 
     /// Merges the records, because the ledger may already hold those of running sessions or of another node.
-    private void ledger(InputStream from) throws IOException {
-        Path directory = Launchers.ledgerDirectory(restored());
-        Path beside = Files.createDirectories(directory.resolve("restore"));
-        Path copy = beside.resolve(PartNames.LEDGER);
+    private void restoreLedger(InputStream from) throws IOException {
+        Path directory = Launchers.ledgerDirectory(restoredSettings());
+        Path staging = Files.createDirectories(directory.resolve("restore"));
+        Path copy = staging.resolve(PartNames.LEDGER);
         try {
             Files.copy(from, copy, StandardCopyOption.REPLACE_EXISTING);
-            Books.merge(directory, beside);
+            LedgerStore.merge(directory, staging);
         } finally {
             for (String part : List.of("-wal", "-shm", "")) Files.deleteIfExists(Path.of(copy + part));
-            Files.deleteIfExists(beside);
+            Files.deleteIfExists(staging);
         }
     }
 
-    private Settings restored() throws IOException {
+    private Settings restoredSettings() throws IOException {
         if (settings == null) throw new IOException("the backup contains no settings for node " + node.name());
         return settings;
     }
 
     private HomeRestore homes() throws IOException, InterruptedException {
         if (homes != null) return homes;
-        Settings here = restored();
+        Settings here = restoredSettings();
         HomeLocations locations = HomesFeature.storedLocations(here);
         Accounts accounts = StoredUsers.accounts(StateDirectory.STORE.in(here));
-        launchers = Launchers.begin(Optional.empty(), here, Launchers.uids(here));
-        launchers.giveUpRoot(here);
+        launchers = Launchers.start(Optional.empty(), here, Launchers.uids(here));
+        launchers.dropRootPrivileges(here);
         launcher = launchers.launcher();
         HomeFiles files = launcher.homes().orElseThrow();
         Set<Owner> inUse = new HashSet<>(hasSessions ? files.present() : List.of());
         // A directory on this machine is not the user's home if the home is on one of the other nodes.
         inUse.removeIf(owner -> locations.of(owner).filter(others::contains).isPresent());
         homes = new HomeRestore(
-                files, new RestoredOwners(launcher.copies(), accounts, made), survey.choose(locations), inUse);
+                files, new RestoredOwners(launcher.copies(), accounts, backupTime), survey.choose(locations), inUse);
         return homes;
     }
 

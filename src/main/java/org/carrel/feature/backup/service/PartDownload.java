@@ -2,7 +2,7 @@ package org.carrel.feature.backup.service;
 
 import java.io.IOException;
 import java.util.Optional;
-import org.carrel.feature.backup.service.BackupDesk.Piece;
+import org.carrel.feature.backup.service.BackupService.Piece;
 
 /// Fetches the pieces of one part from a node, in order.
 final class PartDownload {
@@ -10,7 +10,7 @@ final class PartDownload {
     /// A node sends an empty piece every few seconds while its disk returns nothing.
     private static final int MAX_EMPTY_PIECES = 60;
 
-    private final BackupDesk node;
+    private final BackupService node;
     private final String part;
     private Optional<String> handle = Optional.empty();
     private long number;
@@ -23,7 +23,7 @@ final class PartDownload {
         record Failed(String cause) implements Next {}
     }
 
-    PartDownload(BackupDesk node, String part) {
+    PartDownload(BackupService node, String part) {
         this.node = node;
         this.part = part;
     }
@@ -39,7 +39,7 @@ final class PartDownload {
                         ? new Next.Failed("the disk is not responding")
                         : new Next.Received(number++, piece);
             } catch (IOException failed) {
-                // Later attempts only report that the part was canceled.
+                // Keep the first error, because later attempts only report that the part was canceled.
                 if (cause.isEmpty()) cause = String.valueOf(failed.getMessage());
             }
         return new Next.Failed(cause);

@@ -5,7 +5,7 @@ import org.carrel.domain.user.Owner;
 
 /// The names of the parts that each node contributes to a backup.
 public final class PartNames {
-    /// The settings, the files that they name, and the state directory.
+    /// The part that contains the settings, the files that they refer to, and the state directory.
     public static final String FILES = "files.tar";
 
     /// A consistent copy of the usage ledger.

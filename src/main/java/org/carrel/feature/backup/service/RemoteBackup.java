@@ -2,14 +2,14 @@ package org.carrel.feature.backup.service;
 
 import java.io.IOException;
 import java.time.Duration;
+import org.carrel.cluster.rpc.NodeMessages;
 import org.carrel.cluster.rpc.RemoteNode;
-import org.carrel.cluster.rpc.Words;
 
-/// Another node's part in a backup.
-public final class RemoteBackup implements BackupDesk {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
-    /// a disk may be slow, and a ledger is copied first
-    private static final Duration PIECE_PATIENCE = Duration.ofSeconds(60);
+/// Fetches the backup data of another node.
+public final class RemoteBackup implements BackupService {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    /// This timeout is long because the disk may be slow and the ledger must be copied before it is sent.
+    private static final Duration PIECE_TIMEOUT = Duration.ofSeconds(60);
 
     private final RemoteNode node;
 
@@ -19,21 +19,22 @@ public final class RemoteBackup implements BackupDesk {
 
     @Override
     public Content content() throws IOException, InterruptedException {
-        return node.ask(BackupCalls.CONTENT, new Words.Nothing(), PATIENCE, BackupWords.Content::content);
+        return node.callAndDecode(
+                BackupCalls.CONTENT, new NodeMessages.Nothing(), TIMEOUT, BackupMessages.Content::content);
     }
 
     @Override
     public String open(String part) throws IOException, InterruptedException {
-        return node.call(BackupCalls.OPEN, new BackupWords.Open(part), PATIENCE)
+        return node.call(BackupCalls.OPEN, new BackupMessages.Open(part), TIMEOUT)
                 .name();
     }
 
     @Override
     public Piece piece(String opened, long number) throws IOException, InterruptedException {
-        return node.ask(
+        return node.callAndDecode(
                 BackupCalls.PIECE,
-                new BackupWords.AskPiece(opened, number),
-                PIECE_PATIENCE,
-                BackupWords.Piece::piece);
+                new BackupMessages.PieceRequest(opened, number),
+                PIECE_TIMEOUT,
+                BackupMessages.Piece::piece);
     }
 }

@@ -15,7 +15,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 final class Tarballs {
     private Tarballs() {}
 
-    /// End the archive with `finish`, which leaves `to` open.
+    /// Creates a tar writer. End the archive with `finish`, which leaves `to` open.
     static TarArchiveOutputStream writer(OutputStream to) {
         TarArchiveOutputStream tar = new TarArchiveOutputStream(to, StandardCharsets.UTF_8.name());
         tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);

@@ -1,4 +1,5 @@
 package org.carrel.feature.backup.web;
 
-/// @param id what its pieces are asked for by
+/// Identifies a backup that can be downloaded.
+/// @param id the ID with which the backup's pieces are requested
 public record BackupInfo(String id) {}

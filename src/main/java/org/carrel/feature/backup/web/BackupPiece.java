@@ -2,7 +2,8 @@ package org.carrel.feature.backup.web;
 
 import java.util.List;
 
-/// @param bytes   base64; a mebibyte, of the last piece less
-/// @param last    there are no more
-/// @param missing with the last one what isn't in the backup, a sentence each
+/// One piece of a backup download.
+/// @param bytes 1 MiB of data, or less in the last piece; encoded as Base64 in JSON
+/// @param last whether this is the last piece
+/// @param missing in the last piece, a message for each item that the backup does not contain
 public record BackupPiece(byte[] bytes, boolean last, List<String> missing) {}

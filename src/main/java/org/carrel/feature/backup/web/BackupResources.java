@@ -4,25 +4,25 @@ import java.io.IOException;
 import java.util.List;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
-import org.carrel.base.audit.Audit.What;
+import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
-import org.carrel.base.http.Request.Proof;
+import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.domain.access.AccessRule;
-import org.carrel.feature.backup.service.BackupDesk;
-import org.carrel.web.api.ApiWords;
+import org.carrel.feature.backup.service.BackupService;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 import org.carrel.web.rest.Route.Shape;
 
-/// Backups of the whole cluster, not encrypted: whoever asks does that. There are keys and everybody's files in them,
-/// which is more than an administrator of the portal may have: so they are given out through the node's own socket
-/// only.
+/// Provides the REST endpoints for backups of the whole cluster. The client is responsible for encrypting the backup. A
+/// backup contains keys and all users' files, which portal administrators must not access, so it is available only
+/// through the node's local socket.
 public final class BackupResources {
-    private final BackupDesk backups;
+    private final BackupService backups;
     private final Audit audit;
 
-    /// @param backups one part, under any name: an archive of all nodes
-    public BackupResources(BackupDesk backups, Audit audit) {
+    /// @param backups returns an archive of all nodes, regardless of the requested part name
+    public BackupResources(BackupService backups, Audit audit) {
         this.backups = backups;
         this.audit = audit;
     }
@@ -30,35 +30,36 @@ public final class BackupResources {
     public List<Route> routes() {
         return List.of(
                 Route.post(
-                                ApiWords.BACKUPS,
+                                ApiProtocol.BACKUPS,
                                 "beginBackup",
                                 "Start a backup of the whole cluster. This request must be sent to a node's local socket")
-                        .to(AccessRule.ADMIN)
+                        .requires(AccessRule.ADMIN)
                         .answers(
                                 201,
                                 new Shape.Record(BackupInfo.class),
                                 "the backup has started; download its numbered pieces in order")
                         .fails(409, "other backups are already in progress")
-                        .by(this::begin),
+                        .handledBy(this::start),
                 Route.get(
-                                ApiWords.BACKUPS + "/{id}/{piece}",
+                                ApiProtocol.BACKUPS + "/{id}/{piece}",
                                 "getBackupPiece",
                                 "Download one piece of a backup. Request the pieces in order; only the most recent"
                                         + " piece can be requested again. This request must be sent to a node's local socket")
-                        .to(AccessRule.ADMIN)
+                        .requires(AccessRule.ADMIN)
                         .answers(
                                 200,
                                 new Shape.Record(BackupPiece.class),
                                 "the response is the requested piece of the backup; pieces are numbered from 0")
                         .fails(409, "the backup failed or was canceled")
-                        .by(this::piece));
+                        .handledBy(this::piece));
     }
 
-    private Answer begin(ApiCall apiCall) throws InterruptedException {
-        mustBeLocal(apiCall);
+    private Answer start(ApiCall apiCall) throws InterruptedException {
+        requireLocalSocket(apiCall);
         try {
             String id = backups.open("");
-            audit.note(Entry.of(What.BACKUP, apiCall.asker().user(), Entry.OK).asked(apiCall.head()));
+            audit.note(Entry.of(EventType.BACKUP, apiCall.caller().user(), Entry.OK)
+                    .withRequest(apiCall.head()));
             return ApiCall.json(201, new BackupInfo(id));
         } catch (IOException refused) {
             throw apiCall.refuse(409, String.valueOf(refused.getMessage()));
@@ -66,19 +67,20 @@ public final class BackupResources {
     }
 
     private Answer piece(ApiCall apiCall) throws InterruptedException {
-        mustBeLocal(apiCall);
-        if (!apiCall.name("piece").matches("\\d{1,9}"))
+        requireLocalSocket(apiCall);
+        if (!apiCall.pathParameter("piece").matches("\\d{1,9}"))
             throw apiCall.refuse(404, "invalid backup piece number; pieces are numbered from 0");
         try {
-            BackupDesk.Piece piece = backups.piece(apiCall.name("id"), Long.parseLong(apiCall.name("piece")));
+            BackupService.Piece piece =
+                    backups.piece(apiCall.pathParameter("id"), Long.parseLong(apiCall.pathParameter("piece")));
             return ApiCall.json(200, new BackupPiece(piece.bytes(), piece.last(), piece.missing()));
         } catch (IOException failed) {
             throw apiCall.refuse(409, String.valueOf(failed.getMessage()));
         }
     }
 
-    private static void mustBeLocal(ApiCall apiCall) {
-        if (apiCall.request().proof() != Proof.LOCAL)
+    private static void requireLocalSocket(ApiCall apiCall) {
+        if (apiCall.request().authMethod() != AuthMethod.LOCAL)
             throw apiCall.refuse(
                     403,
                     "backups cannot be created over the network. Run `carrel backup`"

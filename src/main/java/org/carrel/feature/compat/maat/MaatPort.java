@@ -8,37 +8,37 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.carrel.feature.compat.FaceSettings;
-import org.carrel.domain.route.Addresses;
-import org.carrel.domain.route.Destination;
-import org.carrel.domain.route.Origin;
-import org.carrel.gateway.Gateway;
-import org.carrel.gateway.GatewayMetrics;
-import org.carrel.gateway.GatewaySettings;
-import org.carrel.gateway.Limits;
+import org.carrel.auth.identity.Identities;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Feed;
 import org.carrel.base.http.Handler;
+import org.carrel.base.http.LatestFeed;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.RequestHead;
-import org.carrel.session.access.Admission;
-import org.carrel.session.access.Admission.Hindrance;
-import org.carrel.auth.identity.Identities;
-import org.carrel.base.http.LatestFeed;
-import org.carrel.launch.OsWatch;
-import org.carrel.session.access.Pages;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
+import org.carrel.domain.route.Addresses;
+import org.carrel.domain.route.Destination;
+import org.carrel.domain.route.Origin;
+import org.carrel.feature.compat.CompatibilitySettings;
+import org.carrel.gateway.Gateway;
+import org.carrel.gateway.GatewayLimits;
+import org.carrel.gateway.GatewayMetrics;
+import org.carrel.gateway.GatewaySettings;
+import org.carrel.launch.OsMonitor;
 import org.carrel.server.metrics.Metrics;
+import org.carrel.session.access.Admission;
+import org.carrel.session.access.Admission.ProxyFailure;
+import org.carrel.session.access.Pages;
 
-/// The port of Maât's balancers: a listener of its own that knows no session, no cookie and no user, and answers with
-/// one handler. The first gateway's port stays free of it. To be opened before the gateway, so that a hot restart frees
-/// the port before the successor wants it.
+/// A separate listener for Maât load balancers. It has a single handler, and no sessions, cookies or users. Open it
+/// before the main gateway, so that a hot restart releases the port before the new process needs it.
 public final class MaatPort implements AutoCloseable {
-    /// balancers are few and keep connections; a page of theirs is one line
-    private static final int CONNECTIONS = 256;
+    /// The limits are low, because there are few load balancers, they reuse connections, and each response is one
+    /// line.
+    private static final int MAX_CONNECTIONS = 256;
 
-    private static final int AT_ONCE = 32;
+    private static final int MAX_CONCURRENT_REQUESTS = 32;
     private static final int HEAD_BYTES = 4 << 10;
 
     private final Gateway listener;
@@ -48,97 +48,104 @@ public final class MaatPort implements AutoCloseable {
     }
 
     public static MaatPort open(
-            FaceSettings.Maat settings,
+            CompatibilitySettings.Maat settings,
             Supplier<Addresses> addresses,
-            OsWatch watch,
+            OsMonitor watch,
             Metrics metrics,
             InstantSource time)
             throws IOException {
-        MaatFace face = new MaatFace(
-                new MaatFace.Rules(
-                        settings.process(), settings.processesPerUser(), settings.requestLife(), settings::mayAsk),
+        MaatApi api = new MaatApi(
+                new MaatApi.Rules(
+                        settings.process(), settings.processesPerUser(), settings.requestLife(), settings::allows),
                 watch,
                 time);
-        measure(face, metrics);
-        GatewaySettings usual = GatewaySettings.on(new InetSocketAddress(
+        registerMetrics(api, metrics);
+        GatewaySettings defaults = GatewaySettings.on(new InetSocketAddress(
                 settings.listen().address(), settings.listen().port()));
         Gateway listener = Gateway.listen(
                 new GatewaySettings(
-                        usual.listen(),
+                        defaults.listen(),
                         limits(),
                         Duration.ofSeconds(1),
                         List.of(),
                         Optional.empty(),
                         1,
-                        usual.nativeEpoll(),
+                        defaults.nativeEpoll(),
                         Optional.empty()),
                 addresses,
-                NOBODY,
-                NOTHING,
+                NO_IDENTITIES,
+                EMPTY_VIEWS,
                 _ -> new Admission.Verdict.Absent(),
-                pages(face),
+                pages(api),
                 GatewayMetrics.NONE);
         return new MaatPort(listener);
     }
 
-    private static Limits limits() {
-        Limits.Sizes sizes = Limits.Sizes.DEFAULT;
-        Limits.Counts counts = Limits.Counts.DEFAULT;
-        return new Limits(
-                new Limits.Sizes(HEAD_BYTES, sizes.headFields(), 0, sizes.frameBytes()),
-                new Limits.Counts(CONNECTIONS, CONNECTIONS, counts.requestsPerConnection(), AT_ONCE, 0, 1, 0),
-                Limits.Silences.DEFAULT);
+    private static GatewayLimits limits() {
+        GatewayLimits.Sizes sizes = GatewayLimits.Sizes.DEFAULT;
+        GatewayLimits.Counts counts = GatewayLimits.Counts.DEFAULT;
+        return new GatewayLimits(
+                new GatewayLimits.Sizes(HEAD_BYTES, sizes.headFields(), 0, sizes.frameBytes()),
+                new GatewayLimits.Counts(
+                        MAX_CONNECTIONS,
+                        MAX_CONNECTIONS,
+                        counts.requestsPerConnection(),
+                        MAX_CONCURRENT_REQUESTS,
+                        0,
+                        1,
+                        0),
+                GatewayLimits.Timeouts.DEFAULT);
     }
 
-    private static void measure(MaatFace face, Metrics metrics) {
-        face.asked()
-                .forEach((word, count) -> metrics.counter(
+    private static void registerMetrics(MaatApi api, Metrics metrics) {
+        api.outcomeCounts()
+                .forEach((answer, count) -> metrics.counter(
                         "carrel.maat.requests",
                         "Number of times that a load balancer asked this node to accept a user, by response",
-                        Map.of("answer", word),
+                        Map.of("answer", answer),
                         count::sum));
         metrics.counter(
                 "carrel.maat.refused",
                 "Number of load balancer requests that were rejected",
                 Map.of("reason", "address"),
-                face::strangers);
+                api::forbiddenCount);
         metrics.counter(
                 "carrel.maat.refused",
                 "Number of load balancer requests that were rejected",
                 Map.of("reason", "rate"),
-                face::hasty);
+                api::rateLimitedCount);
         metrics.gauge(
                 "carrel.maat.waiting",
                 "Number of users who came through a load balancer and are waiting for their process to start",
                 Map.of(),
-                face::waiting);
+                api::pendingCount);
     }
 
-    private static Pages pages(Handler face) {
+    private static Pages pages(Handler api) {
         return new Pages() {
             @Override
             public Answer portal(Request request) throws IOException, InterruptedException {
-                return face.answer(request);
+                return api.answer(request);
             }
 
             @Override
-            public Answer beside(Request request, Destination.Beside place) {
+            public Answer sessionResource(Request request, Destination.SessionResource place) {
                 return Answer.text(404, "404: this port does not serve sessions\n");
             }
 
             @Override
-            public Answer besideService(Request request, Destination.BesideService place) {
+            public Answer serviceResource(Request request, Destination.ServiceResource place) {
                 return Answer.text(404, "404: this port does not serve services\n");
             }
 
             @Override
-            public Answer instead(Request request, Destination.InSession place, Hindrance hindrance) {
+            public Answer proxyError(Request request, Destination.InSession place, ProxyFailure hindrance) {
                 return Answer.text(404, "404: this port does not serve sessions\n");
             }
         };
     }
 
-    private static final Identities NOBODY = new Identities() {
+    private static final Identities NO_IDENTITIES = new Identities() {
         @Override
         public Identity identify(RequestHead head, Origin origin) {
             return new Identity.Nobody();
@@ -150,7 +157,7 @@ public final class MaatPort implements AutoCloseable {
         }
     };
 
-    private static final Views NOTHING = new Views() {
+    private static final Views EMPTY_VIEWS = new Views() {
         @Override
         public View current() {
             return View.EMPTY;

@@ -12,101 +12,108 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Users on their way: registered when a balancer sends one here, gone when a process of theirs appears that is newer,
-/// or when their life is over. One process answers all older requests of its user. Pure: knows no clock; not for
-/// several threads at once.
+/// Tracks the requests of users whom a Maât load balancer has sent to this node but who have not started a process yet.
+/// A request is removed when it expires or when its user starts a process. One process satisfies all earlier requests
+/// of its user.
+///
+/// This class reads no clock and is not thread-safe.
 final class PendingUsers {
-    static final int MOST = 10_000;
-    static final int MOST_OF_USER = 100;
-    /// a count as far as this from the present one is too old to decide by
-    static final int TOO_FAR = 3;
-    /// to what a process's creation is known: a tick of the kernel and one of the uptime
+    static final int MAX_REQUESTS = 10_000;
+    static final int MAX_REQUESTS_PER_USER = 100;
+    /// The load balancer's count is considered stale if it differs from the actual count by this much or more.
+    static final int STALE_THRESHOLD = 3;
+    /// The precision of a process's creation time: one kernel clock tick plus one tick of the uptime counter.
     static final Duration PRECISION = Duration.ofMillis(20);
 
-    /// @param processesPerUser at most, requests counted with them; 1 to 1000
-    /// @param life             of a request
-    record Rules(int processesPerUser, Duration life) {
+    /// The limits for pending requests.
+    /// @param processesPerUser the maximum number of processes and pending requests per user, from 1 to 1000
+    /// @param requestTimeout how long a request stays pending
+    record Rules(int processesPerUser, Duration requestTimeout) {
         Rules {
             require(
                     processesPerUser >= 1 && processesPerUser <= 1_000,
                     "the number of processes per user must be from 1 to 1000, not " + processesPerUser);
-            require(life.isPositive(), "the timeout for a pending Maât request must be greater than 0");
+            require(requestTimeout.isPositive(), "the timeout for a pending Maât request must be greater than 0");
         }
     }
 
-    enum Answer {
+    enum Outcome {
         GRANTED,
-        /// the user has the most processes and requests already
+        /// The user already has the maximum number of processes and requests.
         AT_MAXIMUM,
-        /// what the balancer knows is `TOO_FAR` from what is
+        /// The load balancer's count differs from the actual count by at least `STALE_THRESHOLD`.
         STALE,
-        /// a bound of this program, which holds for forced requests too
+        /// One of Carrel's internal limits has been reached. These limits also apply to forced requests.
         CROWDED
     }
 
     private final Rules rules;
-    private final SortedMap<String, List<Instant>> alive = new TreeMap<>();
-    private Instant changed = Instant.EPOCH;
+    private final SortedMap<String, List<Instant>> pending = new TreeMap<>();
+    private Instant lastChanged = Instant.EPOCH;
 
     PendingUsers(Rules rules) {
         this.rules = rules;
     }
 
-    /// Registers, when the answer is `GRANTED`.
-    /// @param known     processes and requests together, as the balancer knows them
-    /// @param forced    without looking at the user's maximum and at `known`
-    /// @param processes creations, by user
-    Answer ask(String user, long known, boolean forced, Map<String, List<Instant>> processes, Instant now) {
-        forget(processes, now);
-        int requested = alive.getOrDefault(user, List.of()).size();
+    /// Registers a request if it is allowed, in which case the result is `GRANTED`.
+    /// @param reportedCount the total number of processes and requests according to the load balancer
+    /// @param forced whether to ignore the per-user maximum and `reportedCount`
+    /// @param processes the creation times of the running processes, by user
+    Outcome register(
+            String user, long reportedCount, boolean forced, Map<String, List<Instant>> processes, Instant now) {
+        removeFinished(processes, now);
+        int requested = pending.getOrDefault(user, List.of()).size();
         if (!forced) {
             int running = processes.getOrDefault(user, List.of()).size();
-            if (requested + running >= rules.processesPerUser()) return Answer.AT_MAXIMUM;
+            if (requested + running >= rules.processesPerUser()) return Outcome.AT_MAXIMUM;
             long present = count() + count(processes);
-            if (known <= present - TOO_FAR || known >= present + TOO_FAR) return Answer.STALE;
+            if (reportedCount <= present - STALE_THRESHOLD || reportedCount >= present + STALE_THRESHOLD)
+                return Outcome.STALE;
         }
-        if (requested >= MOST_OF_USER || count() >= MOST) return Answer.CROWDED;
-        alive.computeIfAbsent(user, _ -> new ArrayList<>()).add(now);
-        changed = now;
-        return Answer.GRANTED;
+        if (requested >= MAX_REQUESTS_PER_USER || count() >= MAX_REQUESTS) return Outcome.CROWDED;
+        pending.computeIfAbsent(user, _ -> new ArrayList<>()).add(now);
+        lastChanged = now;
+        return Outcome.GRANTED;
     }
 
-    /// Lets go of those that are answered or too old.
-    void forget(Map<String, List<Instant>> processes, Instant now) {
-        for (Iterator<Map.Entry<String, List<Instant>>> users = alive.entrySet().iterator(); users.hasNext(); ) {
+    /// Removes the requests that have been satisfied or have expired.
+    void removeFinished(Map<String, List<Instant>> processes, Instant now) {
+        for (Iterator<Map.Entry<String, List<Instant>>> users =
+                        pending.entrySet().iterator();
+                users.hasNext(); ) {
             Map.Entry<String, List<Instant>> user = users.next();
             List<Instant> created = processes.getOrDefault(user.getKey(), List.of());
-            boolean some = user.getValue().removeIf(asked -> isOver(asked, created, now));
-            if (some) changed = now;
+            boolean removed = user.getValue().removeIf(requestedAt -> isFinished(requestedAt, created, now));
+            if (removed) lastChanged = now;
             if (user.getValue().isEmpty()) users.remove();
         }
     }
 
-    private boolean isOver(Instant asked, List<Instant> created, Instant now) {
-        if (!now.isBefore(asked.plus(rules.life()))) return true;
-        // a clock that was set back must not keep it for ever
-        if (asked.isAfter(now.plus(rules.life()))) return true;
-        return created.stream().anyMatch(at -> !at.plus(PRECISION).isBefore(asked));
+    private boolean isFinished(Instant requestedAt, List<Instant> created, Instant now) {
+        if (!now.isBefore(requestedAt.plus(rules.requestTimeout()))) return true;
+        // Expire requests dated far in the future, which occur when the clock is set back.
+        if (requestedAt.isAfter(now.plus(rules.requestTimeout()))) return true;
+        return created.stream().anyMatch(at -> !at.plus(PRECISION).isBefore(requestedAt));
     }
 
     int count() {
-        return alive.values().stream().mapToInt(List::size).sum();
+        return pending.values().stream().mapToInt(List::size).sum();
     }
 
     static int count(Map<String, List<Instant>> processes) {
         return processes.values().stream().mapToInt(List::size).sum();
     }
 
-    /// by user; a copy
-    SortedMap<String, List<Instant>> alive() {
+    /// Returns a copy of the times of the pending requests, by user.
+    SortedMap<String, List<Instant>> pending() {
         SortedMap<String, List<Instant>> copy = new TreeMap<>();
-        alive.forEach((user, asked) -> copy.put(user, List.copyOf(asked)));
+        pending.forEach((user, requestedAt) -> copy.put(user, List.copyOf(requestedAt)));
         return Collections.unmodifiableSortedMap(copy);
     }
 
-    /// when one last came or went; the epoch before the first
-    Instant changed() {
-        return changed;
+    /// Returns the time at which a request was last added or removed, or the epoch if there has been none.
+    Instant lastChanged() {
+        return lastChanged;
     }
 
     Rules rules() {

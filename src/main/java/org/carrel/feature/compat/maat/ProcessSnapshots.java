@@ -11,34 +11,36 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.carrel.launch.OsHost;
+import org.carrel.launch.OsMonitor;
 import org.carrel.launch.OsProcess;
-import org.carrel.launch.OsWatch;
 import org.jspecify.annotations.Nullable;
 
-/// The processes of one name and the machine, looked at when somebody asks and the last look is older than `FRESH`.
-/// One looks; the others wait for it. From any thread.
+/// Provides snapshots of the host and of the processes with a given name. A snapshot is taken on demand and cached for
+/// `MAX_AGE`. This class is thread-safe: one thread takes the snapshot while the others wait.
 final class ProcessSnapshots {
-    static final Duration FRESH = Duration.ofSeconds(1);
+    static final Duration MAX_AGE = Duration.ofSeconds(1);
 
-    /// @param processes by user
-    record Look(Instant at, SortedMap<String, List<OsProcess>> processes, OsHost host) {
-        Map<String, List<Instant>> created() {
-            Map<String, List<Instant>> created = new TreeMap<>();
-            processes.forEach((user, theirs) ->
-                    created.put(user, theirs.stream().map(OsProcess::created).toList()));
-            return created;
+    /// The state of the host and its processes at one moment.
+    /// @param processes the matching processes, by user
+    record Snapshot(Instant at, SortedMap<String, List<OsProcess>> processes, OsHost host) {
+        Map<String, List<Instant>> creationTimes() {
+            Map<String, List<Instant>> creationTimes = new TreeMap<>();
+            processes.forEach((user, theirs) -> creationTimes.put(
+                    user, theirs.stream().map(OsProcess::created).toList()));
+            return creationTimes;
         }
     }
 
-    private final OsWatch watch;
+    private final OsMonitor watch;
     private final String name;
     private final InstantSource time;
-    /// held while /proc is read, which waits for nobody: it keeps the readers from reading the same at once
-    private final ReentrantLock looking = new ReentrantLock();
+    /// Prevents several threads from scanning /proc at once. Holding the lock during the scan is safe, because
+    /// reading /proc does not block.
+    private final ReentrantLock lock = new ReentrantLock();
 
-    private @Nullable Look last;
+    private @Nullable Snapshot last;
 
-    ProcessSnapshots(OsWatch watch, String name, InstantSource time) {
+    ProcessSnapshots(OsMonitor watch, String name, InstantSource time) {
         this.watch = watch;
         this.name = name;
         this.time = time;
@@ -48,22 +50,22 @@ final class ProcessSnapshots {
         return name;
     }
 
-    Look look() throws IOException {
-        looking.lock();
+    Snapshot snapshot() throws IOException {
+        lock.lock();
         try {
             Instant now = time.instant();
-            Look before = last;
+            Snapshot before = last;
             if (before != null
                     && !now.isBefore(before.at())
-                    && now.isBefore(before.at().plus(FRESH))) return before;
+                    && now.isBefore(before.at().plus(MAX_AGE))) return before;
             SortedMap<String, List<OsProcess>> byUser = new TreeMap<>();
             for (OsProcess process : watch.named(name))
                 byUser.computeIfAbsent(process.user(), _ -> new ArrayList<>()).add(process);
-            Look look = new Look(now, byUser, watch.host());
-            last = look;
-            return look;
+            Snapshot snapshot = new Snapshot(now, byUser, watch.host());
+            last = snapshot;
+            return snapshot;
         } finally {
-            looking.unlock();
+            lock.unlock();
         }
     }
 }

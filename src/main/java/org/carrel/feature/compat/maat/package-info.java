@@ -9,7 +9,7 @@
 /// |---|---|
 /// | `/ping`, `/v1/ping` | `OK` |
 /// | `/info` | `{"process_name", "version": "v1"}` |
-/// | `/v1/data` | one object, see `DataText` |
+/// | `/v1/data` | one object, see `MaatDataJson` |
 /// | `/v1/new_requests/<user>/<known>[/<force>]` | `true` or `false`, see `PendingUsers` |
 ///
 /// Anything that isn't 2xx or doesn't come within 1 s counts with a balancer as "this agent is away".
@@ -19,7 +19,7 @@
 /// - Looking and counting happen when somebody asks, at most once a second, not every 5 s in a thread. So a process
 ///   counts within 1 s, and nothing is done where nobody asks.
 /// - A process is "newer than the request" to 20 ms, where the old agent could be a second wrong.
-/// - Requests are bounded, also forced ones: `PendingUsers.MOST` and `PendingUsers.MOST_OF_USER`.
+/// - Requests are bounded, also forced ones: `PendingUsers.MAX_REQUESTS` and `PendingUsers.MAX_REQUESTS_PER_USER`.
 /// - Only `GET` (and `HEAD`, where it changes nothing), only from loopback and the networks in `from`, only for host
 ///   names Carrel answers to.
 ///

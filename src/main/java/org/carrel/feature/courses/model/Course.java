@@ -12,13 +12,13 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 
-/// People who come at one time, each for a session of each of some apps.
-/// @param groups  whose members they are; may be none
-/// @param apps    at least one, each once
-/// @param people  who are expected, 1 to `Warm.MOST`
-/// @param warm    whether their sessions are started before they come, where an app's can be
-/// @param reserve percent of the memory and cores of the settings that a session is counted with while it takes place,
-///                `RESERVE_LEAST` to `RESERVE_ALL`. What a session may take stays.
+/// A scheduled class in which each participant uses one session of each listed app.
+/// @param groups the groups whose members attend; may be empty
+/// @param apps the apps that the course uses; not empty and without duplicates
+/// @param people the expected number of participants, 1 to `Warm.MAX_SESSIONS`
+/// @param warm whether to start sessions in advance for apps that support warm sessions
+/// @param reserve the percentage of the configured memory and CPU that is reserved for each session during a meeting,
+///     from `MIN_RESERVE` to `RESERVE_ALL`. The session's resource limits do not change
 public record Course(
         String id,
         String title,
@@ -29,25 +29,29 @@ public record Course(
         boolean warm,
         int reserve) {
     public static final int RESERVE_ALL = 100;
-    /// To promise a machine more than twice is for who writes the settings.
-    public static final int RESERVE_LEAST = 50;
+    /// The lowest percentage that a course may reserve. Overcommitting a machine by more than a factor of two
+    /// requires a change to the settings file.
+    public static final int MIN_RESERVE = 50;
 
     public Course {
         groups = groups.stream().distinct().toList();
         apps = apps.stream().distinct().toList();
         require(!apps.isEmpty(), "apps: choose at least one app");
-        require(people >= 1 && people <= Warm.MOST, "people: must be between 1 and " + Warm.MOST + ", not " + people);
         require(
-                reserve >= RESERVE_LEAST && reserve <= RESERVE_ALL,
-                "reserve: must be between " + RESERVE_LEAST + " and " + RESERVE_ALL + " percent, not " + reserve);
+                people >= 1 && people <= Warm.MAX_SESSIONS,
+                "people: must be between 1 and " + Warm.MAX_SESSIONS + ", not " + people);
+        require(
+                reserve >= MIN_RESERVE && reserve <= RESERVE_ALL,
+                "reserve: must be between " + MIN_RESERVE + " and " + RESERVE_ALL + " percent, not " + reserve);
     }
 
     public boolean includes(Principal person) {
         return groups.stream().anyMatch(person.groups()::contains);
     }
 
-    /// Whether one of its people has this for it. Without groups its people are whoever comes.
-    public boolean isOwn(SessionKey session, Set<Owner> members) {
+    /// Returns whether the session runs one of this course's apps for a participant. If the course has no groups,
+    /// every user counts as a participant.
+    public boolean includesSession(SessionKey session, Set<Owner> members) {
         return apps.contains(session.app())
                 && (groups.isEmpty() ? !(session.owner() instanceof Owner.OfApp) : members.contains(session.owner()));
     }
@@ -56,9 +60,10 @@ public record Course(
         return new Course(id, title, groups, apps, people, schedule, warm, percent);
     }
 
-    /// Where several that take place together have an app, the one that reserves least counts.
-    public static App prepared(App app, List<Course> together) {
-        return together.stream()
+    /// Returns the app with its reservation reduced for the given concurrent courses. If several courses use the
+    /// app, the lowest percentage applies.
+    public static App applyReservation(App app, List<Course> concurrentCourses) {
+        return concurrentCourses.stream()
                 .filter(course -> course.apps.contains(app.id()) && course.reserve < RESERVE_ALL)
                 .map(Course::reserve)
                 .min(Comparator.naturalOrder())

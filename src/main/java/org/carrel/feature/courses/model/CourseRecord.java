@@ -10,9 +10,9 @@ import org.carrel.domain.replication.ChangeCounts;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.replication.LegacyRevision;
 
-/// A [Course] in the replicated store. Each field is merged separately. The names of the components are a
-/// storage format.
-/// @param deleted is final, and wins over any concurrent change
+/// A [Course] in the replicated store. Each field is merged separately. The names of the components are a storage
+/// format.
+/// @param deleted whether the course was deleted. Deletion is permanent and overrides any concurrent change
 public record CourseRecord(
         Latest<String> title,
         Latest<List<String>> groups,
@@ -24,7 +24,7 @@ public record CourseRecord(
         boolean deleted,
         ChangeCounts changes) {
 
-    /// the only part in `changes`
+    /// The only key under which `changes` counts changes to a course.
     public static final String PLAN = "plan";
 
     /// Every course starts from this record, which is not a valid course itself.
@@ -54,7 +54,7 @@ public record CourseRecord(
         }
     }
 
-    /// @return empty if the course was deleted
+    /// Returns the course, or empty if the course was deleted.
     public Optional<Course> course(String id) {
         if (deleted) return Optional.empty();
         return Optional.of(new Course(
@@ -68,8 +68,8 @@ public record CourseRecord(
                 reserve.value()));
     }
 
-    /// Changes only the fields that differ.
-    /// @param by the store's writer
+    /// Returns a record for the given course, in which only the fields that differ are updated.
+    /// @param by the writer ID of the local store
     public CourseRecord set(Course course, String by) {
         LegacyRevision above = changes.revisionOf(PLAN);
         CourseRecord next = new CourseRecord(

@@ -5,45 +5,45 @@ import java.util.Locale;
 import java.util.Optional;
 import org.carrel.domain.machine.Resources;
 
-/// How a meeting will go, by the machines and rules of this moment.
-/// @param places   for its people, at most one each
-/// @param lacking  what the sessions would be counted with for which no machine has room
-/// @param reserve  the largest smaller `Course.reserve` with which the machines hold all; empty where they do
-///                 already, or wouldn't even then
+/// Predicts whether the cluster has enough capacity for a course meeting, based on the current nodes and limits.
+/// @param places the number of participants who can get their sessions, up to the size of the course
+/// @param lacking the total resource demand of the sessions that fit on no node
+/// @param reserve the highest reduced `Course.reserve` with which all sessions would fit. Empty if they already fit, or
+///     if no reduction is enough
 public record Forecast(
         Meeting meeting, int places, Resources lacking, Optional<Integer> reserve, List<Finding> findings) {
-    /// What is in the way.
+    /// A problem that may prevent participants from getting a session.
     public record Finding(Kind kind, String name, int count) {}
 
-    /// What `name` and `count` of a finding mean.
+    /// The type of a finding, which determines the meaning of its `name` and `count`.
     public enum Kind {
-        /// this machine doesn't answer
+        /// The named node is not responding.
         SILENT,
-        /// this machine takes no new sessions
+        /// The named node accepts no new sessions.
         DRAINED,
-        /// this machine is full at so many sessions, however small they are
+        /// The named node runs at most `count` sessions, regardless of their size.
         NODE_LIMIT,
-        /// so many people have their files on this machine, and no room there
+        /// The named node is the home node of `count` participants for whom it has no capacity.
         HOMES,
-        /// this course of so many people is at the same time
+        /// The named course, which has `count` participants, takes place at the same time.
         OVERLAP,
-        /// so many sessions of others will still be open
+        /// Other users will still be running `count` sessions.
         STAYING,
-        /// this app may have so many sessions
+        /// The named app is limited to `count` sessions.
         APP_LIMIT,
-        /// this group may have so many sessions
+        /// The named group is limited to `count` sessions.
         GROUP_LIMIT,
-        /// a user may have so many sessions, fewer than the course has apps
+        /// Each user is limited to `count` sessions, which is fewer than the number of apps in the course.
         USER_LIMIT,
-        /// so many members may not start this app
+        /// The course has `count` members who are not allowed to start the named app.
         BARRED,
-        /// this app can't be started; the name says why, too
+        /// The named app cannot be started. The finding's name also includes the reason.
         OBSTACLE,
-        /// the last start of this app failed
+        /// The last start of the named app failed.
         FAILING,
-        /// this app isn't offered
+        /// The named app is not available.
         GONE,
-        /// nobody is known to be in this group
+        /// The named group has no known members.
         EMPTY_GROUP;
 
         public String word() {

@@ -3,14 +3,14 @@ package org.carrel.feature.courses.model;
 import java.time.Instant;
 import org.carrel.domain.app.Warm;
 
-/// One time that a course takes place.
+/// One occurrence of a course.
 public record Meeting(Instant from, Instant until) {
     public boolean overlaps(Meeting other) {
         return from.isBefore(other.until) && other.from.isBefore(until);
     }
 
-    /// Sessions are made ready for it, or its people are there.
+    /// Returns whether the meeting is in progress, or so close that its warm sessions are being started.
     public boolean isOpen(Instant now) {
-        return !now.isBefore(from.minus(Warm.LEAD)) && now.isBefore(until);
+        return !now.isBefore(from.minus(Warm.LEAD_TIME)) && now.isBefore(until);
     }
 }

@@ -14,34 +14,37 @@ import org.carrel.domain.placement.KnownNodes;
 import org.carrel.domain.placement.PlacementRequest;
 import org.carrel.domain.session.Session;
 
-/// Places people on the machines in thought, each session where there is most room, to learn how many fit.
+/// Simulates placement to find out how many course participants fit in the cluster. Each session is assigned to the
+/// least loaded node.
 public final class TrialPlacement {
     private final KnownNodes nodes;
     private Map<NodeName, NodeLoad> loads = new HashMap<>();
 
-    /// @param staying sessions that will be there still; all else that runs now is thought away
-    public TrialPlacement(KnownNodes nodes, List<Session> staying) {
+    /// @param remainingSessions the sessions that will still be running during the meeting. All other current
+    ///     sessions are ignored
+    public TrialPlacement(KnownNodes nodes, List<Session> remainingSessions) {
         this.nodes = nodes;
         for (KnownNode node : nodes.members())
             loads.put(node.name(), new NodeLoad(node.load().capacity(), Resources.NONE, 0, 0, 0));
-        for (Session session : staying)
+        for (Session session : remainingSessions)
             loads.computeIfPresent(session.node(), (_, load) -> load.plus(session.demand()));
     }
 
-    /// All sessions of one person, or none of them.
+    /// Places all sessions of one participant. Returns false and places nothing if any of the sessions does not
+    /// fit.
     public boolean place(List<PlacementRequest> sessions) {
-        Map<NodeName, NodeLoad> with = new HashMap<>(loads);
-        for (PlacementRequest wanted : sessions) {
+        Map<NodeName, NodeLoad> newLoads = new HashMap<>(loads);
+        for (PlacementRequest request : sessions) {
             Optional<NodeName> emptiest = nodes.members().stream()
-                    .filter(node -> Eligibility.of(node, wanted).isEmpty())
-                    .map(node -> Map.entry(node.name(), with.getOrDefault(node.name(), node.load())))
-                    .filter(node -> node.getValue().fits(wanted.demand()))
-                    .min(Comparator.comparingLong(node -> node.getValue().fillWith(wanted.demand())))
+                    .filter(node -> Eligibility.of(node, request).isEmpty())
+                    .map(node -> Map.entry(node.name(), newLoads.getOrDefault(node.name(), node.load())))
+                    .filter(node -> node.getValue().fits(request.demand()))
+                    .min(Comparator.comparingLong(node -> node.getValue().utilizationWith(request.demand())))
                     .map(Map.Entry::getKey);
             if (emptiest.isEmpty()) return false;
-            with.computeIfPresent(emptiest.get(), (_, load) -> load.plus(wanted.demand()));
+            newLoads.computeIfPresent(emptiest.get(), (_, load) -> load.plus(request.demand()));
         }
-        loads = with;
+        loads = newLoads;
         return true;
     }
 }

@@ -8,20 +8,20 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.carrel.base.json.Json;
 import org.carrel.cli.CommandEnvironment;
-import org.carrel.cli.Exit;
-import org.carrel.cli.Failure;
+import org.carrel.cli.CommandException;
+import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.cli.ServerOptions;
 import org.carrel.feature.fronts.web.ConnectionInfo;
 import org.carrel.feature.fronts.web.ConnectionsInfo;
 import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.ApiProtocol;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `carrel rserve`
+/// Implements `carrel rserve`, which lists or closes Rserve connections.
 @Command(
         name = "rserve",
         description = {
@@ -50,17 +50,17 @@ public final class RserveCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure {
+    public Integer call() throws IOException, CommandException {
         ApiClient client = server.client(environment);
-        ConnectionsInfo all = client.get(ApiWords.CONNECTIONS, ConnectionsInfo.class);
-        if (end.isPresent()) end(client, all, end.get());
-        else list(all);
-        return Exit.OK.code();
+        ConnectionsInfo connections = client.get(ApiProtocol.CONNECTIONS, ConnectionsInfo.class);
+        if (end.isPresent()) closeConnection(client, connections, end.get());
+        else list(connections);
+        return ExitCode.OK.code();
     }
 
-    private void list(ConnectionsInfo all) {
+    private void list(ConnectionsInfo connections) {
         if (server.json) {
-            environment.out().println(Json.pretty(all));
+            environment.out().println(Json.pretty(connections));
             return;
         }
         Formatting.table(
@@ -76,63 +76,72 @@ public final class RserveCommand implements Callable<Integer> {
                                 "SENT",
                                 "CPU",
                                 "MEMORY"),
-                        all.items().stream().map(RserveCommand::row).toList(),
+                        connections.items().stream().map(RserveCommand::row).toList(),
                         environment.colours())
                 .forEach(environment.out()::println);
-        for (String node : all.silent())
+        for (String node : connections.silent())
             environment
                     .err()
                     .println(Formatting.clean(node)
                             + " is not responding. Connections on that node may be missing from the list.");
     }
 
-    private static List<String> row(ConnectionInfo one) {
+    private static List<String> row(ConnectionInfo connection) {
         return List.of(
-                or(one.id()),
-                one.app(),
-                or(one.client()),
-                or(one.gateway()),
-                or(one.node()),
-                one.state(),
-                Formatting.span(Duration.ofSeconds(one.ageSeconds())),
-                Optional.ofNullable(one.receivedBytes()).map(Formatting::bytes).orElse(UNKNOWN),
-                Optional.ofNullable(one.sentBytes()).map(Formatting::bytes).orElse(UNKNOWN),
-                Optional.ofNullable(one.cpuPercent())
+                orUnknown(connection.id()),
+                connection.app(),
+                orUnknown(connection.client()),
+                orUnknown(connection.gateway()),
+                orUnknown(connection.node()),
+                connection.state(),
+                Formatting.duration(Duration.ofSeconds(connection.ageSeconds())),
+                Optional.ofNullable(connection.receivedBytes())
+                        .map(Formatting::bytes)
+                        .orElse(UNKNOWN),
+                Optional.ofNullable(connection.sentBytes())
+                        .map(Formatting::bytes)
+                        .orElse(UNKNOWN),
+                Optional.ofNullable(connection.cpuPercent())
                         .map(percent -> String.format(Locale.ROOT, "%.0f %%", percent))
                         .orElse(UNKNOWN),
-                Optional.ofNullable(one.memoryBytes()).map(Formatting::bytes).orElse(UNKNOWN));
+                Optional.ofNullable(connection.memoryBytes())
+                        .map(Formatting::bytes)
+                        .orElse(UNKNOWN));
     }
 
-    private static String or(@Nullable String text) {
+    private static String orUnknown(@Nullable String text) {
         return text == null ? UNKNOWN : text;
     }
 
-    private void end(ApiClient client, ConnectionsInfo all, String id) throws IOException, Failure {
-        ConnectionInfo one = all.items().stream()
+    private void closeConnection(ApiClient client, ConnectionsInfo connections, String id)
+            throws IOException, CommandException {
+        ConnectionInfo connection = connections.items().stream()
                 .filter(it -> id.equals(it.id()))
                 .findFirst()
-                .orElseThrow(() -> new Failure(
-                        Exit.NOT_FOUND,
+                .orElseThrow(() -> new CommandException(
+                        ExitCode.NOT_FOUND,
                         "Connection \"" + Formatting.clean(id)
                                 + "\" not found. To list the connections, run: carrel rserve"));
-        String which = "the R process of " + Formatting.clean(or(one.client())) + " (" + Formatting.clean(one.app())
-                + ", " + one.state() + ", " + Formatting.span(Duration.ofSeconds(one.ageSeconds())) + ")";
-        if (environment.terminal() && !yes && !isMeant(id, which))
-            throw new Failure(Exit.FAILED, "Canceled. The R process was not stopped.");
-        ConnectionInfo ended = client.delete(ApiWords.CONNECTIONS + "/" + id, ConnectionInfo.class);
+        String description = "the R process of " + Formatting.clean(orUnknown(connection.client())) + " ("
+                + Formatting.clean(connection.app()) + ", " + connection.state() + ", "
+                + Formatting.duration(Duration.ofSeconds(connection.ageSeconds())) + ")";
+        if (environment.terminal() && !yes && !confirm(id, description))
+            throw new CommandException(ExitCode.FAILED, "Canceled. The R process was not stopped.");
+        ConnectionInfo ended = client.delete(ApiProtocol.CONNECTIONS + "/" + id, ConnectionInfo.class);
         if (!environment.terminal() && !yes)
             environment
                     .err()
-                    .println("Unsaved results in " + which + " have been lost. Use --yes to suppress this warning.");
+                    .println("Unsaved results in " + description
+                            + " have been lost. Use --yes to suppress this warning.");
         if (server.json) environment.out().println(Json.pretty(ended));
-        else environment.out().println("Stopped " + which + ".");
+        else environment.out().println("Stopped " + description + ".");
     }
 
-    private boolean isMeant(String id, String which) {
+    private boolean confirm(String id, String description) {
         return environment
-                .ask()
-                .apply("Stop " + which + "? Unsaved results will be lost. To confirm, type " + Formatting.clean(id)
-                        + ": ")
+                .prompt()
+                .apply("Stop " + description + "? Unsaved results will be lost. To confirm, type "
+                        + Formatting.clean(id) + ": ")
                 .map(String::strip)
                 .filter(id::equals)
                 .isPresent();

@@ -12,8 +12,8 @@ import org.carrel.base.file.CaFile;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.base.http.client.WebProxy;
 import org.carrel.cli.CommandEnvironment;
-import org.carrel.cli.Exit;
-import org.carrel.cli.Failure;
+import org.carrel.cli.CommandException;
+import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.cli.ServerOptions;
 import org.carrel.feature.fronts.tunnel.RemoteFront;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `carrel tunnel`
+/// Implements `carrel tunnel`, which forwards a local port to an Rserve app.
 @Command(
         name = "tunnel",
         description = {
@@ -39,11 +39,11 @@ import picocli.CommandLine.Parameters;
             "Then, in R: RSclient::RS.connect(\"127.0.0.1\", 6311)"
         })
 public final class TunnelCommand implements Callable<Integer> {
-    private static final Duration SAID_AGAIN = Duration.ofMinutes(1);
+    private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
 
     private final CommandEnvironment environment;
-    private String said = "";
-    private Instant saidAt = Instant.MIN;
+    private String lastReason = "";
+    private Instant lastReportedAt = Instant.MIN;
 
     @Parameters(
             index = "0",
@@ -56,7 +56,7 @@ public final class TunnelCommand implements Callable<Integer> {
             names = {"--to", "--url"},
             paramLabel = "URL",
             description = "URL of Carrel (default: CARREL_URL if set, otherwise http://localhost:8080).")
-    Optional<String> to = Optional.empty();
+    Optional<String> url = Optional.empty();
 
     @Option(
             names = "--listen",
@@ -78,7 +78,7 @@ public final class TunnelCommand implements Callable<Integer> {
             description = "PEM file with the CA certificates to trust (default: CARREL_CA if set, otherwise"
                     + " ~/.config/carrel/ca.pem). If Carrel's certificate is self-signed, specify that"
                     + " certificate.")
-    Optional<Path> authorities = Optional.empty();
+    Optional<Path> caFile = Optional.empty();
 
     @Option(
             names = "--proxy",
@@ -93,87 +93,90 @@ public final class TunnelCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure {
-        InetSocketAddress at = address(listen);
-        RemoteFront far = far();
+    public Integer call() throws IOException, CommandException {
+        InetSocketAddress listenAddress = parseAddress(listen);
+        RemoteFront remote = remoteFront();
         try {
-            far.check();
+            remote.check();
         } catch (TunnelRefusedException refused) {
-            throw new Failure(Exit.of(refused.status()), refused.why());
+            throw new CommandException(ExitCode.of(refused.status()), refused.reason());
         }
-        try (Tunnel tunnel = new Tunnel(at, far, this::tell)) {
+        try (Tunnel tunnel = new Tunnel(listenAddress, remote, this::reportRefusal)) {
             if (!tunnel.address().getAddress().isLoopbackAddress())
                 environment
                         .err()
-                        .println("warning: anyone who can connect to " + shown(tunnel.address())
+                        .println("warning: anyone who can connect to " + formatAddress(tunnel.address())
                                 + " can run R code as you");
             environment
                     .out()
-                    .println("Forwarding " + shown(tunnel.address()) + " to "
-                            + far.gateway().text() + far.path()
-                            + far.proxy().map(it -> " through the proxy " + it).orElse("") + ". Press Ctrl-C to stop.");
+                    .println("Forwarding " + formatAddress(tunnel.address()) + " to "
+                            + remote.gateway().text() + remote.path()
+                            + remote.proxy()
+                                    .map(it -> " through the proxy " + it)
+                                    .orElse("") + ". Press Ctrl-C to stop.");
             tunnel.run();
         }
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 
-    private RemoteFront far() throws IOException, Failure {
+    private RemoteFront remoteFront() throws IOException, CommandException {
         if (!app.matches("[a-z0-9][a-z0-9_-]{0,39}"))
-            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(app) + "\" is not a valid app name.");
+            throw new CommandException(ExitCode.USAGE, "\"" + Formatting.clean(app) + "\" is not a valid app name.");
         ServerAddress address = ServerAddress.parse(
-                to.or(() -> environment.variable("CARREL_URL")).orElse(ServerOptions.USUAL));
+                url.or(() -> environment.variable("CARREL_URL")).orElse(ServerOptions.DEFAULT_URL));
         if (!(address instanceof ServerAddress.Web gateway))
-            throw new Failure(Exit.USAGE, "A tunnel requires an http:// or https:// address.");
-        ServerOptions.warnIfReadable(gateway, environment);
-        Optional<WebProxy> between = proxy.isEmpty()
+            throw new CommandException(ExitCode.USAGE, "A tunnel requires an http:// or https:// address.");
+        ServerOptions.warnIfUnencrypted(gateway, environment);
+        Optional<WebProxy> webProxy = proxy.isEmpty()
                 ? WebProxy.ofEnvironment(environment::variable, gateway)
                 : proxy.filter(it -> !it.equals("none")).map(WebProxy::parse);
         return new RemoteFront(
                 gateway,
                 "/rserve/" + app,
                 token(gateway),
-                between,
-                CaFile.trusting(ServerOptions.authorities(authorities, environment)));
+                webProxy,
+                CaFile.trusting(ServerOptions.caFile(caFile, environment)));
     }
 
-    private RemoteFront.Token token(ServerAddress.Web gateway) throws IOException, Failure {
+    private RemoteFront.TokenSource token(ServerAddress.Web gateway) throws IOException, CommandException {
         Optional<Path> file = ServerOptions.tokenFile(environment, tokenFile);
         if (file.isPresent()) {
-            ServerOptions.read(file.get(), environment); // says when others may read it
-            return () -> ServerOptions.read(file.get());
+            ServerOptions.readToken(file.get(), environment); // This warns if other users can read the file.
+            return () -> ServerOptions.readToken(file.get());
         }
         String fixed = environment
                 .variable("CARREL_TOKEN")
-                .orElseThrow(() -> new Failure(
-                        Exit.NOT_SIGNED_IN,
+                .orElseThrow(() -> new CommandException(
+                        ExitCode.NOT_SIGNED_IN,
                         "No token found. To get a token, run: carrel token --save --url " + gateway.text()));
         return fixed::strip;
     }
 
-    /// Programs that try again would fill the screen.
-    private synchronized void tell(String trouble) {
+    /// Prints the reason why a connection was refused. Repeats are suppressed for `REPEAT_INTERVAL`, because
+    /// clients that retry would fill the screen.
+    private synchronized void reportRefusal(String reason) {
         Instant now = environment.clock().instant();
-        if (trouble.equals(said) && now.isBefore(saidAt.plus(SAID_AGAIN))) return;
-        said = trouble;
-        saidAt = now;
-        environment.err().println("Refused a client connection: " + Formatting.clean(trouble));
+        if (reason.equals(lastReason) && now.isBefore(lastReportedAt.plus(REPEAT_INTERVAL))) return;
+        lastReason = reason;
+        lastReportedAt = now;
+        environment.err().println("Refused a client connection: " + Formatting.clean(reason));
     }
 
-    private static InetSocketAddress address(String text) throws IOException, Failure {
+    private static InetSocketAddress parseAddress(String text) throws IOException, CommandException {
         int colon = text.lastIndexOf(':');
         String host = colon < 0
                 ? "127.0.0.1"
                 : text.substring(0, colon).replace("[", "").replace("]", "");
         String port = text.substring(colon + 1);
         if (!port.matches("[0-9]{1,5}") || Integer.parseInt(port) > 65_535 || host.isEmpty())
-            throw new Failure(
-                    Exit.USAGE,
+            throw new CommandException(
+                    ExitCode.USAGE,
                     "\"" + Formatting.clean(text)
                             + "\" is not a valid address for --listen. Use ADDRESS:PORT, such as 127.0.0.1:6311.");
         return new InetSocketAddress(InetAddress.getByName(host), Integer.parseInt(port));
     }
 
-    private static String shown(InetSocketAddress address) {
+    private static String formatAddress(InetSocketAddress address) {
         String host = address.getAddress().getHostAddress();
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
     }

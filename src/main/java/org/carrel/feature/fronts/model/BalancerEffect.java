@@ -3,17 +3,18 @@ package org.carrel.feature.fronts.model;
 import java.time.Duration;
 import org.carrel.domain.session.SessionId;
 
-/// What a front is to do.
+/// An action that a TCP front must perform for its load balancer.
 public sealed interface BalancerEffect {
-    /// Try to open a connection; followed by `Seated` and one day `Left`, or by `Refused`.
-    record Ask(long client, SessionId copy) implements BalancerEffect {}
+    /// Opens a connection to a replica. The front reports either `StreamRefusedException`, or `Seated` and
+    /// eventually `Left`.
+    record Connect(long client, SessionId replica) implements BalancerEffect {}
 
-    /// Nothing was free for it in time.
-    record TurnAway(long client) implements BalancerEffect {}
+    /// Rejects a client because no replica had a free connection in time.
+    record Reject(long client) implements BalancerEffect {}
 
-    /// Ask to be notified by `Room` when the copy may have some.
-    /// @param waited by the first in the queue
-    record LeaveWord(SessionId copy, Duration waited) implements BalancerEffect {}
+    /// Requests a `Room` event for when the replica may have a free connection.
+    /// @param waited how long the first client in the queue has waited
+    record Subscribe(SessionId replica, Duration waited) implements BalancerEffect {}
 
-    record TakeWordBack(SessionId copy) implements BalancerEffect {}
+    record Unsubscribe(SessionId replica) implements BalancerEffect {}
 }

@@ -3,32 +3,35 @@ package org.carrel.feature.fronts.model;
 import java.util.Set;
 import org.carrel.domain.session.SessionId;
 
-/// What a front tells its `BalancerState`. Clients are numbered in the order in which they came.
+/// An event that a TCP front reports to its `BalancerState`. Clients are numbered in order of arrival.
 public sealed interface BalancerEvent {
-    /// @param taking copies that are ready and take more, as the view of the moment shows them
-    record Copies(Set<SessionId> taking) implements BalancerEvent {
-        public Copies {
-            taking = Set.copyOf(taking);
+    /// Reports the current set of replicas.
+    /// @param accepting the replicas that are ready and accept new connections, according to the current view
+    record ReplicasChanged(Set<SessionId> accepting) implements BalancerEvent {
+        public ReplicasChanged {
+            accepting = Set.copyOf(accepting);
         }
     }
 
-    record Came(long client) implements BalancerEvent {}
+    record ClientArrived(long client) implements BalancerEvent {}
 
-    /// It has the connection that was asked for.
-    record Seated(long client) implements BalancerEvent {}
+    /// The connection to the replica was established for the client.
+    record Connected(long client) implements BalancerEvent {}
 
-    /// The copy took it not.
-    /// @param full it has as many connections as it may have, with those of other fronts; else it can't be reached
-    record Refused(long client, SessionId copy, boolean full) implements BalancerEvent {}
+    /// The replica did not accept the connection.
+    /// @param full true if the replica has reached its connection limit across all fronts, false if the replica is
+    ///     unreachable
+    record Refused(long client, SessionId replica, boolean full) implements BalancerEvent {}
 
-    /// A connection to the copy is closed. Also one that was asked for, when its client had gone before it was there.
-    record Left(SessionId copy) implements BalancerEvent {}
+    /// A connection to the replica was closed. This event is also reported if the client disconnected while the
+    /// connection was being opened.
+    record ConnectionClosed(SessionId replica) implements BalancerEvent {}
 
-    /// A client without a connection hung up.
-    record Gone(long client) implements BalancerEvent {}
+    /// A client disconnected before it was connected to a replica.
+    record ClientDisconnected(long client) implements BalancerEvent {}
 
-    /// A copy notifies of room, which may be gone by now.
-    record Room(SessionId copy) implements BalancerEvent {}
+    /// A replica reported a free connection. Another front may have taken the connection in the meantime.
+    record CapacityAvailable(SessionId replica) implements BalancerEvent {}
 
     /// Some time has passed.
     record Tick() implements BalancerEvent {}

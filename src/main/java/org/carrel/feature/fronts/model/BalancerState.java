@@ -17,178 +17,184 @@ import org.carrel.domain.app.FrontRules;
 import org.carrel.domain.placement.StableHash;
 import org.carrel.domain.session.SessionId;
 
-/// Which copy of a service each client of one front gets, and who waits in the queue for one.
+/// Assigns the clients of one TCP front to the replicas of a service, and queues clients while all replicas are full.
 ///
-/// While nobody waits, a client gets the copy with the fewest connections of this front. How many other fronts have
-/// there, only the `ConnectionLimiter` of its node knows, which may refuse; then the next copy is tried, and after a
-/// few the client waits in the queue. Meanwhile every copy that takes more is asked to notify this front of room; the
-/// first in the queue gets it.
+/// While the queue is empty, a client gets the replica that has the fewest connections from this front. Only the
+/// `ConnectionLimiter` on the replica's node knows the connections of other fronts, so the replica may refuse. The
+/// balancer then tries another replica, and queues the client after a few attempts. While clients are queued, the front
+/// asks every accepting replica to report free capacity, which goes to the first client in the queue.
 ///
 /// ```
-/// Came -> Ask -> Seated .. Left                    (nobody waits)
-///          \-> Refused -> Ask (another copy)
-///                \-> queued -> Room -> Ask -> Seated
-///                      ^------- Refused -/        back to its place
+/// ClientArrived -> Connect -> Connected .. ConnectionClosed    (empty queue)
+///                    +-> Refused -> Connect (another replica)
+///                          +-> queued -> CapacityAvailable -> Connect -> Connected
+///                                ^------------ Refused ----------+    (keeps its position)
 /// ```
-/// Held: a client is in the queue or asked for at one copy, never both; who came earlier is led earlier; a copy has no
-/// more connections of this front than one may have.
+/// Invariants: a client is either queued or connecting to one replica, never both. Clients are served in order of
+/// arrival. This front never exceeds a replica's connection limit.
 ///
-/// Changes in place, unlike other decisions: thousands of clients come in a second while thousands wait in the queue.
-/// The same events at the same times have the same effects.
+/// Unlike the other state machines, this class is mutable, because thousands of clients can arrive per second while
+/// thousands are queued. It is still deterministic: the same events at the same times produce the same effects.
 public final class BalancerState {
-    /// Copies that a client is tried at before it waits in the queue: one that finds room at once costs least.
-    static final int TRIES = 3;
-    /// After so long it asks again to be notified, so that a lost notification costs no more than this.
-    public static final Duration WORD_LIFE = Duration.ofSeconds(2);
-    /// One that can't be reached is left alone for so long.
-    static final Duration REST = Duration.ofSeconds(1);
+    /// The number of replicas to try before a client is queued. Connecting immediately is cheaper than queuing.
+    static final int MAX_ATTEMPTS = 3;
+    /// The interval at which a front renews its request to be notified of free capacity. The interval limits the
+    /// delay that a lost notification causes.
+    public static final Duration RESUBSCRIBE_INTERVAL = Duration.ofSeconds(2);
+    /// How long an unreachable replica is skipped.
+    static final Duration UNREACHABLE_BACKOFF = Duration.ofSeconds(1);
 
-    private static final class Copy {
+    private static final class Replica {
         final SessionId id;
-        boolean taking;
-        /// of this front, those that are being opened too
+        boolean accepting;
+        /// The number of connections from this front, including connections that are being opened.
         int connections;
-        /// rises with each client that is led there; among equals the one that waits longest for one is next
-        long turn;
-        Instant rested = Instant.MIN;
-        boolean hasWord;
+        /// The sequence number of the last assignment to this replica. Among equally loaded replicas, the least
+        /// recently used is selected.
+        long lastAssignment;
+        Instant retryAt = Instant.MIN;
+        boolean isSubscribed;
 
-        Copy(SessionId id, long turn) {
+        Replica(SessionId id, long lastAssignment) {
             this.id = id;
-            this.turn = turn;
+            this.lastAssignment = lastAssignment;
         }
     }
 
-    /// A client that a copy is being asked for.
-    /// @param tried  copies that refused it, and this one
-    /// @param inLine it has a place there
-    private record Asked(Instant since, Set<SessionId> tried, boolean inLine) {}
+    /// A client's pending attempt to connect to a replica.
+    /// @param tried the current replica and the replicas that have already refused the client
+    /// @param wasQueued whether the client came from the queue, and returns to its position if it is refused
+    private record Attempt(Instant since, Set<SessionId> tried, boolean wasQueued) {}
 
     private final FrontRules rules;
-    private final long lot;
-    private final Map<SessionId, Copy> copies = new LinkedHashMap<>();
-    private final Map<Long, Asked> asked = new HashMap<>();
-    /// since when they have waited
-    private final NavigableMap<Long, Instant> line = new TreeMap<>();
-    private long turns;
-    private int words;
+    private final long seed;
+    private final Map<SessionId, Replica> replicas = new LinkedHashMap<>();
+    private final Map<Long, Attempt> attempts = new HashMap<>();
+    /// Maps each queued client to its arrival time.
+    private final NavigableMap<Long, Instant> queue = new TreeMap<>();
+    private long assignmentCount;
+    private int subscriptionCount;
 
-    /// @param lot another one for each front, so that not all begin with the same copy
-    public BalancerState(FrontRules rules, long lot) {
+    /// @param seed a value that differs for each front, so that the fronts do not all start with the same replica
+    public BalancerState(FrontRules rules, long seed) {
         this.rules = rules;
-        this.lot = lot;
+        this.seed = seed;
     }
 
     public int waiting() {
-        return line.size();
+        return queue.size();
     }
 
     public List<BalancerEffect> on(BalancerEvent event, Instant now) {
         List<BalancerEffect> effects = new ArrayList<>(2);
         switch (event) {
-            case BalancerEvent.Copies(var taking) -> know(taking);
-            case BalancerEvent.Came(var client) -> seek(client, new Asked(now, Set.of(), false), now, effects);
-            case BalancerEvent.Seated(var client) -> asked.remove(client);
-            case BalancerEvent.Refused refused -> refused(refused, now, effects);
-            case BalancerEvent.Left(var copy) -> {
-                left(copy);
-                next(copy, now, effects);
+            case BalancerEvent.ReplicasChanged(var accepting) -> updateReplicas(accepting);
+            case BalancerEvent.ClientArrived(var client) ->
+                assign(client, new Attempt(now, Set.of(), false), now, effects);
+            case BalancerEvent.Connected(var client) -> attempts.remove(client);
+            case BalancerEvent.Refused refused -> onRefused(refused, now, effects);
+            case BalancerEvent.ConnectionClosed(var replica) -> {
+                onConnectionClosed(replica);
+                serveNext(replica, now, effects);
             }
-            case BalancerEvent.Gone(var client) -> {
-                asked.remove(client);
-                line.remove(client);
+            case BalancerEvent.ClientDisconnected(var client) -> {
+                attempts.remove(client);
+                queue.remove(client);
             }
-            case BalancerEvent.Room(var copy) -> {
-                Copy at = copies.get(copy);
-                if (at != null && at.hasWord) {
-                    at.hasWord = false;
-                    words--;
+            case BalancerEvent.CapacityAvailable(var replica) -> {
+                Replica at = replicas.get(replica);
+                if (at != null && at.isSubscribed) {
+                    at.isSubscribed = false;
+                    subscriptionCount--;
                 }
-                next(copy, now, effects);
+                serveNext(replica, now, effects);
             }
-            case BalancerEvent.Tick() -> turnAway(now, effects);
+            case BalancerEvent.Tick() -> rejectExpired(now, effects);
         }
-        if (!line.isEmpty() || words > 0) leaveWords(now, effects);
+        if (!queue.isEmpty() || subscriptionCount > 0) updateSubscriptions(now, effects);
         return effects;
     }
 
-    private void know(Set<SessionId> taking) {
-        // in an order of their own: that of a set is another one in each run of the program
-        taking.stream()
+    private void updateReplicas(Set<SessionId> accepting) {
+        // Sort the replicas, because the iteration order of a set differs between JVM runs.
+        accepting.stream()
                 .sorted(Comparator.comparing(SessionId::value))
-                .forEach(id -> copies.computeIfAbsent(
-                        id, it -> new Copy(it, Long.MIN_VALUE | StableHash.of(List.of(it.value())) ^ lot)));
-        for (Copy copy : copies.values()) copy.taking = taking.contains(copy.id);
-        copies.values().removeIf(copy -> !copy.taking && copy.connections == 0 && !copy.hasWord);
+                .forEach(id -> replicas.computeIfAbsent(
+                        id, it -> new Replica(it, Long.MIN_VALUE | StableHash.of(List.of(it.value())) ^ seed)));
+        for (Replica replica : replicas.values()) replica.accepting = accepting.contains(replica.id);
+        replicas.values().removeIf(replica -> !replica.accepting && replica.connections == 0 && !replica.isSubscribed);
     }
 
-    /// For one without a place in the queue.
-    private void seek(long client, Asked before, Instant now, List<BalancerEffect> effects) {
-        Optional<Copy> best = line.isEmpty() && before.tried().size() < TRIES
-                ? copies.values().stream()
-                        .filter(copy -> hasRoom(copy, now) && !before.tried().contains(copy.id))
-                        .min(Comparator.comparingInt((Copy copy) -> copy.connections)
-                                .thenComparingLong(copy -> copy.turn))
+    /// Selects a replica for a client that is not in the queue. If there is none, queues or rejects the client.
+    private void assign(long client, Attempt before, Instant now, List<BalancerEffect> effects) {
+        Optional<Replica> best = queue.isEmpty() && before.tried().size() < MAX_ATTEMPTS
+                ? replicas.values().stream()
+                        .filter(replica ->
+                                hasCapacity(replica, now) && !before.tried().contains(replica.id))
+                        .min(Comparator.comparingInt((Replica replica) -> replica.connections)
+                                .thenComparingLong(replica -> replica.lastAssignment))
                 : Optional.empty();
-        if (best.isPresent()) ask(client, best.get(), before, effects);
-        else if (line.size() < rules.waiting()) line.put(client, before.since());
-        else effects.add(new BalancerEffect.TurnAway(client));
+        if (best.isPresent()) connect(client, best.get(), before, effects);
+        else if (queue.size() < rules.waiting()) queue.put(client, before.since());
+        else effects.add(new BalancerEffect.Reject(client));
     }
 
-    /// as far as this front knows
-    private boolean hasRoom(Copy copy, Instant now) {
-        return copy.taking && !now.isBefore(copy.rested) && copy.connections < rules.connections();
+    /// Returns whether the replica can accept another connection, as far as this front knows.
+    private boolean hasCapacity(Replica replica, Instant now) {
+        return replica.accepting && !now.isBefore(replica.retryAt) && replica.connections < rules.connections();
     }
 
-    private void ask(long client, Copy copy, Asked before, List<BalancerEffect> effects) {
+    private void connect(long client, Replica replica, Attempt before, List<BalancerEffect> effects) {
         Set<SessionId> tried = new HashSet<>(before.tried());
-        tried.add(copy.id);
-        asked.put(client, new Asked(before.since(), tried, before.inLine()));
-        copy.connections++;
-        copy.turn = turns++;
-        effects.add(new BalancerEffect.Ask(client, copy.id));
+        tried.add(replica.id);
+        attempts.put(client, new Attempt(before.since(), tried, before.wasQueued()));
+        replica.connections++;
+        replica.lastAssignment = assignmentCount++;
+        effects.add(new BalancerEffect.Connect(client, replica.id));
     }
 
-    private void refused(BalancerEvent.Refused refused, Instant now, List<BalancerEffect> effects) {
-        left(refused.copy());
-        Copy copy = copies.get(refused.copy());
-        if (copy != null && !refused.full()) copy.rested = now.plus(REST);
-        Asked before = asked.remove(refused.client());
+    private void onRefused(BalancerEvent.Refused refused, Instant now, List<BalancerEffect> effects) {
+        onConnectionClosed(refused.replica());
+        Replica replica = replicas.get(refused.replica());
+        if (replica != null && !refused.full()) replica.retryAt = now.plus(UNREACHABLE_BACKOFF);
+        Attempt before = attempts.remove(refused.client());
         if (before == null) return;
-        if (before.inLine()) line.put(refused.client(), before.since());
-        else seek(refused.client(), before, now, effects);
+        if (before.wasQueued()) queue.put(refused.client(), before.since());
+        else assign(refused.client(), before, now, effects);
     }
 
-    private void left(SessionId id) {
-        Copy copy = copies.get(id);
-        if (copy != null && copy.connections > 0) copy.connections--;
+    private void onConnectionClosed(SessionId id) {
+        Replica replica = replicas.get(id);
+        if (replica != null && replica.connections > 0) replica.connections--;
     }
 
-    /// Leads the first in the queue to a copy.
-    private void next(SessionId id, Instant now, List<BalancerEffect> effects) {
-        Copy copy = copies.get(id);
-        if (copy == null || !hasRoom(copy, now) || line.isEmpty()) return;
-        Map.Entry<Long, Instant> first = line.pollFirstEntry();
-        ask(first.getKey(), copy, new Asked(first.getValue(), Set.of(), true), effects);
+    /// Connects the first client in the queue to the given replica, if the replica has capacity.
+    private void serveNext(SessionId id, Instant now, List<BalancerEffect> effects) {
+        Replica replica = replicas.get(id);
+        if (replica == null || !hasCapacity(replica, now) || queue.isEmpty()) return;
+        Map.Entry<Long, Instant> first = queue.pollFirstEntry();
+        connect(first.getKey(), replica, new Attempt(first.getValue(), Set.of(), true), effects);
     }
 
-    private void turnAway(Instant now, List<BalancerEffect> effects) {
-        while (!line.isEmpty() && now.isAfter(line.firstEntry().getValue().plus(rules.patience())))
-            effects.add(new BalancerEffect.TurnAway(line.pollFirstEntry().getKey()));
+    private void rejectExpired(Instant now, List<BalancerEffect> effects) {
+        while (!queue.isEmpty() && now.isAfter(queue.firstEntry().getValue().plus(rules.queueTimeout())))
+            effects.add(new BalancerEffect.Reject(queue.pollFirstEntry().getKey()));
     }
 
-    /// Asks to be notified while somebody waits, at every copy that may get room by the end of others' connections.
-    private void leaveWords(Instant now, List<BalancerEffect> effects) {
-        for (Copy copy : copies.values()) {
-            boolean wanted = !line.isEmpty() && hasRoom(copy, now);
-            if (wanted == copy.hasWord) continue;
-            copy.hasWord = wanted;
-            words += wanted ? 1 : -1;
+    /// While clients are queued, subscribes to every replica that may gain capacity when another front's connection
+    /// closes. Cancels all other subscriptions.
+    private void updateSubscriptions(Instant now, List<BalancerEffect> effects) {
+        for (Replica replica : replicas.values()) {
+            boolean wanted = !queue.isEmpty() && hasCapacity(replica, now);
+            if (wanted == replica.isSubscribed) continue;
+            replica.isSubscribed = wanted;
+            subscriptionCount += wanted ? 1 : -1;
             effects.add(
                     wanted
-                            ? new BalancerEffect.LeaveWord(
-                                    copy.id, Duration.between(line.firstEntry().getValue(), now))
-                            : new BalancerEffect.TakeWordBack(copy.id));
+                            ? new BalancerEffect.Subscribe(
+                                    replica.id,
+                                    Duration.between(queue.firstEntry().getValue(), now))
+                            : new BalancerEffect.Unsubscribe(replica.id));
         }
     }
 }

@@ -7,22 +7,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.FrontRules;
-import org.carrel.feature.fronts.model.BalancerEffect;
-import org.carrel.feature.fronts.model.BalancerEvent;
-import org.carrel.feature.fronts.model.BalancerState;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.Owner.Role;
-import org.carrel.cluster.view.OtherNode;
-import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.Views;
+import org.carrel.feature.fronts.model.BalancerEffect;
+import org.carrel.feature.fronts.model.BalancerEvent;
+import org.carrel.feature.fronts.model.BalancerState;
 import org.jspecify.annotations.Nullable;
 
-/// Leads the clients of one front to copies: tells `BalancerState` what happens and carries out what that decides.
-/// Any thread; what a connection is to do is done on its own event loop, in the order of the decisions.
+/// Assigns the clients of one front to replicas. It passes events to `BalancerState` and executes the resulting
+/// effects. This class is thread-safe. The effects for a connection run in order on that connection's event loop.
 final class ConnectionBalancer {
     private final AppId app;
     private final Views views;
@@ -31,11 +31,11 @@ final class ConnectionBalancer {
     private final BalancerState balancerState;
     private final Instant opened = Instant.EPOCH;
     private final long openedNanos = System.nanoTime();
-    /// those without a connection to a copy
-    private final Map<Long, FrontConnection> seeking = new HashMap<>();
-    private @Nullable RoomNotifications calls;
-    private View seen = View.EMPTY;
-    private long clients;
+    /// The clients that are not connected to a replica yet.
+    private final Map<Long, FrontConnection> unassigned = new HashMap<>();
+    private @Nullable CapacityNotifications notifications;
+    private View lastView = View.EMPTY;
+    private long nextClientId;
 
     ConnectionBalancer(AppId app, FrontRules rules, Views views, AccessCache accessCache, FrontCounts counts) {
         this.app = app;
@@ -46,98 +46,101 @@ final class ConnectionBalancer {
                 new BalancerState(rules, ThreadLocalRandom.current().nextLong());
     }
 
-    /// @return its number
-    synchronized long came(FrontConnection connection) {
-        look();
-        long client = clients++;
-        seeking.put(client, connection);
-        tell(new BalancerEvent.Came(client));
+    /// Registers a new client and returns its ID.
+    synchronized long onClientArrived(FrontConnection connection) {
+        refreshReplicas();
+        long client = nextClientId++;
+        unassigned.put(client, connection);
+        dispatch(new BalancerEvent.ClientArrived(client));
         return client;
     }
 
-    synchronized void seated(long client) {
-        seeking.remove(client);
-        tell(new BalancerEvent.Seated(client));
+    synchronized void onConnected(long client) {
+        unassigned.remove(client);
+        dispatch(new BalancerEvent.Connected(client));
     }
 
-    /// @param full the copy has as many as it may have, with those of other gateways
-    synchronized void refused(long client, SessionId copy, boolean full) {
-        counts.elsewhere.increment();
-        tell(new BalancerEvent.Refused(client, copy, full));
+    /// @param full whether the replica has reached its connection limit, counting the connections from all gateways
+    synchronized void onRefused(long client, SessionId replica, boolean full) {
+        counts.retries.increment();
+        dispatch(new BalancerEvent.Refused(client, replica, full));
     }
 
-    /// A connection to the copy is closed.
-    synchronized void left(SessionId copy) {
-        tell(new BalancerEvent.Left(copy));
+    /// Records that a connection to the replica has closed.
+    synchronized void onReplicaConnectionClosed(SessionId replica) {
+        dispatch(new BalancerEvent.ConnectionClosed(replica));
     }
 
-    /// Who had none yet.
-    synchronized void gone(long client) {
-        seeking.remove(client);
-        tell(new BalancerEvent.Gone(client));
+    /// Records that a client disconnected before it was connected to a replica.
+    synchronized void onClientLeft(long client) {
+        unassigned.remove(client);
+        dispatch(new BalancerEvent.ClientDisconnected(client));
     }
 
-    /// Often.
+    /// Refreshes the replicas and processes timeouts. Must be called frequently.
     synchronized void tick() {
-        look();
-        tell(new BalancerEvent.Tick());
+        refreshReplicas();
+        dispatch(new BalancerEvent.Tick());
     }
 
-    private void tell(BalancerEvent event) {
+    private void dispatch(BalancerEvent event) {
         Instant now = opened.plusNanos(System.nanoTime() - openedNanos);
-        for (BalancerEffect effect : balancerState.on(event, now)) carryOut(effect);
+        for (BalancerEffect effect : balancerState.on(event, now)) execute(effect);
         counts.waiting.set(balancerState.waiting());
     }
 
-    private void carryOut(BalancerEffect effect) {
+    private void execute(BalancerEffect effect) {
         switch (effect) {
-            case BalancerEffect.Ask(var client, var copy) -> lead(client, copy);
-            case BalancerEffect.TurnAway(var client) ->
-                Optional.ofNullable(seeking.remove(client))
-                        .ifPresent(connection -> connection.onLoop(connection::unavailable));
-            case BalancerEffect.LeaveWord(var copy, var waited) -> calls().leaveWord(copy, waited);
-            case BalancerEffect.TakeWordBack(var copy) -> calls().takeWordBack(copy);
+            case BalancerEffect.Connect(var client, var replica) -> connectToReplica(client, replica);
+            case BalancerEffect.Reject(var client) ->
+                Optional.ofNullable(unassigned.remove(client))
+                        .ifPresent(connection -> connection.onLoop(connection::refuseAsUnavailable));
+            case BalancerEffect.Subscribe(var replica, var waited) ->
+                notifications().subscribe(replica, waited);
+            case BalancerEffect.Unsubscribe(var replica) -> notifications().unsubscribe(replica);
         }
     }
 
-    /// On the loop of the first who ever waited.
-    private RoomNotifications calls() {
-        RoomNotifications known = calls;
-        if (known == null) calls = known = seeking.values().iterator().next().calls(accessCache, this::room);
+    /// Returns the notifications, creating them on the event loop of the first client that has to wait.
+    private CapacityNotifications notifications() {
+        CapacityNotifications known = notifications;
+        if (known == null)
+            notifications = known =
+                    unassigned.values().iterator().next().createNotifications(accessCache, this::onCapacityFree);
         return known;
     }
 
-    private synchronized void room(SessionId copy) {
-        tell(new BalancerEvent.Room(copy));
+    private synchronized void onCapacityFree(SessionId replica) {
+        dispatch(new BalancerEvent.CapacityAvailable(replica));
     }
 
-    private void lead(long client, SessionId copy) {
-        FrontConnection connection = seeking.get(client);
+    private void connectToReplica(long client, SessionId replica) {
+        FrontConnection connection = unassigned.get(client);
         if (connection == null) throw new IllegalStateException("unknown client: " + client);
-        accessCache.of(
-                copy,
+        accessCache.lookUp(
+                replica,
                 found -> found.ifPresentOrElse(
-                        leave -> connection.onLoop(() -> connection.connect(leave)),
-                        () -> refused(client, copy, false)));
+                        permit -> connection.onLoop(() -> connection.connect(permit)),
+                        () -> onRefused(client, replica, false)));
     }
 
-    // ---- which copies there are
+    // ---- Available replicas
 
-    private void look() {
+    private void refreshReplicas() {
         View view = views.current();
-        if (view == seen) return;
-        seen = view;
-        Set<SessionId> taking = new HashSet<>();
+        if (view == lastView) return;
+        lastView = view;
+        Set<SessionId> available = new HashSet<>();
         for (Session session : view.sessions().values())
             if (session.owner().is(Role.SERVICE)
                     && session.app().equals(app)
                     && session.state() instanceof SessionState.Ready
-                    && takesMore(session, view)) taking.add(session.id());
-        tell(new BalancerEvent.Copies(taking));
-        accessCache.sweep();
+                    && acceptsConnections(session, view)) available.add(session.id());
+        dispatch(new BalancerEvent.ReplicasChanged(available));
+        accessCache.removeExpired();
     }
 
-    private static boolean takesMore(Session session, View view) {
+    private static boolean acceptsConnections(Session session, View view) {
         OtherNode other = view.others().get(session.node());
         if (other != null) return other.state() == OtherNode.State.UP || other.state() == OtherNode.State.JOINING;
         return view.nodes().stream().noneMatch(node -> node.name().equals(session.node()) && node.draining());

@@ -1,44 +1,47 @@
 package org.carrel.feature.fronts.service;
 
-import static org.carrel.cluster.rpc.NodeCall.AGENTS;
 import static org.carrel.cluster.rpc.NodeCall.ANY;
 import static org.carrel.cluster.rpc.NodeCall.GATEWAYS;
 
 import java.io.IOException;
 import org.carrel.cluster.rpc.NodeCall;
+import org.carrel.cluster.rpc.NodeMessages.Nothing;
 import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.cluster.rpc.NodeServer;
-import org.carrel.cluster.rpc.Words.Nothing;
 import org.carrel.cluster.trust.Peer;
 
 /// The calls between nodes that list and end the connections of TCP fronts.
 public final class ConnectionCalls {
-    public static final NodeCall<Nothing, ConnectionWords.Answer> CONNECTIONS =
-            new NodeCall<>("/v1/connections", GATEWAYS, ANY, Nothing.class, ConnectionWords.Answer.class, ConnectionCalls::connections);
+    public static final NodeCall<Nothing, ConnectionMessages.Answer> CONNECTIONS = new NodeCall<>(
+            "/v1/connections",
+            GATEWAYS,
+            ANY,
+            Nothing.class,
+            ConnectionMessages.Answer.class,
+            ConnectionCalls::connections);
 
-    public static final NodeCall<ConnectionWords.End, ConnectionWords.Ended> END_CONNECTION = new NodeCall<>(
+    public static final NodeCall<ConnectionMessages.End, ConnectionMessages.Ended> END_CONNECTION = new NodeCall<>(
             "/v1/end-connection",
             GATEWAYS,
             ANY,
-            ConnectionWords.End.class,
-            ConnectionWords.Ended.class,
+            ConnectionMessages.End.class,
+            ConnectionMessages.Ended.class,
             ConnectionCalls::endConnection);
 
+    private ConnectionCalls() {}
 
-private ConnectionCalls() {}
-
-public static void addTo(NodeProtocol protocol) {
-protocol.add(CONNECTIONS, END_CONNECTION);
-protocol.addClient(NodeConnections.class, "fronts", RemoteNodeConnections::new);
-}
-
-private static ConnectionWords.Answer connections(NodeServer server, Peer peer, Nothing request) throws IOException, InterruptedException {
-        return ConnectionWords.Answer.of(server.api(NodeConnections.class).connections());
+    public static void addTo(NodeProtocol protocol) {
+        protocol.add(CONNECTIONS, END_CONNECTION);
+        protocol.addClient(NodeConnections.class, "fronts", RemoteNodeConnections::new);
     }
 
-private static ConnectionWords.Ended endConnection(NodeServer server, Peer peer, ConnectionWords.End request) throws IOException, InterruptedException {
-        return new ConnectionWords.Ended(server.api(NodeConnections.class).endConnection(request.pid()));
+    private static ConnectionMessages.Answer connections(NodeServer server, Peer peer, Nothing request)
+            throws IOException, InterruptedException {
+        return ConnectionMessages.Answer.of(server.api(NodeConnections.class).connections());
     }
 
-    
+    private static ConnectionMessages.Ended endConnection(NodeServer server, Peer peer, ConnectionMessages.End request)
+            throws IOException, InterruptedException {
+        return new ConnectionMessages.Ended(server.api(NodeConnections.class).endConnection(request.pid()));
+    }
 }

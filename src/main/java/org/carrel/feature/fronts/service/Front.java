@@ -14,6 +14,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.carrel.auth.identity.Caller;
+import org.carrel.auth.identity.UserStatuses;
+import org.carrel.cluster.transport.SessionConnector;
+import org.carrel.cluster.view.Views;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
@@ -21,21 +25,17 @@ import org.carrel.domain.app.FrontRules;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Principal;
-import org.carrel.cluster.transport.Reach;
 import org.carrel.session.access.Admission;
-import org.carrel.auth.identity.Caller;
-import org.carrel.auth.identity.UserStatuses;
-import org.carrel.cluster.view.Views;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One port: who may come in. A `ConnectionBalancer` chooses their copies, and each connection does the rest on its
-/// own event loop.
+/// Listens on a service's TCP port and decides which clients may connect. A `ConnectionBalancer` selects a replica for
+/// each client, and each connection then runs on its own event loop.
 final class Front implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Front.class);
-    /// of one front, served or waiting
-    private static final int CONNECTIONS_MOST = 20_000;
-    /// how long who was told that nothing is available, or has closed its half, may take for the rest
+    /// The maximum number of connections per front, including waiting clients.
+    private static final int MAX_CONNECTIONS = 20_000;
+    /// How long a connection may stay open after the client was refused or has shut down its output.
     static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(10);
     /// A queued client gets this long to take a freed place before another connection is closed for it.
     private static final long DISPLACEMENT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -43,22 +43,22 @@ final class Front implements AutoCloseable {
     private final AppId app;
     final KindId kind;
     private final FrontRules rules;
-    private final Function<Channel, Reach> reaches;
+    private final Function<Channel, SessionConnector> connectors;
     private final Channel listener;
-    private final AccessCache admitted;
+    private final AccessCache accessCache;
     private final Views views;
     private final UserStatuses users;
     private final Set<FrontConnection> all = ConcurrentHashMap.newKeySet();
-    private final Map<InetAddress, Integer> byClient = new ConcurrentHashMap<>();
-    /// of the present settings
+    private final Map<InetAddress, Integer> connectionsByAddress = new ConcurrentHashMap<>();
+    /// The app's audience according to the current settings.
     volatile Audience audience = Audience.EVERYBODY;
     final FrontCounts counts;
     final ConnectionBalancer balancer;
     private long lastDisplacement = System.nanoTime();
 
-    /// @param address where it listens
-    /// @param reaches that of the event loop of a channel
-    /// @throws IOException when the port is taken
+    /// @param address the address to listen on
+    /// @param connectors returns the session connector for a channel's event loop
+    /// @throws IOException if the port is in use
     Front(
             AppId app,
             KindId kind,
@@ -70,18 +70,18 @@ final class Front implements AutoCloseable {
             UserStatuses users,
             EventLoopGroup group,
             boolean epoll,
-            Function<Channel, Reach> reaches)
+            Function<Channel, SessionConnector> connectors)
             throws IOException {
         this.app = app;
         this.kind = kind;
         this.rules = rules;
         this.counts = counts;
-        this.reaches = reaches;
+        this.connectors = connectors;
         this.views = views;
         this.users = users;
-        this.admitted = new AccessCache(app, admission);
-        this.balancer = new ConnectionBalancer(app, rules, views, admitted, counts);
-        listener = FrontPorts.listen(group, epoll, address, this::welcome);
+        this.accessCache = new AccessCache(app, admission);
+        this.balancer = new ConnectionBalancer(app, rules, views, accessCache, counts);
+        listener = FrontPorts.listen(group, epoll, address, this::accept);
         log.info("front listening app={} address={} allow={}", app, address(), rules.allow());
     }
 
@@ -93,7 +93,7 @@ final class Front implements AutoCloseable {
         return rules;
     }
 
-    /// the name of this node
+    /// Returns the name of this node.
     String gateway() {
         return views.current().nodes().stream()
                 .findFirst()
@@ -101,7 +101,7 @@ final class Front implements AutoCloseable {
                 .orElse("");
     }
 
-    /// the connections of its clients, served or waiting
+    /// Returns all client connections, including those that are waiting for a replica.
     Collection<FrontConnection> connections() {
         return all;
     }
@@ -110,60 +110,61 @@ final class Front implements AutoCloseable {
         return (InetSocketAddress) listener.localAddress();
     }
 
-    // ---- who comes
+    // ---- Accepting clients
 
-    private void welcome(Channel channel) {
+    private void accept(Channel channel) {
         InetSocketAddress from = (InetSocketAddress) channel.remoteAddress();
         if (from == null || !isAllowed(from.getAddress())) {
-            turnAway(channel, from, Ended.ADDRESS);
+            reject(channel, from, FrontCloseReason.ADDRESS);
             return;
         }
-        enter(channel, Caller.plain(from));
+        serve(channel, Caller.plain(from));
     }
 
     /// Whether an authenticated user may connect from any address.
-    boolean admits(Principal by) {
-        return AccessPolicy.mayUseFront(by, audience, users);
+    boolean admits(Principal principal) {
+        return AccessPolicy.mayUseFront(principal, audience, users);
     }
 
-    /// Somebody who may; whichever way the bytes come.
-    private void enter(Channel channel, Caller caller) {
+    /// Applies the connection limits to an authorized client and starts serving it, regardless of the transport.
+    private void serve(Channel channel, Caller caller) {
         InetSocketAddress from = caller.address();
-        if (all.size() >= CONNECTIONS_MOST) {
-            turnAway(channel, from, Ended.CROWDED);
+        if (all.size() >= MAX_CONNECTIONS) {
+            reject(channel, from, FrontCloseReason.CROWDED);
             return;
         }
-        int ofClient = byClient.merge(from.getAddress(), 1, Integer::sum);
-        // who is refused in the server's words holds a connection meanwhile: as many again, and no more
+        int ofClient = connectionsByAddress.merge(from.getAddress(), 1, Integer::sum);
+        // Refusing a client with an Rserve error keeps its connection open for a while. Above twice the limit, close
+        // immediately.
         if (ofClient > 2 * rules.perClient()) {
-            leaves(from);
-            turnAway(channel, from, Ended.PER_CLIENT);
+            releaseAddress(from);
+            reject(channel, from, FrontCloseReason.PER_CLIENT);
             return;
         }
         boolean tooMany = ofClient > rules.perClient();
-        FrontConnection connection = new FrontConnection(this, channel, caller, reaches.apply(channel), tooMany);
+        FrontConnection connection = new FrontConnection(this, channel, caller, connectors.apply(channel), tooMany);
         all.add(connection);
         channel.pipeline().addLast(connection);
     }
 
-    /// Somebody whose bytes come through handlers of their own, which are there already.
-    void enterWrapped(Channel channel, Caller caller) {
-        Paced paced = new Paced();
+    /// Starts serving a client whose pipeline already has transport handlers, such as TLS or WebSocket.
+    void serveWrapped(Channel channel, Caller caller) {
+        InboundFlowControl paced = new InboundFlowControl();
         channel.pipeline().addLast(paced);
         channel.config().setWriteBufferWaterMark(FrontPorts.WATER_MARK);
-        enter(channel, caller);
-        // it has been so for a while, and the connection waits to hear it
+        serve(channel, caller);
+        // The channel is already active, so repeat the event for the new handler.
         ChannelHandlerContext before = channel.pipeline().context(paced);
         if (before != null) before.fireChannelActive();
     }
 
-    private void leaves(InetSocketAddress from) {
-        byClient.computeIfPresent(from.getAddress(), (_, many) -> many > 1 ? many - 1 : null);
+    private void releaseAddress(InetSocketAddress from) {
+        connectionsByAddress.computeIfPresent(from.getAddress(), (_, count) -> count > 1 ? count - 1 : null);
     }
 
-    private void turnAway(Channel channel, InetSocketAddress from, Ended why) {
-        counts.ended(why);
-        log.warn("connection refused app={} client={} why=\"{}\"", app, from, why.sentence());
+    private void reject(Channel channel, InetSocketAddress from, FrontCloseReason reason) {
+        counts.countClose(reason);
+        log.warn("connection refused app={} client={} why=\"{}\"", app, from, reason.message());
         channel.close();
     }
 
@@ -172,34 +173,34 @@ final class Front implements AutoCloseable {
                 || rules.allow().stream().anyMatch(network -> network.contains(from.getAddress()));
     }
 
-    // ---- what became of it
+    // ---- Connection events
 
-    void opened() {
+    void onReplicaConnected() {
         counts.open.incrementAndGet();
         counts.served.increment();
     }
 
-    /// It had a connection to the copy.
-    void closed(SessionId copy) {
+    /// Records that a client's connection to the replica has closed.
+    void onReplicaDisconnected(SessionId replica) {
         counts.open.decrementAndGet();
-        balancer.left(copy);
+        balancer.onReplicaConnectionClosed(replica);
     }
 
-    void gone(FrontConnection connection) {
-        if (all.remove(connection)) leaves(connection.from);
+    void remove(FrontConnection connection) {
+        if (all.remove(connection)) releaseAddress(connection.from);
     }
 
-    // ---- time
+    // ---- Timeouts
 
-    /// Often.
+    /// Processes timeouts. Must be called frequently.
     void tick(long now) {
         balancer.tick();
         for (FrontConnection connection : all) connection.onLoop(() -> connection.tick(now));
-        rules.idleWhenFull().ifPresent(timeout -> makeRoom(timeout, now));
+        rules.idleWhenFull().ifPresent(timeout -> closeIdleConnections(timeout, now));
     }
 
     /// Closes one idle connection for each queued client, starting with the connection that has been idle longest.
-    private void makeRoom(Duration timeout, long now) {
+    private void closeIdleConnections(Duration timeout, long now) {
         long waiting = counts.waiting();
         if (waiting == 0 || now - lastDisplacement < DISPLACEMENT_INTERVAL_NANOS) return;
         lastDisplacement = now;
@@ -215,8 +216,8 @@ final class Front implements AutoCloseable {
     @Override
     public void close() {
         listener.close().awaitUninterruptibly();
-        for (FrontConnection connection : all) connection.onLoop(() -> connection.end(Ended.CLOSING));
-        admitted.close();
+        for (FrontConnection connection : all) connection.onLoop(() -> connection.end(FrontCloseReason.CLOSING));
+        accessCache.close();
         log.info("front closed app={}", app);
     }
 }

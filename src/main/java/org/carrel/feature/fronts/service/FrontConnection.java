@@ -15,37 +15,35 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.carrel.domain.session.SessionId;
-import org.carrel.cluster.transport.Reach;
-import org.carrel.cluster.transport.Refused;
-import org.carrel.cluster.transport.Status;
-import org.carrel.cluster.transport.StreamBytes;
 import org.carrel.auth.identity.Caller;
-import org.carrel.session.agent.Connections.AtFront;
-import org.carrel.session.agent.Connections.State;
+import org.carrel.cluster.transport.SessionConnector;
+import org.carrel.cluster.transport.SessionStreamStatus;
+import org.carrel.cluster.transport.StreamRefusedException;
+import org.carrel.cluster.transport.StreamSocketAdapter;
+import org.carrel.domain.session.SessionId;
 import org.carrel.session.access.FrontClient;
 import org.carrel.session.access.Lease;
+import org.carrel.session.agent.FrontConnectionList.AtFront;
+import org.carrel.session.agent.FrontConnectionList.State;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One client of a front.
+/// One client's connection to a front. All of its work runs on the client's event loop.
 ///
-/// ```
-/// Seeking (a copy is being tried, or it waits in the queue) -> Open -> Over
-///        \-> Unavailable: greeted by us, its first command is answered so -> Over
-/// ```
-/// Belongs to the event loop of its client; what the front asks of it comes there.
+/// The connection starts in `CONNECTING`, while it tries a replica or waits in the queue, and then becomes `OPEN`. If
+/// no replica is free, it becomes `UNAVAILABLE` instead: Carrel sends the greeting itself and answers the first command
+/// with an error. The final stage is `CLOSED`.
 final class FrontConnection extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(FrontConnection.class);
 
-    private static final long PROOF_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long ACCESS_CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private enum Stage {
-        SEEKING,
+        CONNECTING,
         OPEN,
         UNAVAILABLE,
-        OVER
+        CLOSED
     }
 
     final Caller caller;
@@ -53,117 +51,119 @@ final class FrontConnection extends ChannelInboundHandlerAdapter {
     final long since = System.nanoTime();
     private final Front front;
     private final Channel client;
-    private final Reach reach;
+    private final SessionConnector connector;
     private final boolean tooMany;
-    /// as other nodes hear of it
-    private final FrontClient told;
-    private final QapStream asked = new QapStream(0, this::asks);
-    private final QapStream answered = new QapStream(Qap.GREETING_BYTES, this::answers);
-    private Stage stage = Stage.SEEKING;
-    /// as the balancer counts
-    private long number;
-    private @Nullable SessionId copy;
+    /// The description of this client that is sent to other nodes.
+    private final FrontClient clientInfo;
+    private final QapStream requests = new QapStream(0, this::onRequest);
+    private final QapStream responses = new QapStream(Qap.GREETING_BYTES, this::onResponse);
+    private Stage stage = Stage.CONNECTING;
+    /// The ID that the balancer assigned to this client.
+    private long clientId;
+    private @Nullable SessionId replica;
     private @Nullable Lease lease;
     private @Nullable Channel server;
     private int outstanding;
-    /// the question that is answered next, or the answer before it
-    private long askedAt;
+    /// The start of the wait for the next response: the time of its request or of the previous response, whichever
+    /// is later.
+    private long requestStartNanos;
 
     private long received;
     private long sent;
-    private long lastMove = since;
-    /// what waits for the client, as last seen when that was too much
-    private long piled;
+    private long lastActivityNanos = since;
+    /// The number of bytes by which the client's write buffer was too full at the last check, or 0.
+    private long lastBacklog;
 
-    private long lastTaken = since;
-    private long lastProved = since;
+    private long lastProgressNanos = since;
+    private long lastAccessCheckNanos = since;
     private boolean clientFinished;
     private boolean serverFinished;
-    /// As of the last tick. Other threads read it.
+    /// The idle time at the last tick. Other threads read this field.
     private volatile long idleNanos;
 
-    FrontConnection(Front front, Channel client, Caller caller, Reach reach, boolean tooMany) {
+    FrontConnection(Front front, Channel client, Caller caller, SessionConnector connector, boolean tooMany) {
         this.front = front;
         this.client = client;
         this.caller = caller;
         this.from = caller.address();
-        this.reach = reach;
+        this.connector = connector;
         this.tooMany = tooMany;
-        this.told = new FrontClient(
+        this.clientInfo = new FrontClient(
                 Long.toUnsignedString(ThreadLocalRandom.current().nextLong(), Character.MAX_RADIX),
                 front.gateway(),
-                words(caller));
+                describe(caller));
     }
 
-    private static String words(Caller caller) {
+    private static String describe(Caller caller) {
         String address = caller.address().getAddress().getHostAddress() + ":"
                 + caller.address().getPort();
         return caller.by().map(by -> by.user() + " at " + address).orElse(address);
     }
 
-    /// As it stands now, asked on its own event loop; null when it is over.
-    CompletableFuture<@Nullable AtFront> look() {
-        CompletableFuture<@Nullable AtFront> seen = new CompletableFuture<>();
-        onLoop(() -> seen.complete(stage == Stage.OVER || stage == Stage.UNAVAILABLE ? null : seen()));
-        return seen;
+    /// Takes a snapshot on the connection's event loop. The result is null if the connection was closed or refused.
+    CompletableFuture<@Nullable AtFront> snapshotAsync() {
+        CompletableFuture<@Nullable AtFront> result = new CompletableFuture<>();
+        onLoop(() -> result.complete(stage == Stage.CLOSED || stage == Stage.UNAVAILABLE ? null : snapshot()));
+        return result;
     }
 
-    private AtFront seen() {
-        State state = stage == Stage.SEEKING ? State.WAITING : outstanding > 0 ? State.BUSY : State.IDLE;
+    private AtFront snapshot() {
+        State state = stage == Stage.CONNECTING ? State.WAITING : outstanding > 0 ? State.BUSY : State.IDLE;
         return new AtFront(
-                told,
+                clientInfo,
                 front.app(),
                 Duration.ofNanos(System.nanoTime() - since),
                 state,
-                Optional.ofNullable(copy),
+                Optional.ofNullable(replica),
                 received,
                 sent);
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        // nothing it says matters before it is greeted
+        // Do not read from the client until it can be sent a greeting.
         client.config().setAutoRead(false);
-        StreamBytes.allowHalfClosure(client);
-        if (tooMany) refuse(Ended.PER_CLIENT);
-        else number = front.balancer.came(this);
+        StreamSocketAdapter.allowHalfClosure(client);
+        if (tooMany) refuse(FrontCloseReason.PER_CLIENT);
+        else clientId = front.balancer.onClientArrived(this);
     }
 
-    // ---- seeking
+    // ---- Finding a replica
 
     void onLoop(Runnable task) {
         try {
             client.eventLoop().execute(task);
         } catch (RejectedExecutionException ended) {
-            // the listener it came by is closed, and whatever was on its loops has ended
-            front.gone(this);
+            // The client's listener has shut down, which closed all connections on its event loops.
+            front.remove(this);
         }
     }
 
-    /// For the copies that are asked to notify of room while any client of this front waits.
-    RoomNotifications calls(AccessCache accessCache, Consumer<SessionId> room) {
-        return new RoomNotifications(client.eventLoop(), reach, accessCache, room);
+    /// Creates the front's capacity notifications on this connection's event loop.
+    CapacityNotifications createNotifications(AccessCache accessCache, Consumer<SessionId> onCapacityFree) {
+        return new CapacityNotifications(client.eventLoop(), connector, accessCache, onCapacityFree);
     }
 
-    /// To the copy that was chosen for it.
-    void connect(AccessCache.Leave leave) {
-        if (stage != Stage.SEEKING) {
-            front.balancer.left(leave.copy());
+    /// Connects to the replica that the balancer selected.
+    void connect(AccessCache.Permit permit) {
+        if (stage != Stage.CONNECTING) {
+            front.balancer.onReplicaConnectionClosed(permit.replica());
             return;
         }
-        reach.open(leave.open(), leave.owner(), Optional.of(told), new FromServer())
+        connector
+                .open(permit.open(), permit.owner(), Optional.of(clientInfo), new ReplicaHandler())
                 .addListener((Future<Channel> done) -> {
                     if (!done.isSuccess()) {
-                        failed(leave.copy(), done.cause());
-                    } else if (stage != Stage.SEEKING) {
+                        onConnectFailed(permit.replica(), done.cause());
+                    } else if (stage != Stage.CONNECTING) {
                         done.getNow().close();
-                        front.balancer.left(leave.copy());
-                    } else opened(leave, done.getNow());
+                        front.balancer.onReplicaConnectionClosed(permit.replica());
+                    } else onConnected(permit, done.getNow());
                 });
     }
 
-    private void failed(SessionId at, Throwable cause) {
-        boolean full = cause instanceof Refused refused && refused.status() == Status.FULL;
+    private void onConnectFailed(SessionId at, Throwable cause) {
+        boolean full = cause instanceof StreamRefusedException refused && refused.status() == SessionStreamStatus.FULL;
         if (!full)
             log.info(
                     "could not connect to service replica app={} session={} client={} cause=\"{}\"",
@@ -171,75 +171,77 @@ final class FrontConnection extends ChannelInboundHandlerAdapter {
                     at,
                     from,
                     cause.getMessage());
-        front.balancer.refused(number, at, full);
+        front.balancer.onRefused(clientId, at, full);
     }
 
-    /// Nobody could give it a copy.
-    void unavailable() {
-        refuse(Ended.UNAVAILABLE);
+    /// Refuses the client because no replica became available.
+    void refuseAsUnavailable() {
+        refuse(FrontCloseReason.UNAVAILABLE);
     }
 
-    private void refuse(Ended why) {
-        if (stage != Stage.SEEKING) return;
+    private void refuse(FrontCloseReason reason) {
+        if (stage != Stage.CONNECTING) return;
         stage = Stage.UNAVAILABLE;
-        front.counts.ended(why);
-        log.info("no service replica available app={} client={} why=\"{}\"", front.app(), from, why.sentence());
+        front.counts.countClose(reason);
+        log.info("no service replica available app={} client={} why=\"{}\"", front.app(), from, reason.message());
         client.writeAndFlush(Qap.greeting());
         client.config().setAutoRead(true);
     }
 
-    // ---- open
+    // ---- Forwarding
 
-    private void opened(AccessCache.Leave leave, Channel to) {
-        Lease under = leave.open().lease();
+    private void onConnected(AccessCache.Permit permit, Channel to) {
+        Lease replicaLease = permit.open().lease();
         stage = Stage.OPEN;
-        copy = leave.copy();
-        lease = under;
+        replica = permit.replica();
+        lease = replicaLease;
         server = to;
-        under.connections(1);
-        StreamBytes.allowHalfClosure(to);
-        // with netty's own, 64 KiB, each piece of a vector would stop the client and let it go on
+        replicaLease.connections(1);
+        StreamSocketAdapter.allowHalfClosure(to);
+        // With Netty's default of 64 KiB, every chunk of a large R vector would pause and resume the client.
         to.config().setWriteBufferWaterMark(FrontPorts.WATER_MARK);
-        front.balancer.seated(number);
-        front.opened();
-        lastMove = System.nanoTime();
-        front.counts.waits.accept(lastMove - since);
+        front.balancer.onConnected(clientId);
+        front.onReplicaConnected();
+        lastActivityNanos = System.nanoTime();
+        front.counts.waitTimes.accept(lastActivityNanos - since);
         client.config().setAutoRead(true);
     }
 
-    private boolean asks(int command, long length, int id) {
+    private boolean onRequest(int command, long length, int id) {
         if (stage == Stage.UNAVAILABLE) {
             client.writeAndFlush(Qap.error(Qap.UNAVAILABLE, id));
-            // closed at once, what it still sends would make it lose the answer
-            StreamBytes.endOutput(client);
+            // Shut down only the output. After a full close, further data from the client would cause a reset that
+            // discards the response.
+            StreamSocketAdapter.endOutput(client);
             return false;
         }
-        if (Long.compareUnsigned(length, Qap.MESSAGE_MOST) > 0) {
-            answerAndEnd(Qap.TOO_LARGE, id);
+        if (Long.compareUnsigned(length, Qap.MAX_MESSAGE_BYTES) > 0) {
+            sendErrorAndClose(Qap.TOO_LARGE, id);
             return false;
         }
         if (Qap.isForbidden(command)) {
             front.counts.refusedCommands.increment();
             log.warn("command refused app={} client={} command=0x{}", front.app(), from, Integer.toHexString(command));
-            // an answer in the middle of another would be taken for part of that
-            if (outstanding > 0) end(Ended.PROTOCOL);
+            // An error sent in the middle of another response would be read as part of that response.
+            if (outstanding > 0) end(FrontCloseReason.PROTOCOL);
             else client.writeAndFlush(Qap.error(Qap.DISABLED, id));
             return false;
         }
-        if (Qap.isRequest(command) && outstanding++ == 0) askedAt = lastMove;
+        if (Qap.isRequest(command) && outstanding++ == 0) requestStartNanos = lastActivityNanos;
         return true;
     }
 
-    private void answerAndEnd(int status, int id) {
-        if (outstanding == 0) client.writeAndFlush(Qap.error(status, id)).addListener(_ -> end(Ended.PROTOCOL));
-        else end(Ended.PROTOCOL);
+    private void sendErrorAndClose(int status, int id) {
+        if (outstanding == 0)
+            client.writeAndFlush(Qap.error(status, id)).addListener(_ -> end(FrontCloseReason.PROTOCOL));
+        else end(FrontCloseReason.PROTOCOL);
     }
 
-    private boolean answers(int command, long length, int id) {
-        if (Qap.isAnswer(command) && outstanding > 0) {
+    private boolean onResponse(int command, long length, int id) {
+        if (Qap.isResponse(command) && outstanding > 0) {
             outstanding--;
-            front.counts.answers.accept(lastMove - askedAt);
-            askedAt = lastMove;
+            front.counts.responseTimes.accept(lastActivityNanos - requestStartNanos);
+            requestStartNanos = lastActivityNanos;
         }
         return true;
     }
@@ -247,16 +249,16 @@ final class FrontConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf bytes = (ByteBuf) message;
-        if (stage == Stage.OVER || stage == Stage.SEEKING) {
+        if (stage == Stage.CLOSED || stage == Stage.CONNECTING) {
             bytes.release();
             return;
         }
-        lastMove = System.nanoTime();
-        front.counts.fromClients.add(bytes.readableBytes());
+        lastActivityNanos = System.nanoTime();
+        front.counts.bytesFromClients.add(bytes.readableBytes());
         received += bytes.readableBytes();
         Lease held = lease;
-        if (held != null) held.sawInput(bytes.readableBytes());
-        asked.read(bytes, this::toServer);
+        if (held != null) held.recordInput(bytes.readableBytes());
+        requests.read(bytes, this::toServer);
     }
 
     private void toServer(ByteBuf bytes) {
@@ -285,24 +287,24 @@ final class FrontConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof Ended why) end(why);
+        if (event instanceof FrontCloseReason reason) end(reason);
         if (!(event instanceof ChannelInputShutdownEvent)) return;
         clientFinished = true;
-        lastMove = System.nanoTime();
+        lastActivityNanos = System.nanoTime();
         Channel to = server;
         if (to == null) client.close();
-        else passEnd(to);
+        else forwardShutdown(to);
     }
 
-    private void passEnd(Channel to) {
-        StreamBytes.endOutput(to).addListener(_ -> {
-            if (clientFinished && serverFinished) end(Ended.CLIENT);
+    private void forwardShutdown(Channel to) {
+        StreamSocketAdapter.endOutput(to).addListener(_ -> {
+            if (clientFinished && serverFinished) end(FrontCloseReason.CLIENT);
         });
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        end(Ended.CLIENT);
+        end(FrontCloseReason.CLIENT);
     }
 
     @Override
@@ -310,7 +312,7 @@ final class FrontConnection extends ChannelInboundHandlerAdapter {
         client.close();
     }
 
-    // ---- time
+    // ---- Timeouts
 
     long idleNanos() {
         return idleNanos;
@@ -318,85 +320,86 @@ final class FrontConnection extends ChannelInboundHandlerAdapter {
 
     /// A client that has not read its response yet is stalled, not idle.
     private long idleNanosAt(long now) {
-        return stage == Stage.OPEN && outstanding == 0 && piled == 0 ? now - lastMove : 0;
+        return stage == Stage.OPEN && outstanding == 0 && lastBacklog == 0 ? now - lastActivityNanos : 0;
     }
 
     /// Closes the connection, unless its client has become active since it was chosen.
     void displaceIfIdleFor(long nanos) {
-        if (idleNanosAt(System.nanoTime()) > nanos) end(Ended.DISPLACED);
+        if (idleNanosAt(System.nanoTime()) > nanos) end(FrontCloseReason.DISPLACED);
     }
 
     void tick(long now) {
         idleNanos = idleNanosAt(now);
-        if (stage == Stage.UNAVAILABLE && now - since > front.rules().patience().toNanos() + Front.LINGER_NANOS)
-            client.close();
+        if (stage == Stage.UNAVAILABLE
+                && now - since > front.rules().queueTimeout().toNanos() + Front.LINGER_NANOS) client.close();
         Lease held = lease;
         if (stage != Stage.OPEN || held == null) return;
-        // whoever has closed may still read the last answer, for a while
-        if (clientFinished && now - lastMove > Front.LINGER_NANOS) end(Ended.CLIENT);
-        else if (!held.stillAllowed()) end(Ended.STOPPED);
-        else if (isUnproved(now)) end(Ended.REVOKED);
-        else if (isStalled(now)) end(Ended.STALLED);
+        // A client that has shut down its output gets some time to read the last response.
+        if (clientFinished && now - lastActivityNanos > Front.LINGER_NANOS) end(FrontCloseReason.CLIENT);
+        else if (!held.stillAllowed()) end(FrontCloseReason.STOPPED);
+        else if (isAccessRevoked(now)) end(FrontCloseReason.REVOKED);
+        else if (isStalled(now)) end(FrontCloseReason.STALLED);
         else if (front.rules()
                 .maxLife()
-                .filter(most -> now - since > most.toNanos())
-                .isPresent()) end(Ended.AGE);
+                .filter(limit -> now - since > limit.toNanos())
+                .isPresent()) end(FrontCloseReason.AGE);
         else if (front.rules()
                 .idle()
-                .filter(most -> idleNanosAt(now) > most.toNanos())
-                .isPresent()) end(Ended.IDLE);
+                .filter(limit -> idleNanosAt(now) > limit.toNanos())
+                .isPresent()) end(FrontCloseReason.IDLE);
     }
 
-    /// Looked at once a second: the token was revoked, the user removed, or named no more.
-    private boolean isUnproved(long now) {
-        if (caller.by().isEmpty() || now - lastProved < PROOF_NANOS) return false;
-        lastProved = now;
-        return !(caller.standing().holds() && front.admits(caller.by().get()));
+    /// Returns whether the token was revoked, or the user was removed or lost access. The check runs at most once a
+    /// second.
+    private boolean isAccessRevoked(long now) {
+        if (caller.by().isEmpty() || now - lastAccessCheckNanos < ACCESS_CHECK_INTERVAL_NANOS) return false;
+        lastAccessCheckNanos = now;
+        return !(caller.credentialStatus().isValid() && front.admits(caller.by().get()));
     }
 
-    /// Whether the client took not one byte for too long, of more than we hold for it.
+    /// Returns whether the write buffer is full and the client has read nothing for longer than the stall timeout.
     private boolean isStalled(long now) {
-        long pile = client.isWritable() ? 0 : client.bytesBeforeWritable();
-        if (pile == 0 || pile != piled) lastTaken = now;
-        piled = pile;
-        return now - lastTaken > front.rules().stall().toNanos();
+        long backlog = client.isWritable() ? 0 : client.bytesBeforeWritable();
+        if (backlog == 0 || backlog != lastBacklog) lastProgressNanos = now;
+        lastBacklog = backlog;
+        return now - lastProgressNanos > front.rules().stall().toNanos();
     }
 
-    void end(Ended why) {
-        if (stage == Stage.OVER) return;
+    void end(FrontCloseReason reason) {
+        if (stage == Stage.CLOSED) return;
         Stage before = stage;
-        stage = Stage.OVER;
+        stage = Stage.CLOSED;
         Channel to = server;
         server = null;
         if (to != null) to.close();
-        // what was written to the client goes out first; who takes nothing would never let it end
-        if (why == Ended.STALLED) client.close();
+        // Flush pending writes before closing, except to a stalled client, for which the flush would never finish.
+        if (reason == FrontCloseReason.STALLED) client.close();
         else if (client.isActive()) client.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> client.close());
-        if (before != Stage.UNAVAILABLE) front.counts.ended(why);
+        if (before != Stage.UNAVAILABLE) front.counts.countClose(reason);
         Lease held = lease;
         if (held != null) held.connections(-1);
-        SessionId at = copy;
-        if (at != null) front.closed(at);
-        else if (before == Stage.SEEKING) front.balancer.gone(number);
-        if (why != Ended.CLIENT)
+        SessionId at = replica;
+        if (at != null) front.onReplicaDisconnected(at);
+        else if (before == Stage.CONNECTING) front.balancer.onClientLeft(clientId);
+        if (reason != FrontCloseReason.CLIENT)
             log.info(
                     "connection ended app={} session={} client={} why=\"{}\"",
                     front.app(),
                     at == null ? "" : at,
                     from,
-                    why.sentence());
-        front.gone(this);
+                    reason.message());
+        front.remove(this);
     }
 
-    /// The other side.
-    private final class FromServer extends ChannelInboundHandlerAdapter {
+    /// Handles the connection to the replica.
+    private final class ReplicaHandler extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             ByteBuf bytes = (ByteBuf) message;
-            lastMove = System.nanoTime();
-            front.counts.toClients.add(bytes.readableBytes());
+            lastActivityNanos = System.nanoTime();
+            front.counts.bytesToClients.add(bytes.readableBytes());
             sent += bytes.readableBytes();
-            answered.read(bytes, this::toClient);
+            responses.read(bytes, this::toClient);
         }
 
         private void toClient(ByteBuf bytes) {
@@ -419,12 +422,12 @@ final class FrontConnection extends ChannelInboundHandlerAdapter {
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (!(event instanceof ChannelInputShutdownEvent)) return;
             serverFinished = true;
-            passEnd(client);
+            forwardShutdown(client);
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            end(Ended.SERVER);
+            end(FrontCloseReason.SERVER);
         }
 
         @Override

@@ -6,70 +6,70 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 
-/// What a front counts. Any thread.
+/// The thread-safe counters of one front.
 public final class FrontCounts {
     final AtomicInteger open = new AtomicInteger();
     final AtomicInteger waiting = new AtomicInteger();
     final LongAdder served = new LongAdder();
-    final LongAdder elsewhere = new LongAdder();
+    final LongAdder retries = new LongAdder();
     final LongAdder refusedCommands = new LongAdder();
-    final LongAdder fromClients = new LongAdder();
-    final LongAdder toClients = new LongAdder();
-    private final Map<Ended, LongAdder> ended = new EnumMap<>(Ended.class);
+    final LongAdder bytesFromClients = new LongAdder();
+    final LongAdder bytesToClients = new LongAdder();
+    private final Map<FrontCloseReason, LongAdder> ended = new EnumMap<>(FrontCloseReason.class);
 
-    /// gets how long each client waited for its copy, in nanoseconds
-    volatile LongConsumer waits = _ -> {};
-    /// the same of each answer, from its question to its beginning
-    volatile LongConsumer answers = _ -> {};
+    /// Receives the time that each client waited for a replica, in nanoseconds.
+    volatile LongConsumer waitTimes = _ -> {};
+    /// Receives the time from each request to the start of its response, in nanoseconds.
+    volatile LongConsumer responseTimes = _ -> {};
 
     FrontCounts() {
-        for (Ended why : Ended.values()) ended.put(why, new LongAdder());
+        for (FrontCloseReason reason : FrontCloseReason.values()) ended.put(reason, new LongAdder());
     }
 
-    void ended(Ended why) {
-        ended.getOrDefault(why, new LongAdder()).increment();
+    void countClose(FrontCloseReason reason) {
+        ended.getOrDefault(reason, new LongAdder()).increment();
     }
 
-    /// Where times are told from now on.
-    public void timedBy(LongConsumer waited, LongConsumer answered) {
-        waits = waited;
-        answers = answered;
+    /// Sets the consumers of waiting times and response times.
+    public void setTimers(LongConsumer waited, LongConsumer answered) {
+        waitTimes = waited;
+        responseTimes = answered;
     }
 
-    /// connections that are on a copy
+    /// Returns the number of clients that are currently connected to a replica.
     public int open() {
         return open.get();
     }
 
-    /// clients that wait for a copy
+    /// Returns the number of clients that are waiting for a replica.
     public int waiting() {
         return waiting.get();
     }
 
-    /// connections that have been on a copy
+    /// Returns the total number of clients that have been connected to a replica.
     public long served() {
         return served.sum();
     }
 
-    /// how often another copy was tried
-    public long elsewhere() {
-        return elsewhere.sum();
+    /// Returns how often a connection had to be retried with another replica.
+    public long retries() {
+        return retries.sum();
     }
 
     public long refusedCommands() {
         return refusedCommands.sum();
     }
 
-    public long fromClients() {
-        return fromClients.sum();
+    public long bytesFromClients() {
+        return bytesFromClients.sum();
     }
 
-    public long toClients() {
-        return toClients.sum();
+    public long bytesToClients() {
+        return bytesToClients.sum();
     }
 
-    /// how many ended so
-    public long of(Ended why) {
-        return ended.getOrDefault(why, new LongAdder()).sum();
+    /// Returns the number of connections that ended for this reason.
+    public long closedCount(FrontCloseReason reason) {
+        return ended.getOrDefault(reason, new LongAdder()).sum();
     }
 }

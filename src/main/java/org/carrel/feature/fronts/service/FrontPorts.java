@@ -15,24 +15,25 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.function.Consumer;
 
-/// How the ports of fronts are opened.
+/// Opens the listening sockets of fronts.
 final class FrontPorts {
-    /// what may wait on either side before the other is no longer read
+    /// Limits the data buffered for one end of a connection before reading from the other end pauses.
     static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 * 1024, 512 * 1024);
-    static final InetAddress EVERYWHERE = InetAddress.ofLiteral("::");
+    static final InetAddress WILDCARD_ADDRESS = InetAddress.ofLiteral("::");
     private static final int BACKLOG = 1024;
 
-    // a peer that is gone without a word is known after two minutes, and no middle box forgets a quiet one
+    // TCP keepalive detects a dead client within two minutes, and stops firewalls from dropping idle connections.
     private static final int KEEP_IDLE_SECONDS = 60;
     private static final int KEEP_INTERVAL_SECONDS = 15;
     private static final int KEEP_TRIES = 4;
 
     private FrontPorts() {}
 
-    /// @param address `EVERYWHERE` is IPv4 alone where there is no IPv6
-    /// @param welcome adds handlers to each connection, on its event loop
-    /// @throws IOException when the port is taken
-    static Channel listen(EventLoopGroup group, boolean epoll, InetSocketAddress address, Consumer<Channel> welcome)
+    /// Opens a listening socket.
+    /// @param address the address to bind; `WILDCARD_ADDRESS` falls back to IPv4 if IPv6 is unavailable
+    /// @param initializer adds the handlers to each new connection, on its event loop
+    /// @throws IOException if the port is in use
+    static Channel listen(EventLoopGroup group, boolean epoll, InetSocketAddress address, Consumer<Channel> initializer)
             throws IOException {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(group)
@@ -45,7 +46,7 @@ final class FrontPorts {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        welcome.accept(channel);
+                        initializer.accept(channel);
                     }
                 });
         if (epoll)
@@ -53,10 +54,10 @@ final class FrontPorts {
                     .childOption(EpollChannelOption.TCP_KEEPIDLE, KEEP_IDLE_SECONDS)
                     .childOption(EpollChannelOption.TCP_KEEPINTVL, KEEP_INTERVAL_SECONDS)
                     .childOption(EpollChannelOption.TCP_KEEPCNT, KEEP_TRIES);
-        if (!address.getAddress().equals(EVERYWHERE)) return bind(bootstrap, address);
+        if (!address.getAddress().equals(WILDCARD_ADDRESS)) return bind(bootstrap, address);
         try {
             return bind(bootstrap, address);
-        } catch (IOException noVersion6) { // as in most containers
+        } catch (IOException noIpv6) { // Most containers have no IPv6.
             return bind(bootstrap, new InetSocketAddress(InetAddress.ofLiteral("0.0.0.0"), address.getPort()));
         }
     }

@@ -30,6 +30,17 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.carrel.auth.identity.ClientLogins;
+import org.carrel.auth.identity.UserStatuses;
+import org.carrel.base.Cadence;
+import org.carrel.cluster.transport.ConnectionLimiters;
+import org.carrel.cluster.transport.FrontTunnels;
+import org.carrel.cluster.transport.PersistentEpollHandler;
+import org.carrel.cluster.transport.SessionConnector;
+import org.carrel.cluster.trust.ClusterTrust;
+import org.carrel.cluster.trust.ServerKey;
+import org.carrel.cluster.view.Views;
+import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
@@ -37,90 +48,80 @@ import org.carrel.domain.app.FrontRules;
 import org.carrel.domain.app.Service;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.user.Principal;
-import org.carrel.cluster.transport.ConnectionLimiters;
-import org.carrel.cluster.transport.LastingRegistrations;
-import org.carrel.cluster.transport.Reach;
-import org.carrel.cluster.transport.Tunnels;
 import org.carrel.session.access.Admission;
-import org.carrel.config.catalog.AppCatalog;
-import org.carrel.base.Cadence;
-import org.carrel.auth.identity.ClientLogins;
-import org.carrel.session.agent.Connections;
-import org.carrel.session.agent.Connections.AtFront;
-import org.carrel.auth.identity.UserStatuses;
-import org.carrel.cluster.view.Views;
-import org.carrel.cluster.trust.ServerKey;
-import org.carrel.cluster.trust.Trust;
+import org.carrel.session.agent.FrontConnectionList;
+import org.carrel.session.agent.FrontConnectionList.AtFront;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has a front for each app of the present catalogue that wants one. Followed as the catalogue changes: a port that is
-/// new is opened and one that is wanted no more is closed, with its connections, within a second.
-public final class Fronts implements Tunnels, AutoCloseable {
+/// Runs a front for each app in the catalog that needs one. Within a second of a catalog change, new ports are opened,
+/// and obsolete ports are closed together with their connections.
+public final class Fronts implements FrontTunnels, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Fronts.class);
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
-    private static final Duration LOOK_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(2);
     private static final long TICK_MILLIS = 100;
-    /// to a copy: its line for greetings, and the greeting
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    /// The timeout for connecting to a replica, including the time in its queue and the wait for its greeting.
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
 
-    private record Wanted(AppId app, KindId kind, FrontRules rules) {}
+    private record FrontSpec(AppId app, KindId kind, FrontRules rules) {}
 
     private final AppCatalog appCatalog;
     private final Predicate<App> hasFront;
     private final Views views;
     private final Admission admission;
     private final ConnectionLimiters connectionLimiters;
-    private final Optional<Trust> trust;
-    private final Locks locks;
-    private final Map<Wanted, EncryptedPort> encrypted = new HashMap<>();
-    private final Map<Wanted, Front> open = new ConcurrentHashMap<>();
+    private final Optional<ClusterTrust> trust;
+    private final ClientAuthentication authentication;
+    private final Map<FrontSpec, FrontTlsPort> encrypted = new HashMap<>();
+    private final Map<FrontSpec, Front> open = new ConcurrentHashMap<>();
     private final Map<AppId, FrontCounts> counts = new ConcurrentHashMap<>();
-    private final Map<EventExecutor, Reach> reaches = new ConcurrentHashMap<>();
-    private final Map<Wanted, String> troubles = new HashMap<>();
-    private final BiConsumer<AppId, FrontCounts> counted;
+    private final Map<EventExecutor, SessionConnector> connectors = new ConcurrentHashMap<>();
+    private final Map<FrontSpec, String> lastErrors = new HashMap<>();
+    private final BiConsumer<AppId, FrontCounts> onCountersCreated;
     private final Thread thread;
     private Optional<Loops> loops = Optional.empty();
 
-    /// What lets in who isn't trusted by address.
-    /// @param certificate the public listener's, the one of the moment; empty: there is none
-    public record Locks(ClientLogins logins, UserStatuses users, Optional<Supplier<ServerKey>> certificate) {}
+    /// The dependencies for authenticating clients that are not trusted by IP address.
+    /// @param certificate supplies the public listener's current certificate; empty if the listener has none
+    public record ClientAuthentication(
+            ClientLogins logins, UserStatuses users, Optional<Supplier<ServerKey>> certificate) {}
 
-    /// What there is once a first front is wanted.
+    /// The event loops, which are created when the first front opens.
     private record Loops(EventLoopGroup group, boolean epoll) {}
 
-    /// @param hasFront  whether an app's kind is reached so
-    /// @param admission to sessions of the whole cluster
-    /// @param gates     of this node
-    /// @param trust     empty where there is no cluster
-    /// @param counted   told once of each app that has a front, with what will be counted
+    /// @param hasFront tests whether an app's kind is accessed through a front
+    /// @param admission checks access to sessions anywhere in the cluster
+    /// @param connectionLimiters the connection limiters of this node
+    /// @param trust the credentials for connecting to other nodes; empty if there is no cluster
+    /// @param onCountersCreated called once for each app that has a front, with the app's counters
     public Fronts(
             AppCatalog appCatalog,
             Predicate<App> hasFront,
             Views views,
             Admission admission,
             ConnectionLimiters connectionLimiters,
-            Optional<Trust> trust,
-            Locks locks,
-            BiConsumer<AppId, FrontCounts> counted) {
+            Optional<ClusterTrust> trust,
+            ClientAuthentication authentication,
+            BiConsumer<AppId, FrontCounts> onCountersCreated) {
         this.hasFront = hasFront;
-        this.counted = counted;
+        this.onCountersCreated = onCountersCreated;
         this.appCatalog = appCatalog;
         this.views = views;
         this.admission = admission;
         this.connectionLimiters = connectionLimiters;
         this.trust = trust;
-        this.locks = locks;
-        this.thread = Thread.ofVirtual().name("fronts").unstarted(this::follow);
+        this.authentication = authentication;
+        this.thread = Thread.ofVirtual().name("fronts").unstarted(this::refreshLoop);
     }
 
     public void open() {
-        look();
+        refresh();
         thread.start();
     }
 
-    /// where the front of an app listens
+    /// Returns the address on which the app's front listens.
     public Optional<InetSocketAddress> address(AppId app) {
         return open.values().stream()
                 .filter(front -> front.app().equals(app))
@@ -129,9 +130,9 @@ public final class Fronts implements Tunnels, AutoCloseable {
     }
 
     @Override
-    public Answer ask(String name, Principal by) {
+    public Answer find(String name, Principal principal) {
         List<Front> allowed =
-                open.values().stream().filter(front -> front.admits(by)).toList();
+                open.values().stream().filter(front -> front.admits(principal)).toList();
         List<Front> named = allowed.stream()
                 .filter(front -> front.app().value().equals(name))
                 .toList();
@@ -142,22 +143,22 @@ public final class Fronts implements Tunnels, AutoCloseable {
         if (named.size() != 1) return new Answer.Absent();
         Front front = named.getFirst();
         return new Answer.Open((channel, caller) -> {
-            channel.pipeline().addLast(new WebSocketBytes());
-            front.enterWrapped(channel, caller);
+            channel.pipeline().addLast(new QapWebSocketCodec());
+            front.serveWrapped(channel, caller);
         });
     }
 
-    /// Those who are there now, the eldest first, at most `Connections.MOST`.
-    public List<AtFront> present() throws InterruptedException {
-        List<CompletableFuture<@Nullable AtFront>> asked = open.values().stream()
+    /// Returns up to `FrontConnectionList.MAX_LISTED` current connections, oldest first.
+    public List<AtFront> listConnections() throws InterruptedException {
+        List<CompletableFuture<@Nullable AtFront>> snapshots = open.values().stream()
                 .flatMap(front -> front.connections().stream())
                 .sorted(Comparator.comparingLong(connection -> connection.since))
-                .limit(Connections.MOST)
-                .map(FrontConnection::look)
+                .limit(FrontConnectionList.MAX_LISTED)
+                .map(FrontConnection::snapshotAsync)
                 .toList();
         List<AtFront> present = new ArrayList<>();
-        long deadline = System.nanoTime() + LOOK_PATIENCE.toNanos();
-        for (CompletableFuture<@Nullable AtFront> one : asked)
+        long deadline = System.nanoTime() + SNAPSHOT_TIMEOUT.toNanos();
+        for (CompletableFuture<@Nullable AtFront> one : snapshots)
             try {
                 AtFront seen = one.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
                 if (seen != null) present.add(seen);
@@ -169,27 +170,27 @@ public final class Fronts implements Tunnels, AutoCloseable {
         return present;
     }
 
-    /// what was counted of an app since the start
+    /// Returns the app's counters, which accumulate from the start of this process.
     public FrontCounts counts(AppId app) {
         return counts.computeIfAbsent(app, it -> {
             FrontCounts fresh = new FrontCounts();
-            counted.accept(it, fresh);
+            onCountersCreated.accept(it, fresh);
             return fresh;
         });
     }
 
-    /// of clients that are on a copy, here or on another node
+    /// Returns the number of clients that are connected to a replica on any node.
     public long connections() {
         return counts.values().stream().mapToLong(FrontCounts::open).sum();
     }
 
-    private void follow() {
+    private void refreshLoop() {
         Cadence cadence = new Cadence();
         try {
             while (true) {
-                cadence.sleep(LOOK_EVERY);
+                cadence.sleep(REFRESH_INTERVAL);
                 try {
-                    look();
+                    refresh();
                 } catch (RuntimeException broken) {
                     log.error("could not update the TCP listeners of services", broken);
                 }
@@ -199,31 +200,31 @@ public final class Fronts implements Tunnels, AutoCloseable {
         }
     }
 
-    private synchronized void look() {
-        Map<AppId, Wanted> wanted = new HashMap<>();
+    private synchronized void refresh() {
+        Map<AppId, FrontSpec> wanted = new HashMap<>();
         Map<AppId, Audience> audiences = new HashMap<>();
         for (AppCatalog.Entry entry : appCatalog.entries()) {
             App app = entry.app();
             if (!hasFront.test(app)) continue;
             Optional<FrontRules> front = app.service().flatMap(Service::front);
             if (front.isEmpty()) continue;
-            wanted.put(app.id(), new Wanted(app.id(), app.kind(), front.get()));
+            wanted.put(app.id(), new FrontSpec(app.id(), app.kind(), front.get()));
             audiences.put(app.id(), app.audience());
         }
         open.forEach((known, front) -> {
             if (!known.equals(wanted.get(known.app()))) {
-                EncryptedPort port = encrypted.remove(known);
+                FrontTlsPort port = encrypted.remove(known);
                 if (port != null) port.close();
                 front.close();
                 open.remove(known);
             }
         });
-        troubles.keySet().retainAll(wanted.values());
-        for (Wanted one : wanted.values()) {
+        lastErrors.keySet().retainAll(wanted.values());
+        for (FrontSpec one : wanted.values()) {
             if (!open.containsKey(one)) attempt(one, () -> listen(one));
-            if (open.containsKey(one) && !encrypted.containsKey(one)) attempt(one, () -> encrypt(one));
+            if (open.containsKey(one) && !encrypted.containsKey(one)) attempt(one, () -> openTlsPort(one));
         }
-        encrypted.values().forEach(EncryptedPort::look);
+        encrypted.values().forEach(FrontTlsPort::reloadCertificates);
         for (Front front : open.values()) front.audience = audiences.getOrDefault(front.app(), Audience.EVERYBODY);
     }
 
@@ -231,25 +232,26 @@ public final class Fronts implements Tunnels, AutoCloseable {
         void run() throws IOException;
     }
 
-    /// A port that is taken is tried again at every look, and told of once.
-    private void attempt(Wanted wanted, Opening opening) {
+    /// Tries to open a port. A failed attempt is repeated on every refresh, but the same error is logged only once.
+    private void attempt(FrontSpec wanted, Opening opening) {
         try {
             opening.run();
-            troubles.remove(wanted);
+            lastErrors.remove(wanted);
         } catch (IOException taken) {
-            String said = String.valueOf(taken.getMessage());
-            if (!said.equals(troubles.put(wanted, said)))
+            String message = String.valueOf(taken.getMessage());
+            if (!message.equals(lastErrors.put(wanted, message)))
                 log.error(
                         "could not open the service's TCP port app={} cause=\"{}\""
                                 + " next=\"free the port, or configure a different port\"",
                         wanted.app(),
-                        said);
+                        message);
         }
     }
 
-    private void listen(Wanted wanted) throws IOException {
-        Loops with = loops.orElseGet(this::start);
-        InetAddress where = wanted.rules().allow().isEmpty() ? InetAddress.getLoopbackAddress() : FrontPorts.EVERYWHERE;
+    private void listen(FrontSpec wanted) throws IOException {
+        Loops with = loops.orElseGet(this::startEventLoops);
+        InetAddress where =
+                wanted.rules().allow().isEmpty() ? InetAddress.getLoopbackAddress() : FrontPorts.WILDCARD_ADDRESS;
         open.put(
                 wanted,
                 new Front(
@@ -260,40 +262,46 @@ public final class Fronts implements Tunnels, AutoCloseable {
                         counts(wanted.app()),
                         views,
                         admission,
-                        locks.users(),
+                        authentication.users(),
                         with.group(),
                         with.epoll(),
-                        this::reach));
+                        this::connectorFor));
     }
 
-    private void encrypt(Wanted wanted) throws IOException {
+    private void openTlsPort(FrontSpec wanted) throws IOException {
         Optional<FrontRules.Encrypted> rules = wanted.rules().encrypted();
         Front front = open.get(wanted);
         if (rules.isEmpty() || front == null) return;
-        Supplier<ServerKey> certificate = locks.certificate()
+        Supplier<ServerKey> certificate = authentication
+                .certificate()
                 .orElseThrow(() -> new IOException("the setting `tls-port` requires a certificate; add `tls:"
                         + " {certificate: …, key: …}` to the settings file"));
-        Loops with = loops.orElseGet(this::start);
-        Encryption encryption =
-                new Encryption(certificate, rules.get().clients().map(Path::of));
+        Loops with = loops.orElseGet(this::startEventLoops);
+        FrontTlsContext encryption =
+                new FrontTlsContext(certificate, rules.get().clients().map(Path::of));
         encrypted.put(
-                wanted, new EncryptedPort(front, rules.get(), encryption, locks.logins(), with.group(), with.epoll()));
+                wanted,
+                new FrontTlsPort(front, rules.get(), encryption, authentication.logins(), with.group(), with.epoll()));
     }
 
-    /// For the event loop of a client; those who come by the public listener are on its loops.
-    private Reach reach(Channel client) {
-        return reaches.computeIfAbsent(
+    /// Returns the connector for the client's event loop. WebSocket clients use the public listener's event loops.
+    private SessionConnector connectorFor(Channel client) {
+        return connectors.computeIfAbsent(
                 client.eventLoop(),
-                loop -> new Reach(
-                        (EventLoop) loop, client instanceof EpollSocketChannel, connectionLimiters, trust, PATIENCE));
+                loop -> new SessionConnector(
+                        (EventLoop) loop,
+                        client instanceof EpollSocketChannel,
+                        connectionLimiters,
+                        trust,
+                        CONNECT_TIMEOUT));
     }
 
-    private Loops start() {
+    private Loops startEventLoops() {
         boolean epoll = Epoll.isAvailable();
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(
                 Runtime.getRuntime().availableProcessors(),
                 new DefaultThreadFactory("front"),
-                epoll ? LastingRegistrations.of(EpollIoHandler.newFactory()) : NioIoHandler.newFactory());
+                epoll ? PersistentEpollHandler.of(EpollIoHandler.newFactory()) : NioIoHandler.newFactory());
         Loops started = new Loops(group, epoll);
         loops = Optional.of(started);
         group.next().scheduleAtFixedRate(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -305,11 +313,11 @@ public final class Fronts implements Tunnels, AutoCloseable {
         for (Front front : open.values()) front.tick(now);
     }
 
-    private static void close(EventExecutor loop, Reach reach) {
+    private static void close(EventExecutor loop, SessionConnector connector) {
         try {
-            loop.execute(reach::close);
+            loop.execute(connector::close);
         } catch (RejectedExecutionException ended) {
-            // one of the public listener, which has closed all that was on it
+            // The event loop belonged to the public listener, which has already closed all of its channels.
         }
     }
 
@@ -317,11 +325,11 @@ public final class Fronts implements Tunnels, AutoCloseable {
     public void close() {
         thread.interrupt();
         synchronized (this) {
-            encrypted.values().forEach(EncryptedPort::close);
+            encrypted.values().forEach(FrontTlsPort::close);
             open.values().forEach(Front::close);
             open.clear();
             loops.ifPresent(it -> {
-                reaches.forEach(Fronts::close);
+                connectors.forEach(Fronts::close);
                 it.group().shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
             });
             loops = Optional.empty();

@@ -5,17 +5,17 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 
-/// Whoever logged in was greeted before that: the greeting of R, or ours in its place, isn't passed on a second time.
+/// Drops the Rserve greeting from the output, because a client that logged in has already received a greeting.
 final class GreetingSkipper extends ChannelOutboundHandlerAdapter {
-    private int left = Qap.GREETING_BYTES;
+    private int remaining = Qap.GREETING_BYTES;
 
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         ByteBuf out = (ByteBuf) message;
-        int part = Math.min(left, out.readableBytes());
+        int part = Math.min(remaining, out.readableBytes());
         out.skipBytes(part);
-        left -= part;
+        remaining -= part;
         context.write(out, promise);
-        if (left == 0) context.pipeline().remove(this);
+        if (remaining == 0) context.pipeline().remove(this);
     }
 }

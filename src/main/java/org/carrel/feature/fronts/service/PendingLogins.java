@@ -4,34 +4,34 @@ import io.netty.channel.Channel;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/// Those who haven't proved yet who they are. There is room for so many; whoever comes then takes the place of who has
-/// been here longest, so that strangers who say nothing keep nobody out. Any thread.
+/// Limits the number of unauthenticated connections. At the limit, a new connection evicts the oldest one, so that idle
+/// connections cannot lock out other clients. This class is thread-safe.
 final class PendingLogins {
-    static final int MOST = 1000;
+    static final int MAX_PENDING = 1000;
 
-    private final Set<Channel> here = new LinkedHashSet<>();
+    private final Set<Channel> pending = new LinkedHashSet<>();
 
-    void enter(Channel channel) {
-        Channel longest = null;
+    void add(Channel channel) {
+        Channel oldest = null;
         synchronized (this) {
-            if (here.size() >= MOST) {
-                longest = here.iterator().next();
-                here.remove(longest);
+            if (pending.size() >= MAX_PENDING) {
+                oldest = pending.iterator().next();
+                pending.remove(oldest);
             }
-            here.add(channel);
+            pending.add(channel);
         }
-        if (longest != null) longest.close();
-        channel.closeFuture().addListener(_ -> leave(channel));
+        if (oldest != null) oldest.close();
+        channel.closeFuture().addListener(_ -> remove(channel));
     }
 
-    synchronized void leave(Channel channel) {
-        here.remove(channel);
+    synchronized void remove(Channel channel) {
+        pending.remove(channel);
     }
 
     void close() {
         Set<Channel> all;
         synchronized (this) {
-            all = Set.copyOf(here);
+            all = Set.copyOf(pending);
         }
         all.forEach(Channel::close);
     }

@@ -17,52 +17,53 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.carrel.base.http.client.ServerAddress;
-import org.carrel.base.http.client.WebSocketKey;
 import org.carrel.base.http.client.WebProxy;
+import org.carrel.base.http.client.WebSocketKey;
 
-/// A front behind a gateway, and how it is reached from here. Any thread.
-/// @param path  of the front
-/// @param token asked for each connection, so that a new one counts at once
-/// @param proxy between here and there
-/// @param tls   by whose certificates the gateway is believed
+/// Opens WebSocket connections to a TCP front on a remote gateway. This class is thread-safe.
+/// @param path the URL path of the front
+/// @param token supplies the API token. It is called for each connection, so that a new token takes effect immediately
+/// @param proxy the HTTP proxy to connect through, if any
+/// @param tls the context that verifies the gateway's certificate
 public record RemoteFront(
-        ServerAddress.Web gateway, String path, Token token, Optional<WebProxy> proxy, SSLContext tls) {
-    private static final Duration CONNECT = Duration.ofSeconds(10);
-    private static final int HEAD_MOST = 16 * 1024;
-    private static final int REASON_MOST = 1024;
+        ServerAddress.Web gateway, String path, TokenSource token, Optional<WebProxy> proxy, SSLContext tls) {
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+    private static final int MAX_HEADER_BYTES = 16 * 1024;
+    private static final int MAX_REASON_BYTES = 1024;
     private static final int UPGRADE_REQUIRED = 426;
 
-    public interface Token {
+    public interface TokenSource {
         String read() throws IOException;
     }
 
-    /// Asks whether connections would be let in, and makes none.
-    /// @throws RefusedException when not
+    /// Checks that the gateway would accept a connection, without opening a WebSocket.
+    /// @throws TunnelRefusedException if the connection would be refused
     public void check() throws IOException {
         try (Socket socket = connect()) {
-            Answered answered = ask(socket, "Connection: close\r\n");
-            if (answered.status != UPGRADE_REQUIRED) throw answered.refused(this);
+            Response response = sendRequest(socket, "Connection: close\r\n");
+            if (response.status != UPGRADE_REQUIRED) throw response.toException(this);
         }
     }
 
-    /// @throws RefusedException when the gateway, or the proxy, doesn't want it
+    /// Opens a WebSocket to the front.
+    /// @throws TunnelRefusedException if the gateway or the proxy refuses the connection
     public WebSocketStream open() throws IOException {
         Socket socket = connect();
         try {
             byte[] random = new byte[16];
             new SecureRandom().nextBytes(random);
             String key = Base64.getEncoder().encodeToString(random);
-            Answered answered = ask(
+            Response response = sendRequest(
                     socket,
                     "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: "
                             + key + "\r\n");
-            if (answered.status != 101) throw answered.refused(this);
-            if (!answered.header("sec-websocket-accept").equals(Optional.of(WebSocketKey.accepted(key))))
+            if (response.status != 101) throw response.toException(this);
+            if (!response.header("sec-websocket-accept").equals(Optional.of(WebSocketKey.acceptValue(key))))
                 throw new IOException("the server at " + gateway.text() + " sent an invalid WebSocket handshake");
-            return new WebSocketStream(socket, answered.rest);
-        } catch (IOException | RuntimeException broken) {
+            return new WebSocketStream(socket, response.rest);
+        } catch (IOException | RuntimeException failure) {
             socket.close();
-            throw broken;
+            throw failure;
         }
     }
 
@@ -72,25 +73,26 @@ public record RemoteFront(
             String host = gateway.host().replace("[", "").replace("]", "");
             InetSocketAddress next = proxy.map(it -> new InetSocketAddress(it.host(), it.port()))
                     .orElseGet(() -> new InetSocketAddress(host, gateway.port()));
-            socket.connect(next, (int) CONNECT.toMillis());
+            socket.connect(next, (int) CONNECT_TIMEOUT.toMillis());
             socket.setTcpNoDelay(true);
             socket.setKeepAlive(true);
-            socket.setSoTimeout((int) CONNECT.toMillis());
-            if (proxy.isPresent()) pass(socket, proxy.get());
+            socket.setSoTimeout((int) CONNECT_TIMEOUT.toMillis());
+            if (proxy.isPresent()) connectThroughProxy(socket, proxy.get());
             if (!gateway.tls()) return socket;
             SSLSocket encrypted = (SSLSocket) tls.getSocketFactory().createSocket(socket, host, gateway.port(), true);
             SSLParameters parameters = encrypted.getSSLParameters();
-            parameters.setEndpointIdentificationAlgorithm("HTTPS"); // sockets don't compare the name by themselves
+            // TLS sockets do not verify the host name by default.
+            parameters.setEndpointIdentificationAlgorithm("HTTPS");
             encrypted.setSSLParameters(parameters);
             encrypted.startHandshake();
             return encrypted;
-        } catch (IOException | RuntimeException broken) {
+        } catch (IOException | RuntimeException failure) {
             socket.close();
-            throw broken;
+            throw failure;
         }
     }
 
-    private void pass(Socket socket, WebProxy through) throws IOException {
+    private void connectThroughProxy(Socket socket, WebProxy through) throws IOException {
         String target = gateway.host() + ":" + gateway.port();
         String authorization = through.authorization()
                 .map(it -> "Proxy-Authorization: " + it + "\r\n")
@@ -98,35 +100,36 @@ public record RemoteFront(
         socket.getOutputStream()
                 .write(("CONNECT " + target + " HTTP/1.1\r\nHost: " + target + "\r\n" + authorization + "\r\n")
                         .getBytes(StandardCharsets.US_ASCII));
-        // byte by byte: what follows the head is the gateway's
-        Answered answered = Answered.read(socket.getInputStream());
-        if (answered.status / 100 != 2)
+        // Read without buffering, because the bytes after the proxy's headers come from the gateway.
+        Response response = Response.read(socket.getInputStream());
+        if (response.status / 100 != 2)
             throw new TunnelRefusedException(
                     502,
                     "the proxy " + through + " refused to connect to " + target + " and returned HTTP status "
-                            + answered.status);
+                            + response.status);
     }
 
-    private Answered ask(Socket socket, String more) throws IOException {
+    private Response sendRequest(Socket socket, String extraHeaders) throws IOException {
         String secret = token.read();
         if (!secret.matches("[!-~]{1,4096}")) throw new IOException("the token contains invalid characters");
         socket.getOutputStream()
                 .write(("GET " + path + " HTTP/1.1\r\nHost: " + gateway.authority() + "\r\nAuthorization: Bearer "
-                                + secret + "\r\n" + more + "\r\n")
+                                + secret + "\r\n" + extraHeaders + "\r\n")
                         .getBytes(StandardCharsets.US_ASCII));
-        return Answered.read(new BufferedInputStream(socket.getInputStream(), 64 * 1024));
+        return Response.read(new BufferedInputStream(socket.getInputStream(), 64 * 1024));
     }
 
-    /// @param rest what follows the head
-    private record Answered(int status, String head, InputStream rest) {
-        static Answered read(InputStream in) throws IOException {
+    /// An HTTP response whose status line and headers have been read.
+    /// @param rest the bytes that follow the headers
+    private record Response(int status, String head, InputStream rest) {
+        static Response read(InputStream in) throws IOException {
             ByteArrayOutputStream head = new ByteArrayOutputStream(512);
-            for (int newest = 0; (newest = newest << 8 | next(in, head)) != 0x0d0a0d0a; )
-                if (head.size() > HEAD_MOST) throw new IOException("the server's response headers are too long");
+            for (int lastFourBytes = 0; (lastFourBytes = lastFourBytes << 8 | next(in, head)) != 0x0d0a0d0a; )
+                if (head.size() > MAX_HEADER_BYTES) throw new IOException("the server's response headers are too long");
             String text = head.toString(StandardCharsets.ISO_8859_1);
             if (!text.matches("(?s)HTTP/1\\.[01] [1-5][0-9][0-9]\\b.*"))
                 throw new IOException("the server sent an invalid HTTP response");
-            return new Answered(Integer.parseInt(text.substring(9, 12)), text, in);
+            return new Response(Integer.parseInt(text.substring(9, 12)), text, in);
         }
 
         private static int next(InputStream in, ByteArrayOutputStream head) throws IOException {
@@ -144,20 +147,21 @@ public record RemoteFront(
                     .findFirst();
         }
 
-        TunnelRefusedException refused(RemoteFront asked) throws IOException {
-            Optional<String> elsewhere = header("location");
-            if (status / 100 == 3 && elsewhere.isPresent())
+        TunnelRefusedException toException(RemoteFront front) throws IOException {
+            Optional<String> location = header("location");
+            if (status / 100 == 3 && location.isPresent())
                 return new TunnelRefusedException(
-                        400, asked.gateway.text() + " redirects to " + elsewhere.get() + ". Use that address instead.");
-            int most = Math.min(
-                    REASON_MOST, header("content-length").map(Integer::parseInt).orElse(0));
-            String reason = new String(rest.readNBytes(most), StandardCharsets.UTF_8);
+                        400, front.gateway.text() + " redirects to " + location.get() + ". Use that address instead.");
+            int length = Math.min(
+                    MAX_REASON_BYTES,
+                    header("content-length").map(Integer::parseInt).orElse(0));
+            String reason = new String(rest.readNBytes(length), StandardCharsets.UTF_8);
             boolean plain = header("content-type")
                     .filter(it -> it.startsWith("text/plain"))
                     .isPresent();
             return new TunnelRefusedException(
                     status,
-                    asked.gateway.text() + " responded with "
+                    front.gateway.text() + " responded with "
                             + (plain ? reason.lines().findFirst().orElse("") : "HTTP status " + status));
         }
     }

@@ -12,33 +12,34 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
-/// A port of this machine, each of whose connections has a WebSocket of its own. Both directions go as fast as the
-/// slower side takes them, since whoever reads here writes there.
+/// Listens on a local port and forwards each connection over a separate WebSocket. Each direction is copied by one
+/// thread with blocking I/O, so a slow receiver applies backpressure to the sender.
 public final class Tunnel implements AutoCloseable {
-    public static final int CONNECTIONS_MOST = 500;
+    public static final int MAX_CONNECTIONS = 500;
     private static final int BACKLOG = 128;
-    private static final int PIECE = 32 * 1024;
-    /// for a program that was told the end, to close
+    private static final int BUFFER_SIZE = 32 * 1024;
+    /// How long to wait for a client to close its connection after it has been sent the end of the stream.
     private static final Duration LINGER = Duration.ofSeconds(10);
 
     private final ServerSocket listener;
-    private final RemoteFront far;
-    private final Consumer<String> troubles;
-    private final Semaphore places = new Semaphore(CONNECTIONS_MOST);
-    private final Set<Socket> programs = ConcurrentHashMap.newKeySet();
+    private final RemoteFront remote;
+    private final Consumer<String> onRefusal;
+    private final Semaphore permits = new Semaphore(MAX_CONNECTIONS);
+    private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
 
-    /// @param troubles hears why a connection could not be made
-    /// @throws IOException when the port is taken
-    public Tunnel(InetSocketAddress at, RemoteFront far, Consumer<String> troubles) throws IOException {
-        this.far = far;
-        this.troubles = troubles;
+    /// Binds the local port.
+    /// @param onRefusal receives the reason whenever a connection cannot be forwarded
+    /// @throws IOException if the port is in use
+    public Tunnel(InetSocketAddress listenAddress, RemoteFront remote, Consumer<String> onRefusal) throws IOException {
+        this.remote = remote;
+        this.onRefusal = onRefusal;
         this.listener = new ServerSocket();
         try {
             listener.setReuseAddress(true);
-            listener.bind(at, BACKLOG);
+            listener.bind(listenAddress, BACKLOG);
         } catch (IOException taken) {
             listener.close();
-            throw new IOException("Could not listen on " + at + ": " + taken.getMessage(), taken);
+            throw new IOException("Could not listen on " + listenAddress + ": " + taken.getMessage(), taken);
         }
     }
 
@@ -46,80 +47,81 @@ public final class Tunnel implements AutoCloseable {
         return (InetSocketAddress) listener.getLocalSocketAddress();
     }
 
-    /// Returns when the tunnel is closed.
+    /// Accepts connections until the tunnel is closed.
     public void run() throws IOException {
         while (!listener.isClosed()) {
-            Socket program;
+            Socket client;
             try {
-                program = listener.accept();
+                client = listener.accept();
             } catch (IOException broken) {
                 if (listener.isClosed()) return;
                 throw broken;
             }
-            programs.add(program);
-            Thread.ofVirtual().name("tunnel").start(() -> serve(program));
+            clients.add(client);
+            Thread.ofVirtual().name("tunnel").start(() -> serve(client));
         }
     }
 
-    private void serve(Socket program) {
-        boolean place = places.tryAcquire();
-        try (program) {
-            program.setTcpNoDelay(true);
-            program.setKeepAlive(true);
-            if (place) lead(program);
-            else refuse(program, true, "the tunnel has reached its limit of " + CONNECTIONS_MOST + " connections");
+    private void serve(Socket client) {
+        boolean acquired = permits.tryAcquire();
+        try (client) {
+            client.setTcpNoDelay(true);
+            client.setKeepAlive(true);
+            if (acquired) forward(client);
+            else refuse(client, true, "the tunnel has reached its limit of " + MAX_CONNECTIONS + " connections");
         } catch (IOException gone) {
-            // one of both sides closed in the middle: the other one hears of it by the same
+            // One end closed during the transfer. Closing the sockets notifies the other end.
         } finally {
-            if (place) places.release();
-            programs.remove(program);
+            if (acquired) permits.release();
+            clients.remove(client);
         }
     }
 
-    private void lead(Socket program) throws IOException {
-        WebSocketStream opened;
+    private void forward(Socket client) throws IOException {
+        WebSocketStream webSocket;
         try {
-            opened = far.open();
+            webSocket = remote.open();
         } catch (TunnelRefusedException refused) {
-            refuse(program, refused.status() != 401 && refused.status() != 403, refused.why());
+            refuse(client, refused.status() != 401 && refused.status() != 403, refused.reason());
             return;
         } catch (IOException unreached) {
-            refuse(program, true, "could not connect to " + far.gateway().text() + ": " + unreached.getMessage());
+            refuse(client, true, "could not connect to " + remote.gateway().text() + ": " + unreached.getMessage());
             return;
         }
-        try (opened) {
-            relay(program, opened);
+        try (webSocket) {
+            relay(client, webSocket);
         }
     }
 
-    private void refuse(Socket program, boolean allowed, String why) throws IOException {
-        troubles.accept(why);
-        QapRefusal.say(program, allowed);
+    private void refuse(Socket client, boolean authorized, String reason) throws IOException {
+        onRefusal.accept(reason);
+        QapRefusal.send(client, authorized);
     }
 
-    private static void relay(Socket program, WebSocketStream opened) throws IOException {
-        Thread there = Thread.ofVirtual().name("tunnel-there").start(() -> send(program, opened));
-        OutputStream out = program.getOutputStream();
-        byte[] piece = new byte[PIECE];
-        for (int count = opened.read(piece); count >= 0; count = opened.read(piece)) out.write(piece, 0, count);
-        program.shutdownOutput();
+    private static void relay(Socket client, WebSocketStream webSocket) throws IOException {
+        Thread sender = Thread.ofVirtual().name("tunnel-there").start(() -> send(client, webSocket));
+        OutputStream out = client.getOutputStream();
+        byte[] buffer = new byte[BUFFER_SIZE];
+        for (int count = webSocket.read(buffer); count >= 0; count = webSocket.read(buffer))
+            out.write(buffer, 0, count);
+        client.shutdownOutput();
         try {
-            there.join(LINGER);
+            sender.join(LINGER);
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private static void send(Socket program, WebSocketStream opened) {
+    private static void send(Socket client, WebSocketStream webSocket) {
         try {
-            InputStream in = program.getInputStream();
-            while (opened.sendFrom(in)) {}
-            opened.end();
+            InputStream in = client.getInputStream();
+            while (webSocket.sendFrom(in)) {}
+            webSocket.sendClose();
         } catch (IOException broken) {
             try {
-                opened.close(); // wakes who reads there
+                webSocket.close(); // This unblocks the thread that is reading from the WebSocket.
             } catch (IOException closed) {
-                // it is
+                // The WebSocket is already closed.
             }
         }
     }
@@ -127,6 +129,6 @@ public final class Tunnel implements AutoCloseable {
     @Override
     public void close() throws IOException {
         listener.close();
-        for (Socket program : programs) program.close();
+        for (Socket client : clients) client.close();
     }
 }

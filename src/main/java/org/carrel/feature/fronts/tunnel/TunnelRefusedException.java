@@ -2,21 +2,21 @@ package org.carrel.feature.fronts.tunnel;
 
 import java.io.IOException;
 
-/// The gateway, or a proxy before it, answered that this connection may not be.
+/// Thrown when the gateway or an HTTP proxy refuses a tunnel connection.
 public final class TunnelRefusedException extends IOException {
     private final int status;
-    private final String why;
+    private final String reason;
 
-    /// @param status of HTTP
-    TunnelRefusedException(int status, String why) {
-        super(why);
+    /// @param status the HTTP status code
+    TunnelRefusedException(int status, String reason) {
+        super(reason);
         this.status = status;
-        this.why = why;
+        this.reason = reason;
     }
 
-    /// a sentence
-    public String why() {
-        return why;
+    /// Returns a human-readable explanation of the refusal.
+    public String reason() {
+        return reason;
     }
 
     public int status() {

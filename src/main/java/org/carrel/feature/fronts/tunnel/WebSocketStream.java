@@ -13,16 +13,17 @@ import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The client's side of a WebSocket, as a stream of bytes each way; where messages and frames end means nothing. One
-/// thread may read while another writes. Source: RFC 6455, 5.
+/// The client end of a WebSocket, exposed as one byte stream in each direction. Message and frame boundaries are
+/// ignored. One thread may read while another writes. Source: RFC 6455, section 5.
 public final class WebSocketStream implements Closeable {
-    /// The gateway pings more often than this; when nothing comes it is gone.
-    private static final Duration SILENCE = Duration.ofSeconds(90);
+    /// The connection is considered lost if nothing arrives for this long. The gateway sends pings at a shorter
+    /// interval.
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(90);
 
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-    private static final int PIECE = 32 * 1024;
-    private static final int HEADER_MOST = 14;
-    private static final int CONTROL_MOST = 125;
+    private static final int MAX_PAYLOAD_BYTES = 32 * 1024;
+    private static final int MAX_HEADER_BYTES = 14;
+    private static final int MAX_CONTROL_BYTES = 125;
 
     private static final int BINARY = 0x82;
     private static final int CLOSE = 0x88;
@@ -32,118 +33,121 @@ public final class WebSocketStream implements Closeable {
     private final Socket socket;
     private final InputStream in;
     private final OutputStream out;
-    private final ReentrantLock writing = new ReentrantLock();
-    private final byte[] frame = new byte[HEADER_MOST + PIECE];
-    private long left;
+    private final ReentrantLock writeLock = new ReentrantLock();
+    private final byte[] frame = new byte[MAX_HEADER_BYTES + MAX_PAYLOAD_BYTES];
+    private long remainingInFrame;
     private boolean ended;
 
-    /// @param in what follows the head of the answer, buffered
+    /// @param in the buffered input stream, positioned after the headers of the handshake response
     WebSocketStream(Socket socket, InputStream in) throws IOException {
         this.socket = socket;
         this.in = in;
         this.out = socket.getOutputStream();
-        socket.setSoTimeout((int) SILENCE.toMillis());
+        socket.setSoTimeout((int) READ_TIMEOUT.toMillis());
     }
 
-    /// Waits for the next bytes.
-    /// @return how many; -1 when the other side has ended
+    /// Reads payload bytes, and blocks until some are available.
+    /// @return the number of bytes read, or -1 if the server has closed the WebSocket
     public int read(byte[] into) throws IOException {
-        while (left == 0) if (ended || !nextFrame()) return -1;
-        int count = in.read(into, 0, (int) Math.min(left, into.length));
+        while (remainingInFrame == 0) if (ended || !nextFrame()) return -1;
+        int count = in.read(into, 0, (int) Math.min(remainingInFrame, into.length));
         if (count < 0) throw new EOFException("the connection was closed unexpectedly");
-        left -= count;
+        remainingInFrame -= count;
         return count;
     }
 
-    /// @return false at the end
+    /// Reads the next frame header, and handles the frame if it is a control frame.
+    /// @return false if the frame is a close frame
     private boolean nextFrame() throws IOException {
-        int first = one();
-        int second = one();
+        int first = readByte();
+        int second = readByte();
         if ((second & 0x80) != 0)
             throw new IOException("the server sent a masked WebSocket frame, which is not allowed");
         long length = second & 0x7f;
-        if (length > CONTROL_MOST) {
+        if (length > MAX_CONTROL_BYTES) {
             int bytes = length == 126 ? 2 : 8;
             length = 0;
-            for (int i = 0; i < bytes; i++) length = length << 8 | one();
+            for (int i = 0; i < bytes; i++) length = length << 8 | readByte();
         }
         if (length < 0) throw new IOException("the server sent a WebSocket frame with an invalid length");
         if ((first & 0x08) == 0) {
-            left = length;
+            remainingInFrame = length;
             return true;
         }
-        if (length > CONTROL_MOST) throw new IOException("the server sent a WebSocket control frame that is too long");
+        if (length > MAX_CONTROL_BYTES)
+            throw new IOException("the server sent a WebSocket control frame that is too long");
         byte[] content = in.readNBytes((int) length);
-        if (first == PING) control(PONG, content);
+        if (first == PING) sendControlFrame(PONG, content);
         ended = first == CLOSE;
         return !ended;
     }
 
-    private int one() throws IOException {
+    private int readByte() throws IOException {
         int next = in.read();
         if (next < 0) throw new EOFException("the connection was closed unexpectedly");
         return next;
     }
 
-    /// Sends what a program says next.
-    /// @return false when it has ended; then nothing is sent
-    public boolean sendFrom(InputStream program) throws IOException {
-        int length = program.read(frame, HEADER_MOST, PIECE);
+    /// Reads the next bytes from the given stream and sends them as one frame.
+    /// @return false if the stream has ended, in which case nothing is sent
+    public boolean sendFrom(InputStream source) throws IOException {
+        int length = source.read(frame, MAX_HEADER_BYTES, MAX_PAYLOAD_BYTES);
         if (length < 0) return false;
-        writing.lock();
+        writeLock.lock();
         try {
             send(BINARY, length);
         } finally {
-            writing.unlock();
+            writeLock.unlock();
         }
         return true;
     }
 
-    /// Nothing more is sent; what comes may still be read.
-    public void end() throws IOException {
-        control(CLOSE, new byte[] {1000 >> 8, (byte) 1000});
+    /// Sends a close frame. Incoming data can still be read afterward.
+    public void sendClose() throws IOException {
+        sendControlFrame(CLOSE, new byte[] {1000 >> 8, (byte) 1000});
     }
 
-    private void control(int first, byte[] content) throws IOException {
+    private void sendControlFrame(int first, byte[] content) throws IOException {
         byte[] whole = new byte[6 + content.length];
         int mask = ThreadLocalRandom.current().nextInt();
         whole[0] = (byte) first;
         whole[1] = (byte) (0x80 | content.length);
         for (int i = 0; i < 4; i++) whole[2 + i] = (byte) (mask >>> 24 - 8 * i);
         for (int i = 0; i < content.length; i++) whole[6 + i] = (byte) (content[i] ^ whole[2 + i % 4]);
-        writing.lock();
+        writeLock.lock();
         try {
             out.write(whole);
         } finally {
-            writing.unlock();
+            writeLock.unlock();
         }
     }
 
-    /// The payload stands in `frame` already; its header is put right before it, so that both go in one write.
+    /// Sends the payload that is already in `frame`. The header is placed directly before the payload, so that a
+    /// single write sends both.
     private void send(int first, int length) throws IOException {
         int mask = ThreadLocalRandom.current().nextInt();
-        int at = HEADER_MOST - 4;
+        int at = MAX_HEADER_BYTES - 4;
         for (int i = 0; i < 4; i++) frame[at + i] = (byte) (mask >>> 24 - 8 * i);
         mask(mask, length);
-        if (length <= CONTROL_MOST) frame[--at] = (byte) (0x80 | length);
+        if (length <= MAX_CONTROL_BYTES) frame[--at] = (byte) (0x80 | length);
         else {
             frame[--at] = (byte) length;
             frame[--at] = (byte) (length >>> 8);
             frame[--at] = (byte) (0x80 | 126);
         }
         frame[--at] = (byte) first;
-        out.write(frame, at, HEADER_MOST + length - at);
+        out.write(frame, at, MAX_HEADER_BYTES + length - at);
     }
 
     private void mask(int mask, int length) {
         long wide = (long) mask << 32 | Integer.toUnsignedLong(mask);
-        int at = HEADER_MOST;
-        int end = HEADER_MOST + length;
+        int at = MAX_HEADER_BYTES;
+        int end = MAX_HEADER_BYTES + length;
         for (; end - at >= Long.BYTES; at += Long.BYTES) LONGS.set(frame, at, (long) LONGS.get(frame, at) ^ wide);
         for (int i = 0; at < end; at++, i++) frame[at] ^= (byte) (mask >>> 24 - 8 * (i % 4));
     }
 
-    /// Also wakes who reads or writes.
+    /// Closes the socket, which also unblocks any thread that is reading or writing.
     @Override
     public void close() throws IOException {
         socket.close();

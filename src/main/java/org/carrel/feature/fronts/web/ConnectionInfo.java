@@ -3,14 +3,16 @@ package org.carrel.feature.fronts.web;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
-/// One connection of a front, and the process that serves it alone.
-/// @param id            by which it can be ended: the node and the process's pid; absent while it waits
-/// @param state         `waiting`, `idle`, `busy`; `left`: its client is gone. The list may grow
-/// @param client        from where it comes, and as whom where that was proved; absent when nobody knows any more
-/// @param gateway       the node its client came to
-/// @param node          where its process runs
-/// @param receivedBytes from the client; these and `sentBytes` are absent when its gateway doesn't tell
-/// @param cpuPercent    of one core, just now, with all the process has begun
+/// A connection to a TCP front, and the process that is dedicated to it.
+/// @param id the ID for terminating the connection, made of the node and the PID; absent while the connection is
+///     waiting
+/// @param state `waiting`, `idle`, `busy`, or `left` if the client has disconnected; more values may be added
+/// @param client the client's address and, if authenticated, its user; absent if no longer known
+/// @param gateway the node to which the client connected
+/// @param node the node on which the process runs
+/// @param receivedBytes the bytes received from the client; this field and `sentBytes` are absent if the gateway did
+///     not report them
+/// @param cpuPercent the current CPU usage of the process and its descendants, as a percentage of one core
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ConnectionInfo(
         @Nullable String id,

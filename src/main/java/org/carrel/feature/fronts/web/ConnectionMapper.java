@@ -8,47 +8,49 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.SessionId;
-import org.carrel.session.agent.Connections;
-import org.carrel.session.agent.Connections.AtCopy;
-import org.carrel.session.agent.Connections.AtFront;
-import org.carrel.session.agent.Connections.State;
 import org.carrel.session.access.FrontClient;
+import org.carrel.session.agent.FrontConnectionList;
+import org.carrel.session.agent.FrontConnectionList.AtFront;
+import org.carrel.session.agent.FrontConnectionList.AtReplica;
+import org.carrel.session.agent.FrontConnectionList.State;
 import org.jspecify.annotations.Nullable;
 
-/// Makes one of the two halves of each connection: what its gateway knows, and what the node of its process knows.
-/// Pure.
+/// Combines the two reports about each front connection: one from the gateway, and one from the node that runs the
+/// serving process. The methods have no side effects.
 final class ConnectionMapper {
-    /// of one core: who uses more, and of whom no gateway tells, computes
-    private static final double COMPUTES = 5;
+    /// The CPU usage, as a percentage of one core, above which a process counts as busy if no gateway reports its
+    /// connection.
+    private static final double BUSY_CPU_PERCENT = 5;
 
-    private record Placed(NodeName node, AtCopy copy) {}
+    private record ReplicaOnNode(NodeName node, AtReplica replica) {}
 
     private ConnectionMapper() {}
 
-    /// @param seen what each node told
-    static List<ConnectionInfo> fold(Map<NodeName, Connections> seen) {
-        Map<String, Placed> copies = new HashMap<>();
-        List<Placed> alone = new ArrayList<>();
-        seen.forEach((node, its) -> {
-            for (AtCopy copy : its.copies()) {
-                Placed placed = new Placed(node, copy);
-                Optional<String> id = copy.client().filter(_ -> !copy.left()).map(FrontClient::id);
-                if (id.isEmpty() || copies.putIfAbsent(id.get(), placed) != null) alone.add(placed);
+    /// @param reports the connections that each node reported
+    static List<ConnectionInfo> merge(Map<NodeName, FrontConnectionList> reports) {
+        Map<String, ReplicaOnNode> replicas = new HashMap<>();
+        List<ReplicaOnNode> unmatched = new ArrayList<>();
+        reports.forEach((node, report) -> {
+            for (AtReplica replica : report.copies()) {
+                ReplicaOnNode placed = new ReplicaOnNode(node, replica);
+                Optional<String> id =
+                        replica.client().filter(_ -> !replica.left()).map(FrontClient::id);
+                if (id.isEmpty() || replicas.putIfAbsent(id.get(), placed) != null) unmatched.add(placed);
             }
         });
         List<ConnectionInfo> all = new ArrayList<>();
-        for (Connections its : seen.values())
-            for (AtFront front : its.fronts())
-                all.add(info(front, copies.remove(front.client().id())));
-        alone.addAll(copies.values());
-        for (Placed copy : alone) all.add(info(copy));
+        for (FrontConnectionList report : reports.values())
+            for (AtFront front : report.fronts())
+                all.add(info(front, replicas.remove(front.client().id())));
+        unmatched.addAll(replicas.values());
+        for (ReplicaOnNode replica : unmatched) all.add(info(replica));
         all.sort(Comparator.comparing(ConnectionInfo::app)
                 .thenComparing(
                         Comparator.comparingLong(ConnectionInfo::ageSeconds).reversed()));
         return all;
     }
 
-    private static ConnectionInfo info(AtFront front, @Nullable Placed at) {
+    private static ConnectionInfo info(AtFront front, @Nullable ReplicaOnNode at) {
         return new ConnectionInfo(
                 at == null ? null : id(at),
                 front.app().value(),
@@ -60,36 +62,38 @@ final class ConnectionMapper {
                 front.age().toSeconds(),
                 front.received(),
                 front.sent(),
-                at == null ? null : at.copy().pid(),
-                at == null ? null : percent(at.copy()),
-                at == null ? null : at.copy().memoryBytes());
+                at == null ? null : at.replica().pid(),
+                at == null ? null : percent(at.replica()),
+                at == null ? null : at.replica().memoryBytes());
     }
 
-    private static ConnectionInfo info(Placed at) {
-        AtCopy copy = at.copy();
-        boolean computes = copy.cpuPercent().orElse(0) > COMPUTES;
-        State state = copy.left() ? State.LEFT : computes ? State.BUSY : State.IDLE;
+    private static ConnectionInfo info(ReplicaOnNode at) {
+        AtReplica replica = at.replica();
+        boolean isBusy = replica.cpuPercent().orElse(0) > BUSY_CPU_PERCENT;
+        State state = replica.left() ? State.LEFT : isBusy ? State.BUSY : State.IDLE;
         return new ConnectionInfo(
                 id(at),
-                copy.app().value(),
+                replica.app().value(),
                 state.word(),
-                copy.client().map(FrontClient::address).orElse(null),
-                copy.client().map(FrontClient::gateway).orElse(null),
+                replica.client().map(FrontClient::address).orElse(null),
+                replica.client().map(FrontClient::gateway).orElse(null),
                 at.node().value(),
-                copy.session().value(),
-                copy.age().toSeconds(),
+                replica.session().value(),
+                replica.age().toSeconds(),
                 null,
                 null,
-                copy.pid(),
-                percent(copy),
-                copy.memoryBytes());
+                replica.pid(),
+                percent(replica),
+                replica.memoryBytes());
     }
 
-    private static String id(Placed at) {
-        return at.node() + "-" + at.copy().pid();
+    private static String id(ReplicaOnNode at) {
+        return at.node() + "-" + at.replica().pid();
     }
 
-    private static @Nullable Double percent(AtCopy copy) {
-        return copy.cpuPercent().isPresent() ? Math.round(copy.cpuPercent().getAsDouble() * 10) / 10.0 : null;
+    private static @Nullable Double percent(AtReplica replica) {
+        return replica.cpuPercent().isPresent()
+                ? Math.round(replica.cpuPercent().getAsDouble() * 10) / 10.0
+                : null;
     }
 }

@@ -2,6 +2,7 @@ package org.carrel.feature.fronts.web;
 
 import java.util.List;
 
-/// @param items  by app, the eldest first
-/// @param silent nodes that didn't answer, so that something may be missing
+/// The list of connections to TCP fronts.
+/// @param items the connections, sorted by app and then oldest first
+/// @param silent the nodes that did not respond, whose connections may be missing
 public record ConnectionsInfo(List<ConnectionInfo> items, List<String> silent) {}

@@ -5,5 +5,6 @@ import org.carrel.domain.placement.HomeLocations;
 /// Reports which node stores each home directory.
 @FunctionalInterface
 public interface HomeLocator {
-/// Returns no locations if homes are on a shared file system.
-HomeLocations locations(); }
+    /// Returns no locations if homes are on a shared file system.
+    HomeLocations locations();
+}

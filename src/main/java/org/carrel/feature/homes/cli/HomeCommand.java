@@ -9,20 +9,20 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.carrel.base.json.Json;
 import org.carrel.cli.CommandEnvironment;
-import org.carrel.cli.Exit;
-import org.carrel.cli.Failure;
+import org.carrel.cli.CommandException;
+import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.cli.ServerOptions;
 import org.carrel.feature.homes.web.HomeInfo;
 import org.carrel.feature.homes.web.HomeMoveRequest;
 import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.ApiProtocol;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `carrel home [USER]`, `carrel home move USER NODE` and `carrel home restore USER`
+/// Implements `carrel home`, which shows, moves and restores home directories.
 @Command(
         name = "home",
         description = {
@@ -55,14 +55,14 @@ public final class HomeCommand implements Callable<Integer> {
             names = "--of",
             paramLabel = "NODE",
             description = "Restore every home directory that is stored on NODE. Use only with `restore`.")
-    Optional<String> of = Optional.empty();
+    Optional<String> sourceNode = Optional.empty();
 
     @Parameters(
             paramLabel = "[USER | move USER NODE | restore USER]",
             arity = "0..3",
             description = "Name of the user whose home directory you want to show, move or"
                     + " restore. Without arguments, the command lists all home directories.")
-    List<String> words = List.of();
+    List<String> arguments = List.of();
 
     @Option(
             names = "--without-files",
@@ -78,32 +78,34 @@ public final class HomeCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure, InterruptedException {
+    public Integer call() throws IOException, CommandException, InterruptedException {
         ApiClient client = server.client(environment);
-        HomeCopies copies = new HomeCopies(environment, client, server.json);
-        if (words.size() == 1 && words.getFirst().equals("restore") && of.isPresent())
-            return copies.restore(copies.ofNode(of.get()), yes);
-        if (of.isPresent())
-            throw new Failure(Exit.USAGE, "--of can only be used like this: carrel home restore --of NODE");
-        if (words.isEmpty()) return list(client);
-        if (words.size() == 1) return show(client.get(path(words.getFirst()), HomeInfo.class));
-        if (words.size() == 3 && words.getFirst().equals("move")) return move(client, words.get(1), words.get(2));
-        if (words.size() == 2 && words.getFirst().equals("restore"))
-            return copies.restore(List.of(client.get(path(words.get(1)), HomeInfo.class)), yes);
-        throw new Failure(
-                Exit.USAGE,
+        HomeReplicaActions replicas = new HomeReplicaActions(environment, client, server.json);
+        if (arguments.size() == 1 && arguments.getFirst().equals("restore") && sourceNode.isPresent())
+            return replicas.restore(replicas.homesOn(sourceNode.get()), yes);
+        if (sourceNode.isPresent())
+            throw new CommandException(
+                    ExitCode.USAGE, "--of can only be used like this: carrel home restore --of NODE");
+        if (arguments.isEmpty()) return list(client);
+        if (arguments.size() == 1) return show(client.get(path(arguments.getFirst()), HomeInfo.class));
+        if (arguments.size() == 3 && arguments.getFirst().equals("move"))
+            return move(client, arguments.get(1), arguments.get(2));
+        if (arguments.size() == 2 && arguments.getFirst().equals("restore"))
+            return replicas.restore(List.of(client.get(path(arguments.get(1)), HomeInfo.class)), yes);
+        throw new CommandException(
+                ExitCode.USAGE,
                 "Invalid arguments. Use one of: carrel home, carrel home USER,"
                         + " carrel home move USER NODE, carrel home restore USER");
     }
 
-    private static String path(String user) throws Failure {
+    private static String path(String user) throws CommandException {
         if (!user.matches("[a-z0-9_][a-z0-9_.@-]{0,63}"))
-            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(user) + "\" is not a valid user name.");
-        return ApiWords.HOMES + "/" + user;
+            throw new CommandException(ExitCode.USAGE, "\"" + Formatting.clean(user) + "\" is not a valid user name.");
+        return ApiProtocol.HOMES + "/" + user;
     }
 
     private int list(ApiClient client) throws IOException {
-        List<HomeInfo> homes = client.list(ApiWords.HOMES, HomeInfo.class);
+        List<HomeInfo> homes = client.list(ApiProtocol.HOMES, HomeInfo.class);
         if (server.json) environment.out().println(Json.pretty(Map.of("items", homes)));
         else if (homes.isEmpty())
             environment
@@ -117,37 +119,40 @@ public final class HomeCommand implements Callable<Integer> {
                                     .map(home -> List.of(
                                             Formatting.clean(home.user()),
                                             Formatting.clean(Objects.requireNonNullElse(home.node(), "-")),
-                                            HomeCopies.newest(home).orElse("-")))
+                                            HomeReplicaActions.describeNewest(home)
+                                                    .orElse("-")))
                                     .toList(),
                             environment.colours())
                     .forEach(environment.out()::println);
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 
     private int show(HomeInfo home) {
-        environment.out().println(server.json ? Json.pretty(home) : sentence(home));
-        return Exit.OK.code();
+        environment.out().println(server.json ? Json.pretty(home) : describe(home));
+        return ExitCode.OK.code();
     }
 
-    private static String sentence(HomeInfo home) {
+    private static String describe(HomeInfo home) {
         String user = Formatting.clean(home.user());
         if (home.node() == null) return user + " has no home directory yet, or the nodes use shared storage.";
-        String copy =
-                HomeCopies.newest(home).map(it -> ", with a replica on " + it).orElse("");
+        String replica = HomeReplicaActions.describeNewest(home)
+                .map(it -> ", with a replica on " + it)
+                .orElse("");
         String returned = home.returnedFrom() == null || home.returnedIn() == null
                 ? ""
                 : " The old node " + Formatting.clean(home.returnedFrom())
                         + " is back online. Some of its files differed from the restored"
                         + " files. The old node's versions are saved in the folder \""
                         + Formatting.clean(home.returnedIn()) + "\" in the home directory.";
-        return "The home directory of " + user + " is on " + Formatting.clean(home.node()) + copy + "." + returned;
+        return "The home directory of " + user + " is on " + Formatting.clean(home.node()) + replica + "." + returned;
     }
 
-    private int move(ApiClient client, String user, String to) throws IOException, Failure, InterruptedException {
+    private int move(ApiClient client, String user, String to)
+            throws IOException, CommandException, InterruptedException {
         String question = "Give " + Formatting.clean(user) + " an empty home directory on node " + Formatting.clean(to)
                 + " without copying their files? [y/N] ";
-        if (withoutFiles && environment.terminal() && !yes && !isYes(question))
-            throw new Failure(Exit.FAILED, "Canceled. The home directory was not moved.");
+        if (withoutFiles && environment.terminal() && !yes && !confirm(question))
+            throw new CommandException(ExitCode.FAILED, "Canceled. The home directory was not moved.");
         HomeInfo home = client.post(path(user) + "/move", new HomeMoveRequest(to, !withoutFiles), HomeInfo.class);
         if (withoutFiles && !environment.terminal() && !yes)
             environment
@@ -155,18 +160,19 @@ public final class HomeCommand implements Callable<Integer> {
                     .println("The files of " + Formatting.clean(user) + " were not copied"
                             + (home.moveFrom() == null ? "" : " from " + Formatting.clean(home.moveFrom()))
                             + ", and the new home directory is empty. Use --yes to suppress this warning.");
-        String said = "";
+        String lastProgress = "";
         while (state(home).equals("copying")) {
-            String now = "Copying: " + bytes(home) + ".";
-            if (!now.equals(said) && !server.json) environment.err().println(now);
-            said = now;
+            String progress = "Copying: " + bytes(home) + ".";
+            if (!progress.equals(lastProgress) && !server.json)
+                environment.err().println(progress);
+            lastProgress = progress;
             TimeUnit.MILLISECONDS.sleep(500);
             home = client.get(path(user), HomeInfo.class);
         }
         if (server.json) environment.out().println(Json.pretty(home));
         if (!state(home).equals("done"))
-            throw new Failure(
-                    Exit.FAILED,
+            throw new CommandException(
+                    ExitCode.FAILED,
                     "The home directory was not moved: "
                             + Formatting.clean(
                                     Objects.requireNonNullElse(home.moveProblem(), "no reason was reported")));
@@ -175,14 +181,14 @@ public final class HomeCommand implements Callable<Integer> {
                     .out()
                     .println("The home directory of " + Formatting.clean(user) + " is now on " + Formatting.clean(to)
                             + " (" + bytes(home) + ").");
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 
-    private static String state(HomeInfo home) throws Failure {
+    private static String state(HomeInfo home) throws CommandException {
         String state = home.moveState();
         if (state == null)
-            throw new Failure(
-                    Exit.FAILED,
+            throw new CommandException(
+                    ExitCode.FAILED,
                     "Could not get the status of the home directory move. To check the result, run: carrel home "
                             + home.user());
         return state;
@@ -192,9 +198,9 @@ public final class HomeCommand implements Callable<Integer> {
         return Formatting.bytes(Objects.requireNonNullElse(home.moveBytes(), 0L));
     }
 
-    private boolean isYes(String question) {
+    private boolean confirm(String question) {
         return environment
-                .ask()
+                .prompt()
                 .apply(question)
                 .map(String::strip)
                 .filter(answer -> answer.equalsIgnoreCase("y") || answer.equalsIgnoreCase("yes"))

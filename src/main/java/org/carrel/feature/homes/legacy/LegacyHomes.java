@@ -24,14 +24,14 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.homes.service.HomeRegistry;
 
-/// The locations of homes as the earlier versions store and exchange them. Each of those nodes announces a digest of
-/// its locations, and asks a node for the whole list whenever that node announces another digest.
+/// Imports and exchanges home directory locations in the format of earlier versions. Each older node announces a digest
+/// of its locations, and fetches the whole list from any node whose digest differs.
 public final class LegacyHomes implements LegacyState {
     public static final String PATH = "/v1/home/book";
-    public static final NodeCall<Request, Book> CALL =
-            NodeCall.legacy(PATH, NodeCall.ANY, NodeCall.ANY, Request.class, Book.class);
+    public static final NodeCall<Request, LocationList> CALL =
+            NodeCall.legacy(PATH, NodeCall.ANY, NodeCall.ANY, Request.class, LocationList.class);
 
-    /// The call returns at once and has the whole list, so it is not repeated at the usual rate.
+    /// The delay between polls, which is needed because the call returns the whole list immediately.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final HomeRegistry registry;
@@ -41,10 +41,10 @@ public final class LegacyHomes implements LegacyState {
 
     public record Request() {}
 
-    public record Book(List<Line> homes) {
-        public Book {
+    public record LocationList(List<Line> homes) {
+        public LocationList {
             require(
-                    homes != null && homes.size() <= HomeLocations.MOST,
+                    homes != null && homes.size() <= HomeLocations.MAX_ENTRIES,
                     "the list of home directories is missing or too long");
         }
     }
@@ -60,44 +60,45 @@ public final class LegacyHomes implements LegacyState {
         this.accounts = accounts;
     }
 
-    /// The locations in a state directory of an earlier version; empty for any other.
+    /// Reads the locations from an earlier version's state directory. The result is empty for any other directory.
     public static HomeLocations storedIn(Path stateDirectory) throws IOException {
-        return HomeBookFile.read(stateDirectory).locations();
+        return LegacyHomeLocationFile.read(stateDirectory).locations();
     }
 
     @Override
     public List<Path> files() {
-        return List.of(HomeBookFile.PATH);
+        return List.of(LegacyHomeLocationFile.PATH);
     }
 
     @Override
     public void importFiles(Path stateDirectory) throws IOException {
-        HomeBookFile book = HomeBookFile.read(stateDirectory);
-        accounts.noteUsed(book.locations().entries().keySet().stream()
+        LegacyHomeLocationFile legacyFile = LegacyHomeLocationFile.read(stateDirectory);
+        accounts.noteUsed(legacyFile.locations().entries().keySet().stream()
                 .filter(UserId.class::isInstance)
                 .map(UserId.class::cast)
                 .toList());
-        registry.learn(book.locations());
-        Path nameFile = stateDirectory.resolve(HomeBookFile.PATH).resolveSibling(HomeRegistry.NAME_FILE);
-        if (book.node().isPresent() && Files.notExists(nameFile))
-            AtomicFile.replace(nameFile, (book.node().get() + "\n").getBytes(StandardCharsets.UTF_8));
+        registry.merge(legacyFile.locations());
+        Path nameFile = stateDirectory.resolve(LegacyHomeLocationFile.PATH).resolveSibling(HomeRegistry.NAME_FILE);
+        if (legacyFile.node().isPresent() && Files.notExists(nameFile))
+            AtomicFile.replace(nameFile, (legacyFile.node().get() + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    /// For this node's announcements. Nodes with the same locations compute the same 16 hex digits.
+    /// Returns the digest that this node announces. Nodes with the same locations compute the same 16 hex digits.
     public synchronized String digest() {
         long version = registry.version();
         if (version == digestVersion) return digest;
         long sum = 0;
-        for (Line line : book().homes())
+        for (Line line : exportLocations().homes())
             sum += StableHash.of(List.of(line.user(), line.node(), Long.toString(line.version())));
         digestVersion = version;
         digest = "%016x".formatted(sum);
         return digest;
     }
 
-    /// Includes the locations of accounts that are gone, because a newcomer's version must be higher than theirs.
-    private Book book() {
-        return new Book(registry.stored().entries().entrySet().stream()
+    /// Exports all locations. Those of removed accounts are included, because a new user with the same name needs a
+    /// higher version.
+    private LocationList exportLocations() {
+        return new LocationList(registry.stored().entries().entrySet().stream()
                 .map(home -> new Line(
                         home.getKey().value(),
                         home.getValue().node().value(),
@@ -107,23 +108,23 @@ public final class LegacyHomes implements LegacyState {
 
     @Override
     public List<LegacyCall<?, ?>> calls() {
-        return List.of(new BookCall());
+        return List.of(new LocationsCall());
     }
 
-    private final class BookCall implements LegacyCall<Request, Book> {
+    private final class LocationsCall implements LegacyCall<Request, LocationList> {
         @Override
         public String path() {
             return PATH;
         }
 
         @Override
-        public Book answer(Caller caller, Request question) {
-            return book();
+        public LocationList handle(Caller caller, Request request) {
+            return exportLocations();
         }
 
         @Override
-        public Optional<Poll<Request, Book>> poll() {
-            return Optional.of(new BookPoll());
+        public Optional<Poll<Request, LocationList>> poll() {
+            return Optional.of(new LocationsPoll());
         }
 
         @Override
@@ -132,21 +133,21 @@ public final class LegacyHomes implements LegacyState {
         }
     }
 
-    private final class BookPoll implements LegacyCall.Poll<Request, Book> {
-        private Book previous = new Book(List.of());
+    private final class LocationsPoll implements LegacyCall.Poll<Request, LocationList> {
+        private LocationList previous = new LocationList(List.of());
 
         @Override
-        public Request nextQuestion() {
+        public Request nextRequest() {
             return new Request();
         }
 
         @Override
-        public boolean receive(Book answer) {
+        public boolean receive(LocationList answer) {
             if (answer.equals(previous)) return false;
             Map<Owner, Entry> entries = new HashMap<>();
             for (Line line : answer.homes())
                 entries.put(Owner.parse(line.user()), new Entry(new NodeName(line.node()), line.version()));
-            registry.learn(new HomeLocations(entries));
+            registry.merge(new HomeLocations(entries));
             previous = answer;
             return false;
         }

@@ -13,12 +13,12 @@ import org.carrel.domain.machine.NodeName;
 /// Decides, on a home's node, whether the home or one of its replicas is the better copy. A missing, empty or older
 /// home is never replicated.
 ///
-/// @param replicas     the replicas on the nodes that responded, including this node
-/// @param isInUse      a session works with the home, so the home cannot be replaced now
-/// @param allResponded no other node can have a replica
+/// @param replicas the replicas on the nodes that responded, including this node
+/// @param isInUse whether a session is using the home, in which case the home cannot be replaced now
+/// @param allResponded whether all nodes that could have a replica responded
 public record HomeCheck(NodeName node, StoredCopy home, List<Replica> replicas, boolean isInUse, boolean allResponded) {
     /// @param holder the node that stores the replica
-    /// @param source the node that sent it
+    /// @param source the node that sent the replica
     public record Replica(NodeName holder, NodeName source, Instant at, HomeLabel label, boolean isEmpty) {
         private long generation() {
             return label.lineage().map(Lineage::generation).orElse(0L);
@@ -32,7 +32,7 @@ public record HomeCheck(NodeName node, StoredCopy home, List<Replica> replicas, 
         /// Sessions can use the home, but it must not replace a replica.
         record DoNotReplicate() implements Verdict {}
 
-        /// The replica on this node must become the home before a session starts.
+        /// The replica on the node `holder` must become the home before a session starts.
         record Recover(NodeName holder) implements Verdict {}
 
         /// The home is missing, and a node that did not respond may have its replica. No session may start.
@@ -52,7 +52,8 @@ public record HomeCheck(NodeName node, StoredCopy home, List<Replica> replicas, 
                 .max(Comparator.comparingLong(Replica::generation)
                         .thenComparing(Replica::at)
                         .thenComparing(replica -> replica.holder().value()));
-        // An older home that is in use has new work. It is replicated, and the other replica is returned to the user.
+        // A home that is in use contains new work even if a replica is newer. The home is replicated, and the files of
+        // the newer replica are returned to the user.
         if (isInUse && home.content() == Content.FILES) return new Verdict.Good();
         if (better.isPresent() && !isInUse)
             return new Verdict.Recover(better.get().holder());
@@ -68,7 +69,8 @@ public record HomeCheck(NodeName node, StoredCopy home, List<Replica> replicas, 
     }
 
     private boolean isBetter(Replica replica) {
-        // An unlabeled replica is on a node with an earlier version, which says neither its age nor its content.
+        // An unlabeled replica is stored by an earlier version of Carrel, which reports neither the replica's age nor
+        // its content.
         if (replica.label().equals(HomeLabel.NONE)) return !home.exists();
         return switch (home.content()) {
             case MISSING -> true;
@@ -85,8 +87,8 @@ public record HomeCheck(NodeName node, StoredCopy home, List<Replica> replicas, 
                 .equals(home.label().lineage().map(Lineage::home));
     }
 
-    /// Whether this node replicated another home before, and now has a directory without any history in its place. A
-    /// backup from an earlier version of Carrel leads to this.
+    /// Returns whether this node previously replicated another home, which has been replaced by a directory without
+    /// history. This happens after restoring a backup from an earlier version of Carrel.
     private boolean wasReplaced(Replica replica) {
         return replica.source().equals(node)
                 && replica.generation() > 0

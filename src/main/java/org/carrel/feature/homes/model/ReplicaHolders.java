@@ -8,28 +8,29 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.RendezvousHash;
 import org.carrel.domain.user.Owner;
 
-/// Which machine keeps the replica of a home: the one that has it, as long as it can; else the first with room, in
-/// rendezvous order of the user.
+/// Selects the node that stores a home's replica. The current holder is kept as long as possible. Otherwise the first
+/// node with free space is selected, in rendezvous order of the user.
 public final class ReplicaHolders {
     private ReplicaHolders() {}
 
-    /// Another machine than the home's.
-    /// @param answers whether it did just now; one that doesn't is waited for, as long as it is named here
-    /// @param hasRoom for new ones
-    /// @param has     from when the replica is that it keeps, if any
-    public record Candidate(NodeName node, boolean answers, boolean hasRoom, Optional<Instant> has) {}
+    /// A node other than the home node.
+    /// @param isResponding whether the node just responded. An unresponsive holder is not replaced as long as it is
+    ///     listed as a candidate
+    /// @param hasRoom whether the node has space for new replicas
+    /// @param replicaTime the time of the replica that the node stores, if any
+    public record Candidate(NodeName node, boolean isResponding, boolean hasRoom, Optional<Instant> replicaTime) {}
 
-    /// @return empty: nobody can take it now
+    /// Returns the node for the replica, or empty if no node can accept it now.
     public static Optional<NodeName> choose(Owner user, List<Candidate> others) {
         Optional<Candidate> present = others.stream()
-                .filter(other -> other.has().isPresent() && (other.hasRoom() || !other.answers()))
-                .max(Comparator.comparing(other -> other.has().orElseThrow()));
-        if (present.isPresent()) return present.filter(Candidate::answers).map(Candidate::node);
+                .filter(other -> other.replicaTime().isPresent() && (other.hasRoom() || !other.isResponding()))
+                .max(Comparator.comparing(other -> other.replicaTime().orElseThrow()));
+        if (present.isPresent()) return present.filter(Candidate::isResponding).map(Candidate::node);
         return RendezvousHash.order(
                         List.of("replica", user.value()),
                         others.stream()
-                                .filter(other -> other.answers() && other.hasRoom())
-                                .map(other -> new RendezvousHash.Entrant(other.node(), 1))
+                                .filter(other -> other.isResponding() && other.hasRoom())
+                                .map(other -> new RendezvousHash.WeightedNode(other.node(), 1))
                                 .toList())
                 .stream()
                 .findFirst();

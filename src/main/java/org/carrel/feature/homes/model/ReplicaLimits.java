@@ -4,16 +4,16 @@ import static org.carrel.domain.Require.require;
 
 import java.time.Duration;
 
-/// What replicas of users' homes may take of a machine.
-/// @param every          how long after the last one a replica of a home in use is renewed
-/// @param bytesPerSecond most that a transfer to this machine takes
-/// @param freePercent    of the disk stays free, 0 to 100
-public record ReplicaLimits(Duration every, long bytesPerSecond, int freePercent) {
-    public static final ReplicaLimits USUAL = new ReplicaLimits(Duration.ofMinutes(3), 20 << 20, 20);
+/// Limits the resources that home replication uses on a node.
+/// @param interval the interval between replications of a home that is in use
+/// @param bytesPerSecond the maximum bandwidth of a transfer to this node
+/// @param freePercent the percentage of the disk that must stay free, 0 to 100
+public record ReplicaLimits(Duration interval, long bytesPerSecond, int freePercent) {
+    public static final ReplicaLimits DEFAULT = new ReplicaLimits(Duration.ofMinutes(3), 20 << 20, 20);
 
     public ReplicaLimits {
         require(
-                every.isPositive() && bytesPerSecond > 0,
+                interval.isPositive() && bytesPerSecond > 0,
                 "the replication interval and bandwidth must be greater than 0");
         require(
                 freePercent >= 0 && freePercent <= 100,

@@ -7,8 +7,8 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Bytes from one thread to another, at most `CAPACITY` under way; whoever writes more waits. Unlike the pipes of
-/// `java.io`, whoever reads gets what is there at once and can wait for a limited time.
+/// Passes bytes from one thread to another. A writer blocks while `CAPACITY` bytes are buffered. Unlike with the pipes
+/// of `java.io`, a reader receives available bytes immediately and can specify a timeout.
 final class BytePipe implements AutoCloseable {
     static final int CAPACITY = 1 << 20;
 
@@ -17,7 +17,7 @@ final class BytePipe implements AutoCloseable {
     private int size;
     private boolean closed;
 
-    /// @throws IOException when it is closed
+    /// @throws IOException if the pipe is closed
     synchronized void write(byte[] bytes, int offset, int length) throws IOException {
         int done = 0;
         while (done < length) {
@@ -32,16 +32,17 @@ final class BytePipe implements AutoCloseable {
         }
     }
 
-    /// @return what is there, at least one byte; nothing when none came in time; empty at the end
-    synchronized Optional<byte[]> read(int most, Duration patience) throws IOException {
-        long deadline = System.nanoTime() + patience.toNanos();
+    /// Returns the available bytes, an empty array if the timeout expires, or an empty `Optional` at the end of the
+    /// stream.
+    synchronized Optional<byte[]> read(int maxBytes, Duration timeout) throws IOException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (size == 0 && !closed) {
             long left = Duration.ofNanos(deadline - System.nanoTime()).toMillis();
             if (left <= 0) return Optional.of(new byte[0]);
             await(left);
         }
         if (size == 0) return Optional.empty();
-        byte[] read = new byte[Math.min(most, size)];
+        byte[] read = new byte[Math.min(maxBytes, size)];
         int upToEnd = Math.min(read.length, CAPACITY - first);
         System.arraycopy(ring, first, read, 0, upToEnd);
         System.arraycopy(ring, 0, read, upToEnd, read.length - upToEnd);
@@ -51,7 +52,7 @@ final class BytePipe implements AutoCloseable {
         return Optional.of(read);
     }
 
-    /// @param millis 0: until something happens
+    /// @param millis the timeout, or 0 to wait indefinitely
     private void await(long millis) throws IOException {
         try {
             wait(millis);
@@ -61,7 +62,7 @@ final class BytePipe implements AutoCloseable {
         }
     }
 
-    /// What was written before can still be read.
+    /// Closes the pipe. Bytes that were already written can still be read.
     @Override
     public synchronized void close() {
         closed = true;
@@ -87,7 +88,8 @@ final class BytePipe implements AutoCloseable {
         };
     }
 
-    /// Closing it doesn't close the pipe: whoever owns that knows whether all has gone well.
+    /// Returns a stream that writes to the pipe. Closing the stream does not close the pipe, because only the
+    /// pipe's owner knows whether the transfer succeeded.
     OutputStream output() {
         return new OutputStream() {
             @Override

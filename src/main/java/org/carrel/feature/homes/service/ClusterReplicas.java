@@ -7,49 +7,52 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.carrel.domain.user.Owner;
-import org.carrel.feature.homes.service.HomeDesk.Answer;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.Views;
+import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.service.HomeService.Answer;
 
-/// Asks every node for its replicas.
+/// Lists and restores replicas of home directories by querying every node.
 public record ClusterReplicas(Views views, Nodes nodes) implements Replicas {
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
-    /// A slow node may have the newest replica, or the only one.
-    private static final Duration PATIENCE_TO_RESTORE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    /// A restore waits longer, because a slow node may have the newest or the only replica.
+    private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(10);
 
     @Override
-    public All all() throws InterruptedException {
-        return all(PATIENCE);
+    public Listing all() throws InterruptedException {
+        return all(TIMEOUT);
     }
 
-    private All all(Duration patience) throws InterruptedException {
-        Map<Owner, List<Kept>> all = new HashMap<>();
-        Map<Owner, ReplicaDesk.Returned> returned = new HashMap<>();
-        nodes.all(views.current(), patience, node -> node.api(ReplicaDesk.class).kept())
+    private Listing all(Duration timeout) throws InterruptedException {
+        Map<Owner, List<LocatedReplica>> all = new HashMap<>();
+        Map<Owner, ReplicaService.Returned> returned = new HashMap<>();
+        nodes.all(
+                        views.current(),
+                        timeout,
+                        node -> node.api(ReplicaService.class).inventory())
                 .answers()
                 .forEach((node, kept) -> {
                     kept.replicas()
                             .forEach(replica -> all.computeIfAbsent(replica.user(), it -> new ArrayList<>())
-                                    .add(new Kept(node, replica)));
+                                    .add(new LocatedReplica(node, replica)));
                     kept.returned().forEach(one -> returned.put(one.user(), one));
                 });
         all.values().forEach(ClusterReplicas::sortNewestFirst);
-        return new All(all, returned);
+        return new Listing(all, returned);
     }
 
     @Override
-    public Answer<Kept> restore(Owner user) throws InterruptedException {
-        List<Kept> some = all(PATIENCE_TO_RESTORE).kept().getOrDefault(user, List.of());
+    public Answer<LocatedReplica> restore(Owner user) throws InterruptedException {
+        List<LocatedReplica> some = all(RESTORE_TIMEOUT).kept().getOrDefault(user, List.of());
         if (some.isEmpty())
             return new Answer.Refused<>("no reachable server has a replica of the home directory of " + user
                     + "; to create an empty home directory, run: carrel home move " + user + " NODE --without-files");
-        Kept newest = some.getFirst();
+        LocatedReplica newest = some.getFirst();
         try {
-            return switch (nodes.at(newest.node()).api(ReplicaDesk.class).restore(user)) {
-                case Answer.Done<ReplicaDesk.Replica>(var replica) ->
-                    new Answer.Done<>(new Kept(newest.node(), replica));
-                case Answer.Refused<ReplicaDesk.Replica>(var why) -> new Answer.Refused<>(why);
+            return switch (nodes.at(newest.node()).api(ReplicaService.class).restore(user)) {
+                case Answer.Done<ReplicaService.Replica>(var replica) ->
+                    new Answer.Done<>(new LocatedReplica(newest.node(), replica));
+                case Answer.Refused<ReplicaService.Replica>(var reason) -> new Answer.Refused<>(reason);
             };
         } catch (IOException failed) {
             return new Answer.Refused<>(
@@ -57,10 +60,10 @@ public record ClusterReplicas(Views views, Nodes nodes) implements Replicas {
         }
     }
 
-    /// The nodes' clocks decide only where the lineages cannot.
-    private static void sortNewestFirst(List<Kept> replicas) {
-        Map<Kept, Long> newerOnes = new HashMap<>();
-        for (Kept one : replicas)
+    /// Sorts replicas by lineage. Timestamps from the nodes' clocks only break ties.
+    private static void sortNewestFirst(List<LocatedReplica> replicas) {
+        Map<LocatedReplica, Long> newerOnes = new HashMap<>();
+        for (LocatedReplica one : replicas)
             newerOnes.put(
                     one,
                     replicas.stream()
@@ -68,7 +71,7 @@ public record ClusterReplicas(Views views, Nodes nodes) implements Replicas {
                                     .label()
                                     .isNewerThan(one.replica().label()))
                             .count());
-        replicas.sort(Comparator.comparing((Kept one) -> newerOnes.getOrDefault(one, 0L))
+        replicas.sort(Comparator.comparing((LocatedReplica one) -> newerOnes.getOrDefault(one, 0L))
                 .thenComparing(one -> one.replica().at(), Comparator.reverseOrder()));
     }
 }

@@ -23,8 +23,8 @@ record DiskReserve(int freePercent, Usage disk) {
         });
     }
 
-    /// Why a transfer that has received this many bytes must stop.
-    Optional<String> obstacle(long receivedBytes) {
+    /// Returns the reason why a transfer that has received this many bytes must stop, if any.
+    Optional<String> problem(long receivedBytes) {
         try {
             double free = disk.freePercent();
             if (free < freePercent)

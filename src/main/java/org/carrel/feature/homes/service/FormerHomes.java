@@ -20,7 +20,8 @@ final class FormerHomes {
         recordedAtStart.add(user);
     }
 
-    /// Another node may report this long after the former home is gone.
+    /// Records that the user's home was restored on another node. That node may report this long after the former
+    /// home is gone.
     synchronized void noteRestoredElsewhere(Owner user) {
         restoredElsewhere.add(user);
     }

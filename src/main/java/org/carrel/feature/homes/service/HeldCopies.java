@@ -9,25 +9,25 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.carrel.base.AlertSource;
+import org.carrel.cluster.view.OtherNode;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
-import org.carrel.cluster.view.OtherNode;
-import org.carrel.base.Troubles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Returns held copies to the users who own them. A former home becomes the home again if the user has none.
-/// Otherwise, the files that differ from the present home go into a folder there, because only the user knows which
-/// version counts.
+/// Returns held copies to the users who own them. A former home becomes the home again if the user has none. Otherwise,
+/// the files that differ are put in a folder in the current home, because only the user knows which version is correct.
 final class HeldCopies {
     private static final Logger log = LoggerFactory.getLogger(HeldCopies.class);
     private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(10);
-    /// Shorter failures are normal while a node starts, or while another transfer for the user is under way.
+    /// How long attempts must fail before administrators are alerted. Shorter failures are normal while a node
+    /// starts, or while another transfer for the user is running.
     private static final Duration REPORT_AFTER = Duration.ofMinutes(1);
 
-    private final HomeCaretaker.Parts parts;
+    private final HomeReconciler.Parts parts;
     private final HomeOwners owners;
     private final HomeProblems failures = new HomeProblems();
     private final Map<Owner, Failing> failing = new ConcurrentHashMap<>();
@@ -40,7 +40,7 @@ final class HeldCopies {
         }
     }
 
-    HeldCopies(HomeCaretaker.Parts parts) {
+    HeldCopies(HomeReconciler.Parts parts) {
         this.parts = parts;
         this.owners = new HomeOwners(parts.accounts());
     }
@@ -50,41 +50,42 @@ final class HeldCopies {
     }
 
     void returnAll(List<StoredCopy> all) throws IOException, InterruptedException {
-        Set<Owner> heirs = new HashSet<>();
+        Set<Owner> recipients = new HashSet<>();
         for (StoredCopy held : all) {
             // An administrator has deleted the directory.
             if (!held.exists()) parts.copies().relabel(held, HomeLabel.NONE);
-            Optional<Owner> heir = owners.heirOf(held).filter(_ -> held.exists());
-            if (heir.isEmpty()) continue;
-            heirs.add(heir.get());
-            Failing earlier = failing.get(heir.get());
+            Optional<Owner> recipient = owners.recipientOf(held).filter(_ -> held.exists());
+            if (recipient.isEmpty()) continue;
+            recipients.add(recipient.get());
+            Failing earlier = failing.get(recipient.get());
             if (earlier == null || !parts.time().instant().isBefore(earlier.retryAt()))
-                attempt(heir.get(), () -> giveBack(held, heir.get()));
+                attempt(recipient.get(), () -> returnCopy(held, recipient.get()));
         }
-        failures.retain(heirs::contains);
-        failing.keySet().retainAll(heirs);
+        failures.retain(recipients::contains);
+        failing.keySet().retainAll(recipients);
     }
 
-    private void giveBack(StoredCopy held, Owner heir) throws IOException, InterruptedException {
+    private void returnCopy(StoredCopy held, Owner recipient) throws IOException, InterruptedException {
         if (parts.local().isEmpty()) {
-            bringBack(held, heir);
+            restoreLocally(held, recipient);
             return;
         }
         LocalHomes homes = parts.local().get();
-        if (homes.isChanging(heir)) return;
-        Optional<NodeName> home = homes.registry().of(heir);
+        if (homes.isChanging(recipient)) return;
+        Optional<NodeName> home = homes.registry().of(recipient);
         Optional<Replicator> replicator = parts.replicator().filter(Replicator::canSend);
-        // A replica waits for the home, which is probably held on another node and is more recent.
+        // A held replica does not become the home, because the former home is probably held on another node and is more
+        // recent.
         boolean wasHome =
                 held.label().lineage().isPresent() && held.label().transfer().isEmpty();
         if (home.isEmpty()) {
-            if (wasHome) homes.replaceDirectory(heir, parts.copies(), () -> bringBack(held, heir));
-        } else if (homes.registry().isHere(heir)
-                && !parts.copies().find(heir, StoredCopy.Kind.HOME).exists()) {
-            if (wasHome) bringBack(held, heir);
+            if (wasHome) homes.replaceDirectory(recipient, parts.copies(), () -> restoreLocally(held, recipient));
+        } else if (homes.registry().isHere(recipient)
+                && !parts.copies().find(recipient, StoredCopy.Kind.HOME).exists()) {
+            if (wasHome) restoreLocally(held, recipient);
         } else if (replicator.isPresent()) {
-            if (isReachable(home.get())) queue(replicator.get(), held, heir, home.get());
-        } else if (homes.registry().isHere(heir)) bringBack(held, heir);
+            if (isReachable(home.get())) queue(replicator.get(), held, recipient, home.get());
+        } else if (homes.registry().isHere(recipient)) restoreLocally(held, recipient);
         else
             throw new IOException(
                     "this node does not replicate home directories, so it cannot send files to " + home.get());
@@ -95,26 +96,26 @@ final class HeldCopies {
         return node.equals(parts.me()) || other != null && other.state() != OtherNode.State.UNREACHABLE;
     }
 
-    private void bringBack(StoredCopy held, Owner heir) throws IOException, InterruptedException {
-        String name = OwnReplicas.folderName(parts.me(), parts.time().instant());
-        Optional<String> folder =
-                parts.copies().bringBack(held, heir, owners.current(heir).orElseThrow(), name);
-        failures.remove(heir);
+    private void restoreLocally(StoredCopy held, Owner recipient) throws IOException, InterruptedException {
+        String name = LocalReplicaService.folderName(parts.me(), parts.time().instant());
+        Optional<String> folder = parts.copies()
+                .returnToUser(held, recipient, owners.current(recipient).orElseThrow(), name);
+        failures.remove(recipient);
         log.info(
                 "moved files back into a home directory after they had"
                         + " been set aside user={} former_name={} folder=\"{}\"",
-                heir,
+                recipient,
                 held.user(),
                 folder.orElse(""));
     }
 
-    private void queue(Replicator replicator, StoredCopy held, Owner heir, NodeName home) {
-        replicator.queue().add(heir, () -> {
+    private void queue(Replicator replicator, StoredCopy held, Owner recipient, NodeName home) {
+        replicator.queue().add(recipient, () -> {
             try {
-                attempt(heir, () -> {
-                    replicator.sendBack(held, heir, home);
+                attempt(recipient, () -> {
+                    replicator.sendBack(held, recipient, home);
                     parts.copies().relabel(held, HomeLabel.NONE);
-                    failures.remove(heir);
+                    failures.remove(recipient);
                 });
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
@@ -122,20 +123,21 @@ final class HeldCopies {
         });
     }
 
-    private void attempt(Owner heir, Rounds.Task task) throws InterruptedException {
+    private void attempt(Owner recipient, PeriodicTask.Task task) throws InterruptedException {
         try {
             task.run();
         } catch (IOException | RuntimeException failed) {
             log.warn(
                     "could not move files back into a home directory"
                             + " after they had been set aside user={} cause={}",
-                    heir,
+                    recipient,
                     failed.toString());
             Instant now = parts.time().instant();
-            Failing state = failing.merge(heir, new Failing(now, now), (first, _) -> new Failing(first.since(), now));
+            Failing state =
+                    failing.merge(recipient, new Failing(now, now), (first, _) -> new Failing(first.since(), now));
             if (now.isBefore(state.since().plus(REPORT_AFTER))) return;
             failures.put(
-                    heir,
+                    recipient,
                     new HomeProblems.Problem(
                             "could not return the files of ",
                             " that are set aside on " + parts.me() + ": " + failed.getMessage(),
@@ -144,7 +146,7 @@ final class HeldCopies {
         }
     }
 
-    List<Troubles.Trouble> present() {
-        return failures.present();
+    List<AlertSource.Alert> alerts() {
+        return failures.alerts();
     }
 }

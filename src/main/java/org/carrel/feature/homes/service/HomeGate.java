@@ -10,12 +10,13 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.placement.HomeLocations.Entry;
 import org.carrel.domain.user.Owner;
 
-/// Holds back the sessions of a user until this node has compared the user's home with its replicas. Without this, a
-/// node with a new disk or an old backup would start a session with the wrong files.
+/// Delays a user's sessions until this node has compared the user's home with its replicas. Otherwise, a node with a
+/// new disk or an old backup would start a session with the wrong files.
 ///
-/// The gate is open unless a `Replicator` runs, because nothing could be recovered then.
+/// If no `Replicator` runs, sessions are not delayed, because nothing could be recovered.
 final class HomeGate {
-    /// Shorter than a placement's lock lasts. The placement asks again.
+    /// The maximum wait, which must be shorter than the lifetime of a placement lock. The placement retries after a
+    /// timeout.
     private static final Duration TIMEOUT = Duration.ofMillis(1500);
 
     private final HomeRegistry registry;
@@ -28,14 +29,14 @@ final class HomeGate {
         /// Whether there is no other node that could have a replica.
         boolean isAlone();
 
-        /// Whether a finished round has tried to ask every node that is reachable now.
+        /// Returns whether every currently reachable node was queried in a completed round.
         boolean hasAskedAll();
 
         void checkSoon();
     }
 
     /// @param location the result applies only as long as this is the home's location
-    private record Result(Entry location, Optional<String> obstacle) {}
+    private record Result(Entry location, Optional<String> problem) {}
 
     HomeGate(HomeRegistry registry) {
         this.registry = registry;
@@ -67,16 +68,16 @@ final class HomeGate {
 
     boolean isChecked(Owner user) {
         if (isStarting) return false;
-        if (!user.hasLastingHome() || checker.map(Checker::isAlone).orElse(true)) return true;
+        if (!user.hasPersistentHome() || checker.map(Checker::isAlone).orElse(true)) return true;
         // This also applies to a user without a home: a node with a new disk may not know the location yet.
         if (!checker.orElseThrow().hasAskedAll()) return false;
         return !registry.isHere(user) || result(user).isPresent();
     }
 
-    Optional<String> obstacle(Owner user) {
+    Optional<String> problem(Owner user) {
         return checker.map(Checker::isAlone).orElse(true)
                 ? Optional.empty()
-                : result(user).flatMap(Result::obstacle);
+                : result(user).flatMap(Result::problem);
     }
 
     private Optional<Result> result(Owner user) {
@@ -84,9 +85,9 @@ final class HomeGate {
                 .filter(result -> registry.entry(user).equals(Optional.of(result.location())));
     }
 
-    /// @param obstacle why no session may start, as a sentence with the next step
-    void record(Owner user, Entry location, Optional<String> obstacle) {
-        Result result = new Result(location, obstacle);
+    /// @param problem the reason why no session may start, including what to do about it
+    void record(Owner user, Entry location, Optional<String> problem) {
+        Result result = new Result(location, problem);
         // A round that started before the home moved must not replace the result for the new location.
         results.merge(user, result, (known, _) -> known.location().version() > location.version() ? known : result);
     }
@@ -95,7 +96,8 @@ final class HomeGate {
         notifyAll();
     }
 
-    /// The user's first session is about to create the directory, so a missing directory is not a loss.
+    /// Records that the user's first session is about to create the directory, so that its absence is not treated
+    /// as data loss.
     void noteCreated(Owner user, Entry location) {
         created.add(user);
         record(user, location, Optional.empty());

@@ -1,17 +1,17 @@
 package org.carrel.feature.homes.service;
 
 import java.util.Optional;
-import org.carrel.feature.homes.model.CopyFate.Ownership;
+import org.carrel.auth.identity.Accounts;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
-import org.carrel.auth.identity.Accounts;
+import org.carrel.feature.homes.model.StoredCopyDecision.Ownership;
 
-/// Relates the names in homes' paths to the accounts in their labels.
+/// Determines who owns a home directory, by comparing the user name in its path with the account in its label.
 record HomeOwners(Accounts accounts) {
-    /// Empty for owners without a lasting home.
+    /// Returns the account that currently has the name, or empty for an owner without a persistent home.
     Optional<AccountId> current(Owner user) {
         return accounts.ofHome(user);
     }
@@ -26,15 +26,15 @@ record HomeOwners(Accounts accounts) {
         return isCurrent ? Ownership.CURRENT : Ownership.UNKNOWN;
     }
 
-    /// Whether the user with this name may have these files.
+    /// Returns whether the files with this label belong to the user who currently has the name.
     boolean owns(Owner user, HomeLabel label) {
         Ownership ownership = of(user, label.account());
         return ownership == Ownership.CURRENT || ownership == Ownership.TO_BE_UPDATED;
     }
 
     /// The user to whom a held copy must be returned, if there is one.
-    Optional<Owner> heirOf(StoredCopy held) {
-        if (held.user().hasLastingHome() && owns(held.user(), held.label())) return Optional.of(held.user());
+    Optional<Owner> recipientOf(StoredCopy held) {
+        if (held.user().hasPersistentHome() && owns(held.user(), held.label())) return Optional.of(held.user());
         return held.label().account().flatMap(accounts::nameOf);
     }
 }

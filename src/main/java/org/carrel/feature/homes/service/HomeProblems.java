@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.carrel.base.AlertSource;
+import org.carrel.base.AlertSource.Alert;
 import org.carrel.domain.user.Owner;
-import org.carrel.base.Troubles;
-import org.carrel.base.Troubles.Trouble;
 
 /// Problems with users' homes, at most one for each user. Users with the same problem are reported together.
 final class HomeProblems {
@@ -19,7 +19,7 @@ final class HomeProblems {
 
     private final Map<Owner, Problem> problems = new ConcurrentHashMap<>();
 
-    /// The sentence is `before`, the users' names, and `after`.
+    /// A problem whose message consists of `before`, the affected users' names and `after`.
     record Problem(String before, String after, String next) {}
 
     /// @return whether the user had no problem before
@@ -43,23 +43,23 @@ final class HomeProblems {
         problems.keySet().removeIf(isRelevant.negate());
     }
 
-    List<Trouble> present() {
+    List<Alert> alerts() {
         Map<Problem, List<Owner>> users = new HashMap<>();
         problems.forEach((user, problem) ->
                 users.computeIfAbsent(problem, _ -> new ArrayList<>()).add(user));
         return users.entrySet().stream()
-                .map(each -> new Trouble(
+                .map(each -> new Alert(
                         "files",
                         each.getKey().before()
-                                + some(each.getValue())
+                                + formatUsers(each.getValue())
                                 + each.getKey().after(),
                         each.getKey().next()))
-                .sorted(Comparator.comparing(Trouble::what))
-                .limit(Troubles.MOST)
+                .sorted(Comparator.comparing(Alert::what))
+                .limit(AlertSource.MAX_ALERTS)
                 .toList();
     }
 
-    private static String some(List<Owner> users) {
+    private static String formatUsers(List<Owner> users) {
         String named =
                 users.stream().sorted().limit(MAX_NAMED).map(Owner::value).collect(Collectors.joining(", "));
         return users.size() <= MAX_NAMED ? named : named + " and " + (users.size() - MAX_NAMED) + " more";

@@ -3,22 +3,22 @@ package org.carrel.feature.homes.service;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.cluster.store.NodeGroup;
+import org.carrel.cluster.store.RecordType;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.placement.HomeLocations.Entry;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
-import org.carrel.cluster.store.NodeGroup;
-import org.carrel.cluster.store.RecordType;
 import org.jspecify.annotations.Nullable;
 
 /// The location of one home in the replicated store. The key is the user's name, as in the home's path.
 /// @param account absent if the owner is not a person
 public record HomeRecord(
         String node, long version, @Nullable String account) {
-    /// Agents write these records, because a home's node is the one that knows.
+    /// Agents may also write these records, because only the node that stores a home knows its location first-hand.
     public static final RecordType<HomeRecord> TYPE = RecordType.of(
-                    "homes", HomeRecord.class, HomeRecord::merge, HomeLocations.MOST)
+                    "homes", HomeRecord.class, HomeRecord::merge, HomeLocations.MAX_ENTRIES)
             .writtenBy(NodeGroup.ALL_NODES)
             .readBy(NodeGroup.ALL_NODES)
             .validIf(HomeRecord::isValid);

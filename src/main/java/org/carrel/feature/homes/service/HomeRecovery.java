@@ -11,31 +11,31 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.carrel.feature.homes.model.HomeCheck;
-import org.carrel.feature.homes.model.HomeCheck.Verdict;
+import org.carrel.base.AlertSource.Alert;
+import org.carrel.cluster.Nodes;
+import org.carrel.cluster.view.Views;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations.Entry;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.model.HomeCheck;
+import org.carrel.feature.homes.model.HomeCheck.Verdict;
 import org.carrel.feature.homes.service.HomeProblems.Problem;
-import org.carrel.feature.homes.service.HomeDesk.Answer;
-import org.carrel.cluster.Nodes;
-import org.carrel.feature.homes.service.ReplicaDesk.Replica;
-import org.carrel.base.Troubles.Trouble;
-import org.carrel.cluster.view.Views;
+import org.carrel.feature.homes.service.HomeService.Answer;
+import org.carrel.feature.homes.service.ReplicaService.Replica;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Compares this node's homes with their replicas, and lets a better replica take a home's place. The decision is
-/// `HomeCheck`'s. Only the `Replicator`'s thread checks homes.
+/// Compares this node's homes with their replicas, and recovers a missing or outdated home from a replica. `HomeCheck`
+/// makes the decision. Only the `Replicator`'s thread checks homes.
 final class HomeRecovery {
     private static final Logger log = LoggerFactory.getLogger(HomeRecovery.class);
-    /// How long administrators are told about a recovery.
+    /// How long the notice about a recovery is shown to administrators.
     private static final Duration NOTICE_TIME = Duration.ofDays(1);
 
     private final LocalHomes homes;
-    private final OwnReplicas own;
+    private final LocalReplicaService localReplicas;
     private final ReplicaSurvey survey;
     private final NodeId me;
     private final Views views;
@@ -46,9 +46,15 @@ final class HomeRecovery {
     /// The nodes that have taken over homes in this round.
     private final Set<NodeName> newHomes = new HashSet<>();
 
-    HomeRecovery(LocalHomes homes, OwnReplicas own, ReplicaSurvey survey, NodeId me, Views views, Nodes nodes) {
+    HomeRecovery(
+            LocalHomes homes,
+            LocalReplicaService localReplicas,
+            ReplicaSurvey survey,
+            NodeId me,
+            Views views,
+            Nodes nodes) {
         this.homes = homes;
-        this.own = own;
+        this.localReplicas = localReplicas;
         this.survey = survey;
         this.me = me;
         this.views = views;
@@ -67,18 +73,18 @@ final class HomeRecovery {
             case Verdict.Lost() -> isExpected ? Optional.empty() : Optional.of(lost());
         };
         problems.set(user, problem);
-        Optional<String> obstacle = Optional.empty();
-        if (verdict instanceof Verdict.Recover) obstacle = Optional.of(beingRecovered(user));
+        Optional<String> blockReason = Optional.empty();
+        if (verdict instanceof Verdict.Recover) blockReason = Optional.of(beingRecovered(user));
         else if (verdict instanceof Verdict.Wait && !isExpected)
-            obstacle = Optional.of("the home directory of " + user + " is missing on " + homes.me()
+            blockReason = Optional.of("the home directory of " + user + " is missing on " + homes.me()
                     + ", and a server that may have its replica is not responding; try again later");
-        homes.gate().record(user, location, obstacle);
+        homes.gate().record(user, location, blockReason);
         return verdict instanceof Verdict.Good;
     }
 
     private List<HomeCheck.Replica> replicas(Owner user) {
         Map<NodeName, Replica> all = survey.replicasOf(user);
-        own.stored().of(user).ifPresent(replica -> all.put(homes.me(), replica));
+        localReplicas.stored().of(user).ifPresent(replica -> all.put(homes.me(), replica));
         List<HomeCheck.Replica> owned = new ArrayList<>();
         all.forEach((holder, replica) -> {
             if (homes.registry().owners().owns(user, replica.label()))
@@ -97,9 +103,9 @@ final class HomeRecovery {
         try {
             if (homes.inUse(views.current()).contains(user)) return Optional.empty();
             Answer<Replica> answer = holder.equals(homes.me())
-                    ? own.promote(user)
-                    : nodes.at(holder).api(ReplicaDesk.class).recover(user, me);
-            if (answer instanceof Answer.Refused<Replica>(var why)) return Optional.of(failed(holder, why));
+                    ? localReplicas.promote(user)
+                    : nodes.at(holder).api(ReplicaService.class).recover(user, me);
+            if (answer instanceof Answer.Refused<Replica>(var reason)) return Optional.of(failed(holder, reason));
             log.warn("recovered a missing or outdated home directory from its replica user={} node={}", user, holder);
             newHomes.add(holder);
             recoveredAt.put(user, now);
@@ -112,7 +118,7 @@ final class HomeRecovery {
         }
     }
 
-    /// @return the other nodes whose locations this node should read now
+    /// @return the other nodes from which this node should now fetch the locations of homes
     Set<NodeName> finishRound(Instant now) {
         problems.retain(homes.registry()::isHere);
         recoveredAt.values().removeIf(at -> at.plus(NOTICE_TIME).isBefore(now));
@@ -123,8 +129,8 @@ final class HomeRecovery {
         return changed;
     }
 
-    List<Trouble> present() {
-        return Stream.concat(problems.present().stream(), notices.present().stream())
+    List<Alert> alerts() {
+        return Stream.concat(problems.alerts().stream(), notices.alerts().stream())
                 .toList();
     }
 
@@ -137,11 +143,11 @@ final class HomeRecovery {
                         + " This notice disappears after a day");
     }
 
-    private Problem failed(NodeName holder, String why) {
+    private Problem failed(NodeName holder, String reason) {
         return new Problem(
                 "the files of ",
                 " are missing or outdated on " + homes.me() + ", and could not be recovered from the replica on "
-                        + holder + ": " + why,
+                        + holder + ": " + reason,
                 "Carrel will retry. If " + holder + " runs an earlier version of Carrel, upgrade that node");
     }
 

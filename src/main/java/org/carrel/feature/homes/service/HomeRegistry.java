@@ -10,28 +10,29 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.carrel.feature.homes.model.CopyFate.Ownership;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.base.file.AtomicFile;
+import org.carrel.cluster.store.ReplicatedMap;
+import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.placement.HomeLocations.Entry;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
-import org.carrel.base.file.AtomicFile;
-import org.carrel.auth.identity.Accounts;
-import org.carrel.cluster.store.ReplicatedMap;
-import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.feature.homes.model.StoredCopyDecision.Ownership;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Which node stores each user's home. The locations are records in the replicated store, so every node knows them
+/// Records which node stores each user's home. The locations are kept in the replicated store, so every node knows them
 /// after a restart, even while a home's node is not responding.
 ///
-/// A location counts only while its account has the user's name. A newcomer with an old name has no home yet.
+/// A location is valid only while its account still has the user name. A new account that reuses an old name has no
+/// home yet.
 public final class HomeRegistry {
     private static final Logger log = LoggerFactory.getLogger(HomeRegistry.class);
-    /// The name that this node had when it last started.
+    /// The file that contains the name that this node had when it last started.
     public static final String NAME_FILE = "node";
-    /// The nodes whose homes a restore has put on this disk, one on each line.
+    /// The file that lists the nodes whose homes were restored to this disk, one per line.
     private static final String TAKEN_OVER_FILE = "taken-over";
 
     private final NodeName me;
@@ -87,7 +88,7 @@ public final class HomeRegistry {
     }
 
     public Optional<Entry> entry(Owner user) {
-        return storedEntry(user).filter(entry -> counts(user, entry));
+        return storedEntry(user).filter(entry -> isCurrent(user, entry));
     }
 
     public Optional<NodeName> of(Owner user) {
@@ -98,14 +99,14 @@ public final class HomeRegistry {
         return of(user).filter(me::equals).isPresent();
     }
 
-    /// The homes of the present users.
+    /// Returns the locations of the current users' homes.
     public HomeLocations all() {
         Map<Owner, Entry> entries = new HashMap<>(stored().entries());
-        entries.entrySet().removeIf(home -> !counts(home.getKey(), home.getValue()));
+        entries.entrySet().removeIf(home -> !isCurrent(home.getKey(), home.getValue()));
         return new HomeLocations(entries);
     }
 
-    /// Also includes the last locations of accounts that are gone.
+    /// Returns all stored locations, including those of accounts that no longer exist.
     public HomeLocations stored() {
         return HomeRecord.locations(records.all());
     }
@@ -119,13 +120,13 @@ public final class HomeRegistry {
         return records.get(user.value()).map(HomeRecord::entry);
     }
 
-    private boolean counts(Owner user, Entry entry) {
+    private boolean isCurrent(Owner user, Entry entry) {
         return owners.of(user, entry.account()) != Ownership.GONE;
     }
 
     /// Merges locations that did not come through the store. An entry without an account is bound to the account that
     /// has the name now, unless this node already knows the entry.
-    public void learn(HomeLocations others) {
+    public void merge(HomeLocations others) {
         Map<String, HomeRecord> received = new HashMap<>();
         others.entries().forEach((user, entry) -> {
             Optional<AccountId> account = entry.account()

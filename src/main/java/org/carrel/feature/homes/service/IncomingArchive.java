@@ -7,26 +7,27 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import org.carrel.base.file.OutgoingBytes;
-import org.carrel.feature.homes.service.HomeDesk.Piece;
+import org.carrel.base.file.OutgoingTransfer;
+import org.carrel.feature.homes.service.HomeService.Piece;
 
-/// A parcel as it comes from another node, piece by piece. Its end is read only when the whole is what was sent.
+/// Reads the archive of a home directory from another node, piece by piece. The end of the stream is reported only
+/// after the checksum has been verified.
 final class IncomingArchive extends InputStream {
     private static final int TRIES = 3;
 
-    private final HomeDesk from;
-    private final String parcel;
+    private final HomeService from;
+    private final String archiveId;
     private final AtomicLong bytes;
-    private final MessageDigest sum = OutgoingBytes.sha256();
+    private final MessageDigest digest = OutgoingTransfer.sha256();
     private byte[] piece = new byte[0];
     private int read;
     private long next;
     private boolean isLast;
 
-    /// @param bytes counts what has come
-    IncomingArchive(HomeDesk from, String parcel, AtomicLong bytes) {
+    /// @param bytes the counter for received bytes
+    IncomingArchive(HomeService from, String archiveId, AtomicLong bytes) {
         this.from = from;
-        this.parcel = parcel;
+        this.archiveId = archiveId;
         this.bytes = bytes;
     }
 
@@ -41,7 +42,7 @@ final class IncomingArchive extends InputStream {
         if (length == 0) return 0;
         while (read == piece.length) {
             if (isLast) return -1;
-            take();
+            readNextPiece();
         }
         int now = Math.min(length, piece.length - read);
         System.arraycopy(piece, read, into, offset, now);
@@ -49,33 +50,33 @@ final class IncomingArchive extends InputStream {
         return now;
     }
 
-    private void take() throws IOException {
-        Piece taken = ask();
+    private void readNextPiece() throws IOException {
+        Piece taken = requestPiece();
         next++;
         piece = taken.bytes();
         read = 0;
-        sum.update(piece);
+        digest.update(piece);
         bytes.addAndGet(piece.length);
-        Optional<String> whole = taken.sum();
-        if (whole.isEmpty()) return;
+        Optional<String> checksum = taken.sum();
+        if (checksum.isEmpty()) return;
         isLast = true;
-        if (!HexFormat.of().formatHex(sum.digest()).equals(whole.get()))
+        if (!HexFormat.of().formatHex(digest.digest()).equals(checksum.get()))
             throw new IOException("the received data does not match what was sent. Nothing was changed; try again");
     }
 
-    /// To be asked before anything follows from the whole: the old home may have given up waiting meanwhile, and begun
-    /// something.
-    /// @throws IOException when it did
+    /// Checks that the source node still has the move open. Call this method before using the archive, because that
+    /// node may have timed out and started a session in the meantime.
+    /// @throws IOException if the source node has abandoned the move
     void confirm() throws IOException {
         next--;
-        ask();
+        requestPiece();
         next++;
     }
 
-    private Piece ask() throws IOException {
+    private Piece requestPiece() throws IOException {
         for (int tries = 1; ; tries++) {
             try {
-                return from.piece(parcel, next);
+                return from.piece(archiveId, next);
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
                 throw new InterruptedIOException("this node is shutting down");

@@ -7,22 +7,22 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.carrel.domain.user.Owner;
-import org.carrel.feature.homes.service.ReplicaDesk.Piece;
+import org.carrel.feature.homes.service.ReplicaService.Piece;
 
-/// A transfer to this machine, driven by the node that the files come from.
+/// An incoming transfer of a home directory's files, which the sending node drives.
 final class IncomingReplica implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
     private final Owner user;
     private final Thread receiver;
     private final BytePipe in = new BytePipe();
     private final BytePipe out = new BytePipe();
-    private volatile Optional<String> failed = Optional.empty();
+    private volatile Optional<String> failure = Optional.empty();
     private final AtomicLong receivedBytes = new AtomicLong();
-    private volatile long askedNanos = System.nanoTime();
+    private volatile long lastCallNanos = System.nanoTime();
 
     interface Receiving {
-        /// Returns when all is on disk and known to be.
+        /// Receives the files, and returns when they have all been stored and recorded.
         void run(InputStream from, OutputStream to) throws IOException, InterruptedException;
     }
 
@@ -35,9 +35,9 @@ final class IncomingReplica implements AutoCloseable {
         try {
             receiving.run(in.input(), out.output());
         } catch (IOException | RuntimeException broken) {
-            if (failed.isEmpty()) failed = Optional.of(String.valueOf(broken.getMessage()));
+            if (failure.isEmpty()) failure = Optional.of(String.valueOf(broken.getMessage()));
         } catch (InterruptedException closing) {
-            failed = Optional.of("this node was shut down");
+            failure = Optional.of("this node was shut down");
         } finally {
             in.close();
             out.close();
@@ -53,33 +53,33 @@ final class IncomingReplica implements AutoCloseable {
     }
 
     /// The time since the sender's last call.
-    Duration silence() {
-        return Duration.ofNanos(System.nanoTime() - askedNanos);
+    Duration idleTime() {
+        return Duration.ofNanos(System.nanoTime() - lastCallNanos);
     }
 
     void write(byte[] bytes) throws IOException {
-        askedNanos = System.nanoTime();
+        lastCallNanos = System.nanoTime();
         receivedBytes.addAndGet(bytes.length);
         in.write(bytes, 0, bytes.length);
     }
 
     Piece read() throws IOException {
-        askedNanos = System.nanoTime();
-        Optional<byte[]> bytes = out.read(ReplicaDesk.PIECE, PATIENCE);
-        if (bytes.isEmpty() && failed.isPresent()) throw new IOException(failed.get());
+        lastCallNanos = System.nanoTime();
+        Optional<byte[]> bytes = out.read(ReplicaService.MAX_PIECE_BYTES, READ_TIMEOUT);
+        if (bytes.isEmpty() && failure.isPresent()) throw new IOException(failure.get());
         return new Piece(bytes.orElse(new byte[0]), bytes.isEmpty());
     }
 
-    /// Breaks it off, and waits until nothing touches the replica any more.
-    /// @return false when that takes too long
-    boolean end(Duration patience) throws InterruptedException {
+    /// Cancels the transfer and waits until it no longer accesses the replica.
+    /// @return false if the timeout expired
+    boolean cancel(Duration timeout) throws InterruptedException {
         fail("the transfer was canceled");
-        return receiver.join(patience);
+        return receiver.join(timeout);
     }
 
-    /// Breaks it off.
-    void fail(String why) {
-        failed = Optional.of(why);
+    /// Aborts the transfer with the given reason.
+    void fail(String reason) {
+        failure = Optional.of(reason);
         close();
     }
 

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.carrel.cluster.view.View;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocation;
@@ -16,14 +17,13 @@ import org.carrel.domain.placement.HomeLocations.Entry;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
-import org.carrel.session.Homes;
 import org.carrel.launch.storage.StoredCopies;
-import org.carrel.cluster.view.View;
+import org.carrel.session.Homes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Answers for placements when every node has its own disk. A user's sessions with files run on the home's node, and
-/// the first such session creates the home.
+/// Provides home locations for session placement in a cluster without a shared file system. A session that uses a home
+/// runs on the home's node, and the first such session creates the home.
 public final class LocalHomes implements Homes {
     private static final Logger log = LoggerFactory.getLogger(LocalHomes.class);
 
@@ -33,14 +33,15 @@ public final class LocalHomes implements Homes {
     /// The reason why each of these homes accepts no session at the moment.
     private final Map<Owner, String> closed = new ConcurrentHashMap<>();
     /// Held for reading while a session is reserved, and for writing while a home is being closed.
-    private final ReentrantReadWriteLock beginning = new ReentrantReadWriteLock();
+    private final ReentrantReadWriteLock startLock = new ReentrantReadWriteLock();
     private final Set<Owner> arriving = ConcurrentHashMap.newKeySet();
     private final Set<Owner> started = ConcurrentHashMap.newKeySet();
     private final FormerHomes formerHomes = new FormerHomes();
     private final Map<Owner, AccountId> ownersAtStart = new HashMap<>();
 
     /// Create this object before the store receives records from other nodes.
-    /// @param homeOwner whose home a session works with: its user's, its app's, or nobody's
+    /// @param homeOwner returns the owner of the home that a session uses, which is the user or the app, or empty
+    ///     if the session uses no home
     public LocalHomes(HomeRegistry registry, Function<SessionKey, Optional<Owner>> homeOwner) {
         this.registry = registry;
         this.homeOwner = homeOwner;
@@ -67,57 +68,57 @@ public final class LocalHomes implements Homes {
     }
 
     @Override
-    public Optional<String> obstacle(SessionKey key) {
-        return homeOwner.apply(key).flatMap(this::obstacle);
+    public Optional<String> homeProblem(SessionKey key) {
+        return homeOwner.apply(key).flatMap(this::homeProblem);
     }
 
-    private Optional<String> obstacle(Owner user) {
+    private Optional<String> homeProblem(Owner user) {
         return Optional.ofNullable(closed.get(user))
                 .or(() -> registry.of(user)
                         .filter(home -> !home.equals(me()))
                         .map(home -> "the home directory of " + user + " is on " + home
                                 + "; start the session again to run it on that server"))
-                .or(() -> gate.obstacle(user));
+                .or(() -> gate.problem(user));
     }
 
     @Override
-    public <T> T beginning(SessionKey key, Beginning<T> what) throws InterruptedException {
-        beginning.readLock().lockInterruptibly();
+    public <T> T withStartLock(SessionKey key, StartAttempt<T> what) throws InterruptedException {
+        startLock.readLock().lockInterruptibly();
         try {
-            return what.begin();
+            return what.start();
         } finally {
-            beginning.readLock().unlock();
+            startLock.readLock().unlock();
         }
     }
 
     @Override
-    public void began(SessionKey key) {
-        homeOwner.apply(key).ifPresent(this::began);
+    public void recordStart(SessionKey key) {
+        homeOwner.apply(key).ifPresent(this::recordStart);
     }
 
-    private void began(Owner user) {
+    private void recordStart(Owner user) {
         started.add(user);
         if (registry.of(user).isPresent()) return;
         try {
-            claimIfHomeless(user);
+            claimIfAbsent(user);
         } catch (IOException refused) {
             log.error("could not record the location of a home directory user={} cause={}", user, refused.getMessage());
         }
     }
 
-    private synchronized void claimIfHomeless(Owner user) throws IOException {
+    private synchronized void claimIfAbsent(Owner user) throws IOException {
         if (registry.of(user).isPresent()) return;
         gate.noteCreated(user, registry.claim(user));
         log.info("home created user={} node={}", user, me());
     }
 
     interface Installation {
-        /// Puts the files in the place of the user's directory on this node.
+        /// Installs the new files as the user's directory on this node.
         void run() throws IOException, InterruptedException;
     }
 
-    /// Makes this node the user's home, with new files. If the directory that they replace may have files that exist
-    /// nowhere else, it is held first, so that those files are returned.
+    /// Makes this node the user's home node and installs new files. If the existing directory may contain files
+    /// that exist nowhere else, it is first set aside, so that those files are returned to their owner.
     Entry replaceDirectory(Owner user, StoredCopies copies, Installation installation)
             throws IOException, InterruptedException {
         if (!arriving.add(user)) throw new IOException("the home directory of " + user + " is already being moved");
@@ -135,13 +136,14 @@ public final class LocalHomes implements Homes {
         }
     }
 
-    /// Refuses the user's new sessions with files. When this method returns, every earlier session is in the view.
-    /// @param reason a sentence with the next step
+    /// Refuses new sessions that use the user's home. When this method returns, every earlier session is in the
+    /// view.
+    /// @param reason the message for the user, including what to do next
     /// @return false if the home is already closed
     boolean close(Owner user, String reason) throws InterruptedException {
         if (closed.putIfAbsent(user, reason) != null) return false;
-        beginning.writeLock().lockInterruptibly();
-        beginning.writeLock().unlock();
+        startLock.writeLock().lockInterruptibly();
+        startLock.writeLock().unlock();
         return true;
     }
 
@@ -151,11 +153,11 @@ public final class LocalHomes implements Homes {
 
     /// Runs a step unless the home is closed. `close` waits for the step.
     <T> Optional<T> unlessClosed(Owner user, Step<T> step) throws IOException {
-        beginning.readLock().lock();
+        startLock.readLock().lock();
         try {
             return closed.containsKey(user) ? Optional.empty() : step.run();
         } finally {
-            beginning.readLock().unlock();
+            startLock.readLock().unlock();
         }
     }
 
@@ -169,11 +171,11 @@ public final class LocalHomes implements Homes {
     }
 
     /// Whether a session with this key works with this user's files.
-    boolean concerns(SessionKey key, Owner user) {
+    boolean usesHomeOf(SessionKey key, Owner user) {
         return homeOwner.apply(key).filter(user::equals).isPresent();
     }
 
-    /// The users who have a session with files on this node.
+    /// Returns the users whose home is used by a session on this node.
     Set<Owner> inUse(View view) {
         return view.sessions().values().stream()
                 .filter(session ->
@@ -182,8 +184,8 @@ public final class LocalHomes implements Homes {
                 .collect(Collectors.toSet());
     }
 
-    /// The users who have started a session with files since the last call. A short session may never be in a view
-    /// that the caller reads.
+    /// Returns the users whose home was used by a new session since the last call. Polling the view could miss a
+    /// short session.
     Set<Owner> takeStarted() {
         Set<Owner> users = Set.copyOf(started);
         started.removeAll(users);
@@ -194,14 +196,14 @@ public final class LocalHomes implements Homes {
         return formerHomes;
     }
 
-    /// The accounts whose homes this node knew when it started. Directories without a label belong to these accounts,
-    /// even if the cluster has given their names to newcomers since.
+    /// Returns the accounts that owned each home when this node started. Directories without a label belong to
+    /// these accounts, even if their names have since been given to new accounts.
     Map<Owner, AccountId> ownersAtStart() {
         return ownersAtStart;
     }
 
-    /// While a node starts, other nodes can reach it before its `Replicator` exists. Sessions with files wait until
-    /// then.
+    /// Sets whether the node is starting. During startup, other nodes can reach it before its `Replicator` exists,
+    /// so sessions that use a home must wait.
     public void setStarting(boolean isStarting) {
         gate.setStarting(isStarting);
     }

@@ -5,11 +5,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.carrel.domain.machine.NodeName;
-import org.carrel.domain.placement.HomeLocations;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations;
 
 /// Reads the locations of homes directly from other nodes, for a step that must not act on outdated locations.
 final class LocationRefresh {
@@ -22,11 +22,11 @@ final class LocationRefresh {
             throws InterruptedException {
         Map<NodeName, OtherNode> asked = new HashMap<>(view.others());
         asked.keySet().retainAll(from);
-        Nodes.Heard<HomeLocations> heard = nodes.all(
+        Nodes.Responses<HomeLocations> responses = nodes.all(
                 new View(0, Map.of(), Map.of(), List.of(), asked),
                 TIMEOUT,
-                node -> node.api(HomeDesk.class).book());
-        heard.answers().values().forEach(registry::learn);
-        return heard.silent();
+                node -> node.api(HomeService.class).locations());
+        responses.answers().values().forEach(registry::merge);
+        return responses.unreachable();
     }
 }

@@ -3,18 +3,18 @@ package org.carrel.feature.homes.service;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import org.carrel.cluster.rpc.NodeMessages;
 import org.carrel.cluster.rpc.RemoteNode;
-import org.carrel.cluster.rpc.Words;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.Owner;
 import org.jspecify.annotations.Nullable;
 
-/// Another node's part in users' homes.
-public final class RemoteHomes implements HomeDesk {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
-    /// a disk may be slow
-    private static final Duration PIECE_PATIENCE = Duration.ofSeconds(30);
+/// A client for the home directory service of another node.
+public final class RemoteHomes implements HomeService {
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    /// This timeout is long because the other node's disk may be slow.
+    private static final Duration PIECE_TIMEOUT = Duration.ofSeconds(30);
 
     private final RemoteNode node;
 
@@ -23,52 +23,54 @@ public final class RemoteHomes implements HomeDesk {
     }
 
     @Override
-    public HomeLocations book() throws IOException, InterruptedException {
-        return node.ask(HomeCalls.LOCATIONS, new Words.Nothing(), PATIENCE, HomeWords.Book::book);
+    public HomeLocations locations() throws IOException, InterruptedException {
+        return node.callAndDecode(
+                HomeCalls.LOCATIONS, new NodeMessages.Nothing(), TIMEOUT, HomeMessages.Locations::locations);
     }
 
     @Override
     public Answer<Move> fetch(Owner user, boolean files) throws IOException, InterruptedException {
-        return node.ask(
+        return node.callAndDecode(
                 HomeCalls.FETCH,
-                new HomeWords.Fetch(user.value(), files),
-                PIECE_PATIENCE,
+                new HomeMessages.Fetch(user.value(), files),
+                PIECE_TIMEOUT,
                 answer -> answer.present()
                         .<Answer<Move>>map(Answer.Done::new)
-                        .orElseGet(() -> new Answer.Refused<>(why(answer.refused()))));
+                        .orElseGet(() -> new Answer.Refused<>(reasonOrDefault(answer.refused()))));
     }
 
     @Override
     public Optional<Move> latest(Owner user) throws IOException, InterruptedException {
-        return node.ask(
-                HomeCalls.LATEST, new HomeWords.OfUser(user.value()), PATIENCE, HomeWords.MaybeMove::present);
+        return node.callAndDecode(
+                HomeCalls.LATEST, new HomeMessages.OfUser(user.value()), TIMEOUT, HomeMessages.MaybeMove::present);
     }
 
     @Override
     public Answer<String> open(Owner user, NodeName to) throws IOException, InterruptedException {
-        HomeWords.Opened opened =
-                node.call(HomeCalls.OPEN, new HomeWords.Open(user.value(), to.value()), PATIENCE);
+        HomeMessages.Opened opened =
+                node.call(HomeCalls.OPEN, new HomeMessages.Open(user.value(), to.value()), TIMEOUT);
         String parcel = opened.parcel();
-        return parcel == null ? new Answer.Refused<>(why(opened.refused())) : new Answer.Done<>(parcel);
+        return parcel == null ? new Answer.Refused<>(reasonOrDefault(opened.refused())) : new Answer.Done<>(parcel);
     }
 
     @Override
     public Piece piece(String parcel, long number) throws IOException, InterruptedException {
-        HomeWords.Piece piece = node.call(HomeCalls.PIECE, new HomeWords.AskPiece(parcel, number), PIECE_PATIENCE);
+        HomeMessages.Piece piece =
+                node.call(HomeCalls.PIECE, new HomeMessages.PieceRequest(parcel, number), PIECE_TIMEOUT);
         return new Piece(piece.bytes(), Optional.ofNullable(piece.sum()));
     }
 
     @Override
     public void cancel(String parcel) throws IOException, InterruptedException {
-        node.call(HomeCalls.CANCEL, new HomeWords.Cancel(parcel), PATIENCE);
+        node.call(HomeCalls.CANCEL, new HomeMessages.Cancel(parcel), TIMEOUT);
     }
 
     @Override
     public void arrived(Owner user, HomeLocations.Entry home) throws IOException, InterruptedException {
-        node.call(HomeCalls.ARRIVED, HomeWords.Line.of(user, home), PATIENCE);
+        node.call(HomeCalls.ARRIVED, HomeMessages.Line.of(user, home), TIMEOUT);
     }
 
-    private static String why(@Nullable String refused) {
+    private static String reasonOrDefault(@Nullable String refused) {
         return refused == null ? "the node refused the request without giving a reason" : refused;
     }
 }

@@ -2,28 +2,29 @@ package org.carrel.feature.homes.service;
 
 import java.io.IOException;
 import java.time.Duration;
+import org.carrel.cluster.rpc.NodeMessages;
 import org.carrel.cluster.rpc.RemoteNode;
-import org.carrel.cluster.rpc.Words;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.user.Owner;
-import org.carrel.feature.homes.service.HomeDesk.Answer;
+import org.carrel.feature.homes.service.HomeService.Answer;
 
-/// Another node's part in replicas of homes.
-public record RemoteReplicas(RemoteNode node) implements ReplicaDesk {
-    /// a disk may be slow
-    private static final Duration DISK_PATIENCE = Duration.ofSeconds(60);
+/// A client for the home directory replicas on another node.
+public record RemoteReplicas(RemoteNode node) implements ReplicaService {
+    /// This timeout is long because the other node's disk may be slow.
+    private static final Duration DISK_TIMEOUT = Duration.ofSeconds(60);
 
-    /// Who asks all machines says how long it waits for them.
+    /// A caller that queries all nodes applies its own timeout to this call.
     @Override
-    public Kept kept() throws IOException, InterruptedException {
-        return node.ask(ReplicaCalls.REPLICAS, new Words.Nothing(), DISK_PATIENCE, ReplicaWords.Kept::kept);
+    public Inventory inventory() throws IOException, InterruptedException {
+        return node.callAndDecode(
+                ReplicaCalls.REPLICAS, new NodeMessages.Nothing(), DISK_TIMEOUT, ReplicaMessages.Kept::kept);
     }
 
-    /// Who asks is known by this node's certificate.
+    /// The sender's ID is not transmitted, because the other node reads it from this node's certificate.
     @Override
     public Answer<String> receive(Offer offer, NodeId from) throws IOException, InterruptedException {
-        ReplicaWords.Receiving receiving =
-                node.call(ReplicaCalls.RECEIVE, ReplicaWords.Receive.of(offer), DISK_PATIENCE);
+        ReplicaMessages.Receiving receiving =
+                node.call(ReplicaCalls.RECEIVE, ReplicaMessages.Receive.of(offer), DISK_TIMEOUT);
         String transfer = receiving.transfer();
         return transfer == null
                 ? new Answer.Refused<>(String.valueOf(receiving.refused()))
@@ -32,30 +33,30 @@ public record RemoteReplicas(RemoteNode node) implements ReplicaDesk {
 
     @Override
     public void write(String transfer, byte[] bytes) throws IOException, InterruptedException {
-        node.call(ReplicaCalls.WRITE, new ReplicaWords.Write(transfer, bytes), DISK_PATIENCE);
+        node.call(ReplicaCalls.WRITE, new ReplicaMessages.Write(transfer, bytes), DISK_TIMEOUT);
     }
 
     @Override
     public Piece read(String transfer) throws IOException, InterruptedException {
-        return node.call(ReplicaCalls.READ, new ReplicaWords.Read(transfer), DISK_PATIENCE)
+        return node.call(ReplicaCalls.READ, new ReplicaMessages.Read(transfer), DISK_TIMEOUT)
                 .piece();
     }
 
     @Override
     public Answer<Replica> restore(Owner user) throws IOException, InterruptedException {
-        return node.ask(
+        return node.callAndDecode(
                 ReplicaCalls.RESTORE,
-                new HomeWords.OfUser(user.value()),
-                DISK_PATIENCE,
-                ReplicaWords.Restored::answer);
+                new HomeMessages.OfUser(user.value()),
+                DISK_TIMEOUT,
+                ReplicaMessages.Restored::answer);
     }
 
     @Override
     public Answer<Replica> recover(Owner user, NodeId from) throws IOException, InterruptedException {
-        return node.ask(
+        return node.callAndDecode(
                 ReplicaCalls.RECOVER,
-                new HomeWords.OfUser(user.value()),
-                DISK_PATIENCE,
-                ReplicaWords.Restored::answer);
+                new HomeMessages.OfUser(user.value()),
+                DISK_TIMEOUT,
+                ReplicaMessages.Restored::answer);
     }
 }

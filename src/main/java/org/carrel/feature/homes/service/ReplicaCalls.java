@@ -6,100 +6,106 @@ import static org.carrel.cluster.rpc.NodeCall.GATEWAYS;
 
 import java.io.IOException;
 import org.carrel.cluster.rpc.NodeCall;
+import org.carrel.cluster.rpc.NodeMessages.Nothing;
 import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.cluster.rpc.NodeServer;
-import org.carrel.cluster.rpc.Words.Nothing;
 import org.carrel.cluster.trust.Peer;
 import org.carrel.domain.user.Owner;
 
 /// The calls between nodes that send and restore replicas of home directories.
 public final class ReplicaCalls {
-    public static final NodeCall<Nothing, ReplicaWords.Kept> REPLICAS =
-            new NodeCall<>("/v1/replica/kept", ANY, ANY, Nothing.class, ReplicaWords.Kept.class, ReplicaCalls::replicas);
+    public static final NodeCall<Nothing, ReplicaMessages.Kept> REPLICAS = new NodeCall<>(
+            "/v1/replica/kept", ANY, ANY, Nothing.class, ReplicaMessages.Kept.class, ReplicaCalls::replicas);
 
-    /// by a home's machine, of one that may run sessions of its user too
-    public static final NodeCall<ReplicaWords.Receive, ReplicaWords.Receiving> RECEIVE = new NodeCall<>(
+    /// A home node sends this call to offer a replica to another node that may also run the user's sessions.
+    public static final NodeCall<ReplicaMessages.Receive, ReplicaMessages.Receiving> RECEIVE = new NodeCall<>(
             "/v1/replica/receive",
             AGENTS,
             AGENTS,
-            ReplicaWords.Receive.class,
-            ReplicaWords.Receiving.class,
+            ReplicaMessages.Receive.class,
+            ReplicaMessages.Receiving.class,
             ReplicaCalls::receive);
 
-    public static final NodeCall<ReplicaWords.Write, Nothing> WRITE =
-            new NodeCall<>("/v1/replica/write", AGENTS, AGENTS, ReplicaWords.Write.class, Nothing.class, ReplicaCalls::write);
+    public static final NodeCall<ReplicaMessages.Write, Nothing> WRITE = new NodeCall<>(
+            "/v1/replica/write", AGENTS, AGENTS, ReplicaMessages.Write.class, Nothing.class, ReplicaCalls::write);
 
-    public static final NodeCall<ReplicaWords.Read, ReplicaWords.Piece> READ = new NodeCall<>(
+    public static final NodeCall<ReplicaMessages.Read, ReplicaMessages.Piece> READ = new NodeCall<>(
             "/v1/replica/read",
             AGENTS,
             AGENTS,
-            ReplicaWords.Read.class,
-            ReplicaWords.Piece.class,
+            ReplicaMessages.Read.class,
+            ReplicaMessages.Piece.class,
             ReplicaCalls::read);
 
-    public static final NodeCall<HomeWords.OfUser, ReplicaWords.Restored> RESTORE = new NodeCall<>(
+    public static final NodeCall<HomeMessages.OfUser, ReplicaMessages.Restored> RESTORE = new NodeCall<>(
             "/v1/replica/restore",
             GATEWAYS,
             AGENTS,
-            HomeWords.OfUser.class,
-            ReplicaWords.Restored.class,
+            HomeMessages.OfUser.class,
+            ReplicaMessages.Restored.class,
             ReplicaCalls::restore);
 
-    public static final NodeCall<HomeWords.OfUser, ReplicaWords.Restored> RECOVER = new NodeCall<>(
+    public static final NodeCall<HomeMessages.OfUser, ReplicaMessages.Restored> RECOVER = new NodeCall<>(
             "/v1/replica/recover",
             AGENTS,
             AGENTS,
-            HomeWords.OfUser.class,
-            ReplicaWords.Restored.class,
+            HomeMessages.OfUser.class,
+            ReplicaMessages.Restored.class,
             ReplicaCalls::recover);
 
+    private ReplicaCalls() {}
 
-private ReplicaCalls() {}
-
-public static void addTo(NodeProtocol protocol) {
-protocol.add(REPLICAS, RECEIVE, WRITE, READ, RESTORE, RECOVER);
-protocol.addClient(ReplicaDesk.class, "replicas of home directories", RemoteReplicas::new);
-}
-
-private static ReplicaWords.Kept replicas(NodeServer server, Peer peer, Nothing request) throws InterruptedException {
-        return run(server, service -> ReplicaWords.Kept.of(service.kept()));
+    public static void addTo(NodeProtocol protocol) {
+        protocol.add(REPLICAS, RECEIVE, WRITE, READ, RESTORE, RECOVER);
+        protocol.addClient(ReplicaService.class, "replicas of home directories", RemoteReplicas::new);
     }
 
-private static ReplicaWords.Receiving receive(NodeServer server, Peer peer, ReplicaWords.Receive request) throws InterruptedException {
-        return run(server, service -> ReplicaWords.Receiving.of(service.receive(request.offer(), peer.node())));
+    private static ReplicaMessages.Kept replicas(NodeServer server, Peer peer, Nothing request)
+            throws InterruptedException {
+        return run(server, service -> ReplicaMessages.Kept.of(service.inventory()));
     }
 
-private static Nothing write(NodeServer server, Peer peer, ReplicaWords.Write request) throws InterruptedException {
+    private static ReplicaMessages.Receiving receive(NodeServer server, Peer peer, ReplicaMessages.Receive request)
+            throws InterruptedException {
+        return run(server, service -> ReplicaMessages.Receiving.of(service.receive(request.offer(), peer.node())));
+    }
+
+    private static Nothing write(NodeServer server, Peer peer, ReplicaMessages.Write request)
+            throws InterruptedException {
         return run(server, service -> {
             service.write(request.transfer(), request.bytes());
             return new Nothing();
         });
     }
 
-private static ReplicaWords.Piece read(NodeServer server, Peer peer, ReplicaWords.Read request) throws InterruptedException {
-        return run(server, service -> ReplicaWords.Piece.of(service, request));
+    private static ReplicaMessages.Piece read(NodeServer server, Peer peer, ReplicaMessages.Read request)
+            throws InterruptedException {
+        return run(server, service -> ReplicaMessages.Piece.of(service, request));
     }
 
-private static ReplicaWords.Restored restore(NodeServer server, Peer peer, HomeWords.OfUser request) throws InterruptedException {
-        return run(server, service -> ReplicaWords.Restored.of(service.restore(Owner.parse(request.user()))));
+    private static ReplicaMessages.Restored restore(NodeServer server, Peer peer, HomeMessages.OfUser request)
+            throws InterruptedException {
+        return run(server, service -> ReplicaMessages.Restored.of(service.restore(Owner.parse(request.user()))));
     }
 
-private static ReplicaWords.Restored recover(NodeServer server, Peer peer, HomeWords.OfUser request) throws InterruptedException {
-        return run(server, service -> ReplicaWords.Restored.of(service.recover(Owner.parse(request.user()), peer.node())));
+    private static ReplicaMessages.Restored recover(NodeServer server, Peer peer, HomeMessages.OfUser request)
+            throws InterruptedException {
+        return run(
+                server,
+                service -> ReplicaMessages.Restored.of(service.recover(Owner.parse(request.user()), peer.node())));
     }
 
     private interface Operation<T> {
-        T apply(ReplicaDesk service) throws IOException, InterruptedException;
+        T apply(ReplicaService service) throws IOException, InterruptedException;
     }
 
-    /// A node without replicas, a full disk or an ended transfer is no fault of this program: who asks is told.
+    /// Runs a replica operation and reports I/O errors to the calling node. A node without replicas, a full disk or
+    /// a closed transfer is an expected failure, not a bug.
     private static <T> T run(NodeServer server, Operation<T> operation) throws InterruptedException {
         try {
-            return operation.apply(server.api(ReplicaDesk.class));
+            return operation.apply(server.api(ReplicaService.class));
         } catch (IOException failed) {
             throw new IllegalArgumentException(String.valueOf(failed.getMessage()), failed);
         }
     }
-
-    
 }

@@ -13,32 +13,32 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.carrel.base.file.AtomicFile;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.Owner;
-import org.carrel.base.file.AtomicFile;
-import org.carrel.feature.homes.service.ReplicaDesk.Replica;
-import org.carrel.feature.homes.service.ReplicaDesk.Returned;
+import org.carrel.feature.homes.service.ReplicaService.Replica;
+import org.carrel.feature.homes.service.ReplicaService.Returned;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Lists the replicas on this node, the homes that were restored from a replica, and the folders that were returned to
-/// users. The file has one entry on each line:
-///
-///     replica <user> <home's node> <time in ms> <missing files>
-///     restored <user> <former node> <time in ms>
-///     returned <user> <former node> <time in ms> <folder>
-///
-/// The disk has the last word about replicas: see `reconcile`. Their lines describe the replicas that an earlier
-/// version left without a label, and let that version find the replicas if an upgrade fails.
+/// users. The file has one entry per line:
+/// ```
+/// replica <user> <home's node> <time in ms> <missing files>
+/// restored <user> <former node> <time in ms>
+/// returned <user> <former node> <time in ms> <folder>
+/// ```
+/// For replicas, the directories on disk are authoritative; see `reconcile`. The replica lines describe replicas that
+/// an earlier version left without a label, and let that version find the replicas if an upgrade fails.
 final class ReplicaList {
     private static final Logger log = LoggerFactory.getLogger(ReplicaList.class);
     private static final String REPLICA = "replica";
     private static final String RESTORED = "restored";
     private static final String RETURNED = "returned";
-    /// How long users are told about a returned folder.
-    private static final Duration TOLD = Duration.ofDays(14);
+    /// How long the notice about a returned folder is shown to users.
+    private static final Duration NOTICE_TIME = Duration.ofDays(14);
 
     private final Path file;
     private final Map<Owner, Replica> replicas = new TreeMap<>();
@@ -61,16 +61,16 @@ final class ReplicaList {
     }
 
     private void read(String line) {
-        String[] words = line.split(" ", 5);
+        String[] fields = line.split(" ", 5);
         try {
-            Owner user = Owner.parse(words[1]);
-            NodeName home = new NodeName(words[2]);
-            Instant at = Instant.ofEpochMilli(Long.parseLong(words[3]));
-            String rest = words.length > 4 ? words[4] : "";
-            if (words[0].equals(RETURNED)) returned.put(user, new Returned(user, home, at, rest));
-            else if (words[0].equals(RESTORED)) add(new Replica(user, home, at, rest));
+            Owner user = Owner.parse(fields[1]);
+            NodeName home = new NodeName(fields[2]);
+            Instant at = Instant.ofEpochMilli(Long.parseLong(fields[3]));
+            String rest = fields.length > 4 ? fields[4] : "";
+            if (fields[0].equals(RETURNED)) returned.put(user, new Returned(user, home, at, rest));
+            else if (fields[0].equals(RESTORED)) add(new Replica(user, home, at, rest));
             else replicas.put(user, new Replica(user, home, at, rest));
-        } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException senseless) {
+        } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException invalid) {
             log.error("ignored an invalid line in the list of home directory replicas file={} line=\"{}\"", file, line);
         }
     }
@@ -79,10 +79,10 @@ final class ReplicaList {
         return List.copyOf(replicas.values());
     }
 
-    private void add(Replica begun) {
-        List<Replica> all = restored.computeIfAbsent(begun.user(), user -> new ArrayList<>());
-        all.removeIf(one -> one.home().equals(begun.home()));
-        all.add(begun);
+    private void add(Replica replica) {
+        List<Replica> all = restored.computeIfAbsent(replica.user(), user -> new ArrayList<>());
+        all.removeIf(one -> one.home().equals(replica.home()));
+        all.add(replica);
     }
 
     /// The replicas that became homes, each with the home's former node.
@@ -92,7 +92,7 @@ final class ReplicaList {
 
     synchronized List<Returned> returned(Instant now) {
         return returned.values().stream()
-                .filter(one -> one.at().plus(TOLD).isAfter(now))
+                .filter(one -> one.at().plus(NOTICE_TIME).isAfter(now))
                 .toList();
     }
 
@@ -100,24 +100,25 @@ final class ReplicaList {
         return Optional.ofNullable(replicas.get(user));
     }
 
-    /// Every node keeps these entries for all homes, because a home may be restored again on any node.
-    /// @param isThere whether a user's home is on the reporting node
-    /// @param said    that node's `restored`
-    synchronized void learn(Predicate<Owner> isThere, List<Replica> said) throws IOException {
+    /// Merges another node's list of restored homes. Every node keeps these entries for all homes, because a home
+    /// may be restored again on any node.
+    /// @param isThere tests whether a user's home is on the reporting node
+    /// @param reported the restored homes that the node reported
+    synchronized void mergeRestored(Predicate<Owner> isThere, List<Replica> reported) throws IOException {
         List<Replica> before = restored();
         restored.keySet().removeIf(isThere);
-        said.stream().filter(one -> isThere.test(one.user())).forEach(this::add);
+        reported.stream().filter(one -> isThere.test(one.user())).forEach(this::add);
         if (!restored().equals(before)) write();
     }
 
-    /// @return false when there is no room for another
+    /// Returns whether the user already has a replica or the limit allows another one.
     synchronized boolean hasRoomFor(Owner user) {
-        return replicas.containsKey(user) || replicas.size() < HomeLocations.MOST;
+        return replicas.containsKey(user) || replicas.size() < HomeLocations.MAX_ENTRIES;
     }
 
-    /// Makes the list agree with these directories. A replica whose directory is missing is no replica, whatever a
-    /// list from a backup says.
-    /// @param isComplete `onDisk` has every replica on this node
+    /// Updates the list to match these directories. A replica whose directory is missing is removed, even if a list
+    /// restored from a backup contains it.
+    /// @param isComplete whether `onDisk` contains every replica on this node
     synchronized void reconcile(List<StoredCopy> onDisk, boolean isComplete) {
         Map<Owner, Replica> before = new HashMap<>(replicas);
         if (isComplete) replicas.clear();
@@ -136,7 +137,7 @@ final class ReplicaList {
         if (!replicas.equals(before)) writeIfPossible();
     }
 
-    synchronized void becomesHome(Replica replica) {
+    synchronized void recordPromotion(Replica replica) {
         replicas.remove(replica.user());
         add(new Replica(replica.user(), replica.home(), replica.at(), replica.missing()));
         writeIfPossible();
@@ -152,7 +153,7 @@ final class ReplicaList {
 
     /// Records that a former node has returned its files.
     /// @param differed the folder, if any file differed
-    synchronized void hasGiven(Owner user, NodeName old, Optional<Returned> differed) throws IOException {
+    synchronized void recordReturn(Owner user, NodeName old, Optional<Returned> differed) throws IOException {
         differed.ifPresent(one -> returned.put(user, one));
         restored.getOrDefault(user, new ArrayList<>())
                 .removeIf(one -> one.home().equals(old));

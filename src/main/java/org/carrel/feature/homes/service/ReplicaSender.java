@@ -7,8 +7,8 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
-import org.carrel.feature.homes.service.HomeDesk.Answer;
-import org.carrel.feature.homes.service.ReplicaDesk.Offer;
+import org.carrel.feature.homes.service.HomeService.Answer;
+import org.carrel.feature.homes.service.ReplicaService.Offer;
 import org.carrel.launch.storage.ReplicaFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,46 +19,46 @@ record ReplicaSender(ReplicaFiles files, NodeId me) {
     private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
 
     /// Returns when the other node has stored the whole replica.
-    void send(StoredCopy home, ReplicaDesk to) throws IOException, InterruptedException {
+    void send(StoredCopy home, ReplicaService to) throws IOException, InterruptedException {
         transfer(home, new Offer(home.user(), home.label(), false), to);
     }
 
     /// Returns when the owner's home has all files of the held copy.
-    void sendBack(StoredCopy held, Owner owner, AccountId account, ReplicaDesk to)
+    void sendBack(StoredCopy held, Owner owner, AccountId account, ReplicaService to)
             throws IOException, InterruptedException {
         transfer(held, new Offer(owner, held.label().with(account), true), to);
     }
 
-    private void transfer(StoredCopy copy, Offer offer, ReplicaDesk to) throws IOException, InterruptedException {
+    private void transfer(StoredCopy copy, Offer offer, ReplicaService to) throws IOException, InterruptedException {
         switch (to.receive(offer, me)) {
-            case Answer.Refused<String>(var why) -> throw new IOException(why);
-            case Answer.Done<String>(var transfer) -> talk(copy, offer.user(), to, transfer);
+            case Answer.Refused<String>(var reason) -> throw new IOException(reason);
+            case Answer.Done<String>(var transfer) -> relay(copy, offer.user(), to, transfer);
         }
     }
 
-    private void talk(StoredCopy copy, Owner user, ReplicaDesk to, String transfer)
+    private void relay(StoredCopy copy, Owner user, ReplicaService to, String transfer)
             throws IOException, InterruptedException {
-        BytePipe there = new BytePipe();
-        BytePipe back = new BytePipe();
-        Thread server = Thread.ofVirtual().name("replica-serve").start(() -> serve(copy, user, back, there));
-        try (there;
-                back) {
-            Thread.ofVirtual().name("replica-write").start(() -> write(to, transfer, there));
+        BytePipe outgoing = new BytePipe();
+        BytePipe incoming = new BytePipe();
+        Thread server = Thread.ofVirtual().name("replica-serve").start(() -> serve(copy, user, incoming, outgoing));
+        try (outgoing;
+                incoming) {
+            Thread.ofVirtual().name("replica-write").start(() -> write(to, transfer, outgoing));
             while (true) {
-                ReplicaDesk.Piece piece = to.read(transfer);
+                ReplicaService.Piece piece = to.read(transfer);
                 if (piece.last()) return;
-                back.write(piece.bytes(), 0, piece.bytes().length);
+                incoming.write(piece.bytes(), 0, piece.bytes().length);
             }
         } finally {
-            // A held copy is sealed again when its server ends.
+            // Wait for the rsync server, because a held copy is made inaccessible again only when the server ends.
             server.join(END_TIMEOUT);
         }
     }
 
-    /// A failure at this end also fails the other end, which reports it.
-    private void serve(StoredCopy copy, Owner user, BytePipe back, BytePipe there) {
-        try (there) {
-            files.serve(copy, user, back.input(), there.output());
+    /// Runs the rsync server. A failure is only logged, because it also fails the receiving end, which reports it.
+    private void serve(StoredCopy copy, Owner user, BytePipe incoming, BytePipe outgoing) {
+        try (outgoing) {
+            files.serve(copy, user, incoming.input(), outgoing.output());
         } catch (IOException failed) {
             log.debug("stopped sending a home directory user={} cause={}", user, failed.toString());
         } catch (InterruptedException closing) {
@@ -66,15 +66,15 @@ record ReplicaSender(ReplicaFiles files, NodeId me) {
         }
     }
 
-    private static void write(ReplicaDesk to, String transfer, BytePipe there) {
-        try (there) {
+    private static void write(ReplicaService to, String transfer, BytePipe outgoing) {
+        try (outgoing) {
             while (true) {
-                Optional<byte[]> bytes = there.read(ReplicaDesk.PIECE, Duration.ofMinutes(1));
+                Optional<byte[]> bytes = outgoing.read(ReplicaService.MAX_PIECE_BYTES, Duration.ofMinutes(1));
                 if (bytes.isEmpty()) return;
                 if (bytes.get().length > 0) to.write(transfer, bytes.get());
             }
         } catch (IOException over) {
-            // The transfer has ended. The thread that reads gets the reason.
+            // The transfer has ended. The reading thread reports the reason.
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         }

@@ -8,25 +8,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.carrel.domain.machine.NodeName;
-import org.carrel.feature.homes.model.ReplicaHolders;
-import org.carrel.domain.user.Owner;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.OtherNode;
-import org.carrel.feature.homes.service.ReplicaDesk.Kept;
-import org.carrel.feature.homes.service.ReplicaDesk.Replica;
 import org.carrel.cluster.view.View;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.model.ReplicaHolders;
+import org.carrel.feature.homes.service.ReplicaService.Inventory;
+import org.carrel.feature.homes.service.ReplicaService.Replica;
 
-/// What the other nodes have reported about their replicas. Only the `Replicator`'s thread uses it.
+/// Collects the other nodes' reports about the replicas that they store. Only the `Replicator`'s thread uses this
+/// class.
 final class ReplicaSurvey {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    /// Longer than a reboot takes. Until then, the replicas of a node that does not respond are not created elsewhere.
+    /// How long a node may be unresponsive before its replicas are recreated elsewhere. This is longer than a
+    /// reboot takes.
     private static final Duration HOLDER_TIMEOUT = Duration.ofMinutes(15);
 
     private final NodeName me;
     private final Nodes nodes;
     private final Map<NodeName, Report> reports = new HashMap<>();
-    private Map<NodeName, Kept> responses = Map.of();
+    private Map<NodeName, Inventory> responses = Map.of();
     private boolean allResponded;
 
     private record Report(Map<Owner, Replica> replicas, Optional<String> full, Instant at) {}
@@ -37,8 +39,9 @@ final class ReplicaSurvey {
     }
 
     void refresh(View view, Instant now) throws InterruptedException {
-        Map<NodeName, Kept> answers = new HashMap<>(
-                nodes.all(view, TIMEOUT, node -> node.api(ReplicaDesk.class).kept()).answers());
+        Map<NodeName, Inventory> answers = new HashMap<>(
+                nodes.all(view, TIMEOUT, node -> node.api(ReplicaService.class).inventory())
+                        .answers());
         answers.remove(me);
         answers.forEach((node, kept) -> {
             Map<Owner, Replica> replicas = new HashMap<>();
@@ -56,8 +59,8 @@ final class ReplicaSurvey {
         return node.hint().map(hint -> hint.roles().contains("agent")).orElse(true);
     }
 
-    /// Of the last `refresh`.
-    Map<NodeName, Kept> responses() {
+    /// Returns the responses to the last `refresh`.
+    Map<NodeName, Inventory> responses() {
         return responses;
     }
 
@@ -86,8 +89,9 @@ final class ReplicaSurvey {
         return ReplicaHolders.choose(user, candidates);
     }
 
-    /// Why there is no node with room; empty if there is one, even if it is not responding at the moment.
-    Optional<String> whyNoRoom() {
+    /// Returns the reason why no node has space for a replica. Returns empty if a node has space, even if it is not
+    /// responding at the moment.
+    Optional<String> noSpaceReason() {
         if (reports.isEmpty()) return Optional.of("could not reach any other node that stores replicas");
         if (reports.values().stream().anyMatch(report -> report.full().isEmpty())) return Optional.empty();
         return Optional.of(reports.entrySet().stream()

@@ -16,6 +16,8 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
+import org.carrel.base.AlertSource.Alert;
+import org.carrel.cluster.Nodes;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.Lineage;
 import org.carrel.domain.home.StoredCopy;
@@ -25,10 +27,8 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations.Entry;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.service.HomeProblems.Problem;
-import org.carrel.cluster.Nodes;
-import org.carrel.feature.homes.service.ReplicaDesk.Replica;
+import org.carrel.feature.homes.service.ReplicaService.Replica;
 import org.carrel.launch.storage.StoredCopies;
-import org.carrel.base.Troubles.Trouble;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +38,7 @@ final class ReplicaUpdates implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ReplicaUpdates.class);
     private static final Duration IDLE_INTERVAL = Duration.ofDays(1);
     private static final Duration SHORT_TRANSFER = Duration.ofSeconds(30);
-    /// How long a home may be without a reachable replica before administrators are told.
+    /// How long a home may be without a reachable replica before administrators are alerted.
     private static final Duration UNPROTECTED_TIME = Duration.ofMinutes(5);
 
     private final LocalHomes homes;
@@ -84,7 +84,8 @@ final class ReplicaUpdates implements AutoCloseable {
         this.time = time;
     }
 
-    /// Call this method before the survey. A user who has stopped since the last round may have written until then.
+    /// Starts a round, and must be called before the survey. A home that was in use in the previous round also
+    /// counts as changed, because its user may have written files since.
     void startRound(Set<Owner> inUse) {
         changed.addAll(homes.takeStarted());
         changed.addAll(inUse);
@@ -110,13 +111,13 @@ final class ReplicaUpdates implements AutoCloseable {
         if (replicas.isEmpty() && diverged.isEmpty() && !mayCreateReplica) return;
         boolean isUrgent = replicas.isEmpty() || diverged.isPresent();
         if (!isDue(home, replicas.values(), isUrgent, now)) return;
-        // The node with a diverged replica holds that replica for the user when it is offered this home.
+        // Prefer the node with a diverged replica. Offering it this home makes it set that replica aside for the user.
         Optional<NodeName> holder = diverged.or(() -> survey.chooseHolder(user));
         String writer = run + "." + location.version();
         if (holder.isPresent()) queue.add(user, () -> send(home, writer, holder.get()));
         else {
-            survey.whyNoRoom().ifPresent(why -> failures.put(user, failure(why)));
-            // Without a new generation, a replica that returns later would seem to include this work.
+            survey.noSpaceReason().ifPresent(reason -> failures.put(user, failure(reason)));
+            // Without a new generation, a replica that becomes reachable later would appear to include these changes.
             boolean isRecorded = home.label()
                     .lineage()
                     .filter(it -> it.wasLastWrittenBy(writer))
@@ -134,7 +135,8 @@ final class ReplicaUpdates implements AutoCloseable {
         return lastAttempt.getOrDefault(user, Instant.MIN).isBefore(now.minus(interval));
     }
 
-    /// Does nothing during a move, because the moved home would then seem to be older than its replica.
+    /// Advances the home's generation. Does nothing during a move, because the moved home would then appear older
+    /// than its replica.
     private Optional<StoredCopy> advance(StoredCopy home, String writer) throws IOException {
         return homes.unlessClosed(home.user(), () -> writeNextGeneration(home, writer));
     }
@@ -160,7 +162,7 @@ final class ReplicaUpdates implements AutoCloseable {
             if (advanced.isEmpty()) return;
             lastAttempt.put(user, time.instant());
             changed.remove(user);
-            sender.send(advanced.get(), nodes.at(to).api(ReplicaDesk.class));
+            sender.send(advanced.get(), nodes.at(to).api(ReplicaService.class));
             failures.remove(user);
         } catch (IOException | RuntimeException failed) {
             changed.add(user);
@@ -175,7 +177,8 @@ final class ReplicaUpdates implements AutoCloseable {
         }
     }
 
-    /// A home on a full disk needs its replica more than ever, so it is sent with its present generation.
+    /// Advances the home's generation if its label can be written. A home on a full disk still needs a replica, so
+    /// it is sent with its current generation.
     private Optional<StoredCopy> advanceIfPossible(StoredCopy home, String writer) throws IOException {
         try {
             return advance(home, writer);
@@ -212,7 +215,7 @@ final class ReplicaUpdates implements AutoCloseable {
                 .label()
                 .transfer()
                 .filter(last -> last.verified()
-                        .plus(OwnReplicas.VERIFY_EVERY.multipliedBy(2))
+                        .plus(LocalReplicaService.VERIFY_EVERY.multipliedBy(2))
                         .isBefore(last.at()))
                 .map(_ -> new Problem(
                         "the replica of the files of ",
@@ -220,10 +223,10 @@ final class ReplicaUpdates implements AutoCloseable {
                         "Look for failed transfers in the log of " + homes.me()));
     }
 
-    private Problem failure(String why) {
+    private Problem failure(String reason) {
         return new Problem(
                 "could not replicate the files of ",
-                " to a second node: " + why,
+                " to a second node: " + reason,
                 "Carrel will retry. Check the disks and logs of " + homes.me() + " and of the other nodes. To see"
                         + " the state of the replicas, run the command `carrel home`");
     }
@@ -232,9 +235,9 @@ final class ReplicaUpdates implements AutoCloseable {
         return queue;
     }
 
-    List<Trouble> present() {
+    List<Alert> alerts() {
         failures.retain(homes.registry()::isHere);
-        return Stream.concat(failures.present().stream(), badReplicas.present().stream())
+        return Stream.concat(failures.alerts().stream(), badReplicas.alerts().stream())
                 .toList();
     }
 

@@ -4,21 +4,21 @@ import java.util.List;
 import java.util.Map;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
-import org.carrel.feature.homes.service.HomeDesk.Answer;
-import org.carrel.feature.homes.service.ReplicaDesk.Replica;
-import org.carrel.feature.homes.service.ReplicaDesk.Returned;
+import org.carrel.feature.homes.service.HomeService.Answer;
+import org.carrel.feature.homes.service.ReplicaService.Replica;
+import org.carrel.feature.homes.service.ReplicaService.Returned;
 
-/// The replicas of users' homes on all machines that answer. May block for some seconds.
+/// Lists and restores the replicas of home directories on all responding nodes. Calls may block for several seconds.
 public interface Replicas {
-    /// @param node that keeps it
-    record Kept(NodeName node, Replica replica) {}
+    /// @param node the node that stores the replica
+    record LocatedReplica(NodeName node, Replica replica) {}
 
-    /// @param kept     the newest of each user first
-    /// @param returned files that came back from a machine that had been silent
-    record All(Map<Owner, List<Kept>> kept, Map<Owner, Returned> returned) {}
+    /// @param kept each user's replicas, newest first
+    /// @param returned the files that were returned by a previously unreachable node
+    record Listing(Map<Owner, List<LocatedReplica>> kept, Map<Owner, Returned> returned) {}
 
-    All all() throws InterruptedException;
+    Listing all() throws InterruptedException;
 
-    /// The newest replica becomes the home, where the home's machine is out of reach.
-    Answer<Kept> restore(Owner user) throws InterruptedException;
+    /// Makes the newest replica the home, if the home's node is unreachable.
+    Answer<LocatedReplica> restore(Owner user) throws InterruptedException;
 }

@@ -12,6 +12,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.carrel.base.AlertSource;
+import org.carrel.cluster.Nodes;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.home.StoredCopy.Content;
@@ -19,32 +24,27 @@ import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations.Entry;
-import org.carrel.feature.homes.model.ReplicaLimits;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
-import org.carrel.cluster.Nodes;
-import org.carrel.cluster.view.OtherNode;
+import org.carrel.feature.homes.model.ReplicaLimits;
 import org.carrel.launch.storage.ReplicaFiles;
 import org.carrel.launch.storage.StoredCopies;
-import org.carrel.base.Troubles;
-import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.Views;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps a replica of each of this node's homes on another node. Each round asks the other nodes for their replicas,
 /// checks every home against them (`HomeRecovery`), and sends the good homes that are due (`ReplicaUpdates`).
-public final class Replicator implements Troubles, AutoCloseable {
+public final class Replicator implements AlertSource, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Replicator.class);
     private static final Duration MAX_ROUND_INTERVAL = Duration.ofSeconds(15);
-    /// A class creates sixty almost empty homes at once. Their first transfers wait this long for its sessions to
-    /// start.
+    /// How long the first transfer of a new home waits while sessions are starting. A course can create sixty
+    /// almost empty homes at once.
     private static final Duration MAX_FIRST_COPY_DELAY = Duration.ofMinutes(1);
 
     private final LocalHomes homes;
-    private final OwnReplicas own;
+    private final LocalReplicaService localReplicas;
     private final ReplicaFiles files;
     private final ReplicaSender sender;
     private final Views views;
@@ -53,9 +53,9 @@ public final class Replicator implements Troubles, AutoCloseable {
     private final ReplicaSurvey survey;
     private final HomeRecovery recovery;
     private final ReplicaUpdates updates;
-    private final Rounds rounds;
+    private final PeriodicTask rounds;
     private final Set<Contact> asked = ConcurrentHashMap.newKeySet();
-    /// Since when every round has found sessions that are starting.
+    /// The time since which every round has found starting sessions.
     private Optional<Instant> startsSince = Optional.empty();
 
     /// A node appears in the view before its address is known, so it must be asked again once it has described itself.
@@ -67,7 +67,7 @@ public final class Replicator implements Troubles, AutoCloseable {
 
     public Replicator(
             LocalHomes homes,
-            OwnReplicas own,
+            LocalReplicaService localReplicas,
             StoredCopies copies,
             ReplicaFiles files,
             NodeId me,
@@ -76,21 +76,22 @@ public final class Replicator implements Troubles, AutoCloseable {
             Nodes nodes,
             InstantSource time) {
         this.homes = homes;
-        this.own = own;
+        this.localReplicas = localReplicas;
         this.files = files;
         this.views = views;
         this.nodes = nodes;
         this.time = time;
         this.sender = new ReplicaSender(files, me);
         this.survey = new ReplicaSurvey(homes.me(), nodes);
-        this.recovery = new HomeRecovery(homes, own, survey, me, views, nodes);
-        this.updates = new ReplicaUpdates(homes, copies, sender, survey, limits.every(), nodes, time);
-        this.rounds = new Rounds("replicas", "check the replicas of home directories", interval(limits), this::look);
+        this.recovery = new HomeRecovery(homes, localReplicas, survey, me, views, nodes);
+        this.updates = new ReplicaUpdates(homes, copies, sender, survey, limits.interval(), nodes, time);
+        this.rounds = new PeriodicTask(
+                "replicas", "check the replicas of home directories", interval(limits), this::runRound);
         homes.gate().checkWith(new Checker());
     }
 
     public static Duration interval(ReplicaLimits limits) {
-        return limits.every().compareTo(MAX_ROUND_INTERVAL) < 0 ? limits.every() : MAX_ROUND_INTERVAL;
+        return limits.interval().compareTo(MAX_ROUND_INTERVAL) < 0 ? limits.interval() : MAX_ROUND_INTERVAL;
     }
 
     public void start() {
@@ -100,7 +101,7 @@ public final class Replicator implements Troubles, AutoCloseable {
     private final class Checker implements HomeGate.Checker {
         @Override
         public boolean isAlone() {
-            return views.current().others().isEmpty() || files.obstacle().isPresent();
+            return views.current().others().isEmpty() || files.transferProblem().isPresent();
         }
 
         @Override
@@ -120,20 +121,20 @@ public final class Replicator implements Troubles, AutoCloseable {
                 .toList();
     }
 
-    /// One round.
-    void look() throws IOException, InterruptedException {
+    /// Runs one round of checks and updates.
+    void runRound() throws IOException, InterruptedException {
         View view = views.current();
-        if (view.others().isEmpty() || files.obstacle().isPresent()) return;
+        if (view.others().isEmpty() || files.transferProblem().isPresent()) return;
         List<OtherNode> newcomers = notAsked(view);
         try {
-            learnLocations(newcomers.stream().map(OtherNode::name).collect(Collectors.toSet()));
+            fetchLocations(newcomers.stream().map(OtherNode::name).collect(Collectors.toSet()));
             updates.startRound(homes.inUse(view));
             Instant now = time.instant();
             survey.refresh(view, now);
             checkHomes(view, now);
-            learnLocations(recovery.finishRound(now));
-            own.learn(survey.responses());
-            own.stored().retireObsolete(survey::replicasOf);
+            fetchLocations(recovery.finishRound(now));
+            localReplicas.recordRestoredHomes(survey.responses());
+            localReplicas.stored().retireObsolete(survey::replicasOf);
         } finally {
             newcomers.forEach(node -> asked.add(Contact.of(node)));
             homes.gate().roundFinished();
@@ -144,21 +145,21 @@ public final class Replicator implements Troubles, AutoCloseable {
         // The locations are read before the disk, so a home that arrives in between is not taken for a missing home.
         Map<Owner, Entry> here = new HashMap<>(homes.registry().all().entries());
         here.entrySet()
-                .removeIf(home -> !home.getKey().hasLastingHome()
+                .removeIf(home -> !home.getKey().hasPersistentHome()
                         || !home.getValue().node().equals(homes.me()));
         Map<Owner, StoredCopy> onDisk = scan(here);
         Set<Owner> inUse = homes.inUse(views.current());
-        boolean startsGoFirst = startsGoFirst(view, now);
+        boolean shouldDeferNewReplicas = shouldDeferNewReplicas(view, now);
         for (Map.Entry<Owner, Entry> each : here.entrySet()) {
             Owner user = each.getKey();
             StoredCopy home =
                     onDisk.getOrDefault(user, new StoredCopy(user, Kind.HOME, Content.MISSING, HomeLabel.NONE));
             if (!homes.registry().owners().owns(user, home.label())) {
-                // The launcher gives no session this directory, and the `HomeCaretaker` is about to set it aside.
+                // The launcher gives no session this directory, and the `HomeReconciler` is about to set it aside.
                 homes.gate().record(user, each.getValue(), Optional.empty());
             } else if (recovery.check(home, each.getValue(), inUse.contains(user), now))
                 try {
-                    updates.update(home, each.getValue(), !startsGoFirst, now);
+                    updates.update(home, each.getValue(), !shouldDeferNewReplicas, now);
                 } catch (IOException failed) {
                     log.warn(
                             "could not update the label of a home directory user={} cause={}", user, failed.toString());
@@ -168,25 +169,26 @@ public final class Replicator implements Troubles, AutoCloseable {
 
     private Map<Owner, StoredCopy> scan(Map<Owner, Entry> here) throws IOException {
         try {
-            return own.stored().scan().stream()
+            return localReplicas.stored().scan().stream()
                     .filter(copy -> copy.kind() == Kind.HOME)
                     .collect(Collectors.toMap(StoredCopy::user, copy -> copy));
         } catch (IOException failed) {
-            String obstacle = "could not check the home directories on " + homes.me() + ": " + failed.getMessage();
+            String problem = "could not check the home directories on " + homes.me() + ": " + failed.getMessage();
             here.forEach((user, location) -> {
-                if (!homes.gate().isChecked(user)) homes.gate().record(user, location, Optional.of(obstacle));
+                if (!homes.gate().isChecked(user)) homes.gate().record(user, location, Optional.of(problem));
             });
             throw failed;
         }
     }
 
-    /// The store delivers the same locations, but the next step must not run before they have arrived.
-    private void learnLocations(Set<NodeName> from) throws InterruptedException {
+    /// Fetches the locations of homes directly. The replicated store also delivers them, but possibly too late for
+    /// the next step.
+    private void fetchLocations(Set<NodeName> from) throws InterruptedException {
         if (!from.isEmpty()) LocationRefresh.from(from, homes.registry(), views.current(), nodes);
     }
 
-    private boolean startsGoFirst(View view, Instant now) {
-        boolean starts = view.withinReach()
+    private boolean shouldDeferNewReplicas(View view, Instant now) {
+        boolean starts = view.reachableSessions()
                 .map(Session::state)
                 .anyMatch(state -> state instanceof SessionState.Reserved || state instanceof SessionState.Starting);
         startsSince = starts ? Optional.of(startsSince.orElse(now)) : Optional.empty();
@@ -196,13 +198,13 @@ public final class Replicator implements Troubles, AutoCloseable {
     }
 
     boolean canSend() {
-        return files.obstacle().isEmpty();
+        return files.transferProblem().isEmpty();
     }
 
     /// Sends the files of a held copy to the home of its owner, and returns when they are stored there.
     void sendBack(StoredCopy held, Owner owner, NodeName home) throws IOException, InterruptedException {
         AccountId account = homes.registry().owners().current(owner).orElseThrow();
-        sender.sendBack(held, owner, account, nodes.at(home).api(ReplicaDesk.class));
+        sender.sendBack(held, owner, account, nodes.at(home).api(ReplicaService.class));
     }
 
     TransferQueue queue() {
@@ -210,14 +212,14 @@ public final class Replicator implements Troubles, AutoCloseable {
     }
 
     @Override
-    public List<Trouble> present() {
-        Optional<String> obstacle = files.obstacle();
-        if (obstacle.isPresent() && !views.current().others().isEmpty())
-            return List.of(new Trouble(
+    public List<Alert> activeAlerts() {
+        Optional<String> problem = files.transferProblem();
+        if (problem.isPresent() && !views.current().others().isEmpty())
+            return List.of(new Alert(
                     "files",
                     "home directories are not being replicated from " + homes.me() + " to a second node",
-                    obstacle.get()));
-        return Stream.of(recovery.present(), updates.present(), own.returnedFiles())
+                    problem.get()));
+        return Stream.of(recovery.alerts(), updates.alerts(), localReplicas.returnedFiles())
                 .flatMap(List::stream)
                 .toList();
     }

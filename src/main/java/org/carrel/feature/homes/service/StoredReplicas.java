@@ -10,24 +10,25 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
-import org.carrel.feature.homes.model.CopyFate.Ownership;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.home.StoredCopy.Content;
 import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
-import org.carrel.feature.homes.service.ReplicaDesk.Replica;
+import org.carrel.feature.homes.model.StoredCopyDecision.Ownership;
+import org.carrel.feature.homes.service.ReplicaService.Replica;
 import org.carrel.launch.storage.ReplicaFiles;
 import org.carrel.launch.storage.StoredCopies;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The replicas on this node's disk: which ones exist, which may be replaced, and when they and their snapshots go.
+/// Manages the replicas on this node's disk. It tracks which replicas exist, decides which may be overwritten, and
+/// removes obsolete replicas and snapshots.
 final class StoredReplicas {
     private static final Logger log = LoggerFactory.getLogger(StoredReplicas.class);
     /// Replicas are updated daily, so a replica that is this much older than another is no longer being updated.
-    private static final Duration REPLACED = Duration.ofDays(3);
+    private static final Duration OBSOLETE_AGE = Duration.ofDays(3);
 
     private final HomeRegistry registry;
     private final StoredCopies copies;
@@ -36,8 +37,8 @@ final class StoredReplicas {
     private final InstantSource time;
     /// The users whose replica directory is being changed.
     private final Set<Owner> busy = ConcurrentHashMap.newKeySet();
-    /// Keeps an older reading of the disk from replacing a newer one in the list.
-    private final ReentrantLock reading = new ReentrantLock();
+    /// Prevents the result of an older disk scan from overwriting a newer one in the list.
+    private final ReentrantLock scanLock = new ReentrantLock();
 
     private volatile boolean wasScanned;
 
@@ -53,7 +54,7 @@ final class StoredReplicas {
     /// Reads the disk and updates the list of replicas.
     /// @return all copies on the disk
     List<StoredCopy> scan() throws IOException {
-        reading.lock();
+        scanLock.lock();
         try {
             List<StoredCopy> all = copies.all();
             list.reconcile(
@@ -61,23 +62,23 @@ final class StoredReplicas {
             wasScanned = true;
             return all;
         } finally {
-            reading.unlock();
+            scanLock.unlock();
         }
     }
 
     /// Reads one replica from the disk and updates the list.
     StoredCopy refresh(Owner user) throws IOException {
-        reading.lock();
+        scanLock.lock();
         try {
             StoredCopy replica = copies.find(user, Kind.REPLICA);
             list.reconcile(List.of(replica), false);
             return replica;
         } finally {
-            reading.unlock();
+            scanLock.unlock();
         }
     }
 
-    /// Without the replicas of accounts that are gone.
+    /// Returns the replicas, except those of accounts that no longer exist.
     List<Replica> replicas() throws IOException {
         if (!wasScanned) scan();
         return list.replicas().stream().filter(this::isOwned).toList();
@@ -100,10 +101,10 @@ final class StoredReplicas {
         busy.remove(user);
     }
 
-    /// Makes sure that a transfer of the offered home overwrites nothing that the home does not include. The caller
-    /// must have the lock.
-    /// @return why the offer is refused
-    Optional<String> makeRoomFor(Owner user, HomeLabel offered) throws IOException {
+    /// Ensures that receiving the offered home cannot overwrite changes that exist only in the replica. The caller
+    /// must hold the user's lock.
+    /// @return the reason for refusing the offer, or empty to accept it
+    Optional<String> prepareToReceive(Owner user, HomeLabel offered) throws IOException {
         StoredCopy replica = refresh(user);
         Ownership ownership = registry.owners().of(user, replica.label().account());
         if (ownership == Ownership.UNKNOWN)
@@ -129,7 +130,7 @@ final class StoredReplicas {
             Owner user = replica.user();
             boolean isHere = registry.isHere(user);
             boolean isReplaced = elsewhere.apply(user).values().stream()
-                    .anyMatch(other -> other.at().isAfter(replica.at().plus(REPLACED))
+                    .anyMatch(other -> other.at().isAfter(replica.at().plus(OBSOLETE_AGE))
                             && !other.label().divergesFrom(replica.label())
                             && !replica.label().isNewerThan(other.label()));
             if (!isHere && !isReplaced || !tryLock(user)) continue;
@@ -145,9 +146,9 @@ final class StoredReplicas {
     private void retireBesideHome(Owner user) throws IOException, InterruptedException {
         StoredCopy home = copies.find(user, Kind.HOME);
         StoredCopy replica = refresh(user);
-        // `HomeRecovery` needs such a replica.
+        // Keep the replica if the home is missing or empty, because `HomeRecovery` needs it.
         if (!home.exists() || home.content() == Content.EMPTY && replica.content() == Content.FILES) return;
-        if (makeRoomFor(user, home.label()).isEmpty()) retire(user);
+        if (prepareToReceive(user, home.label()).isEmpty()) retire(user);
     }
 
     private void retire(Owner user) throws IOException, InterruptedException {
@@ -168,7 +169,7 @@ final class StoredReplicas {
         }
     }
 
-    /// The caller must have the lock.
+    /// Deletes the user's old snapshots. The caller must hold the user's lock.
     void prune(Owner user) throws InterruptedException {
         try {
             files.prune(user, false, time.instant());

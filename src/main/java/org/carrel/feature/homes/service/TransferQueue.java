@@ -13,17 +13,16 @@ import org.carrel.domain.user.Owner;
 
 /// Runs this node's outgoing transfers in order, at most one for each user.
 ///
-/// Only `MAX_SHORT` transfers run at a time, so that sessions keep most of the disk and the network. A transfer that
-/// takes longer than `shortTime` gives up its turn and continues beside the others, so large homes cannot keep the
-/// small ones waiting.
+/// Only `MAX_SHORT` transfers run at a time, which leaves most of the disk and network capacity to sessions. A transfer
+/// that takes longer than `shortTime` continues under a separate limit, so that large homes do not delay small ones.
 final class TransferQueue implements AutoCloseable {
     static final int MAX_SHORT = 2;
-    /// Below the number of transfers that a node accepts.
+    /// The maximum number of long-running transfers. It is lower than the number of transfers that a node accepts.
     private static final int MAX_LONG = 4;
 
     private final Duration shortTime;
-    private final Semaphore shortTurns = new Semaphore(MAX_SHORT, true);
-    private final Semaphore longTurns = new Semaphore(MAX_LONG, true);
+    private final Semaphore shortPermits = new Semaphore(MAX_SHORT, true);
+    private final Semaphore longPermits = new Semaphore(MAX_LONG, true);
     private final Set<Owner> underWay = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("replica-send").factory());
@@ -47,8 +46,8 @@ final class TransferQueue implements AutoCloseable {
 
     private void run(Owner user, Runnable transfer) {
         try {
-            shortTurns.acquire();
-            Semaphore turn = shortTurns;
+            shortPermits.acquire();
+            Semaphore permit = shortPermits;
             try {
                 CountDownLatch done = new CountDownLatch(1);
                 threads.submit(() -> {
@@ -59,12 +58,12 @@ final class TransferQueue implements AutoCloseable {
                     }
                 });
                 while (!done.await(shortTime.toMillis(), TimeUnit.MILLISECONDS))
-                    if (turn == shortTurns && longTurns.tryAcquire()) {
-                        shortTurns.release();
-                        turn = longTurns;
+                    if (permit == shortPermits && longPermits.tryAcquire()) {
+                        shortPermits.release();
+                        permit = longPermits;
                     }
             } finally {
-                turn.release();
+                permit.release();
             }
         } catch (InterruptedException | RejectedExecutionException closing) {
             Thread.currentThread().interrupt();

@@ -6,17 +6,18 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Where a user's files are, and the latest move to that node, or to the node they are on their way to.
-/// @param node        absent: nowhere yet; the first session with files makes a home
-/// @param moveFrom    absent where there was no home before, as what follows where there was no move
-/// @param moveState   `copying`, `done`, `failed`; the list may grow
-/// @param moveBytes   that have come so far
-/// @param moveProblem of a failure, a sentence
-/// @param silentSince since when the machine with the files doesn't answer; absent while it does
-/// @param replicas    copies on other machines, the newest first
-/// @param returnedFrom the machine that was dead when its user went on with a copy, and has come back since with other
-///                     files
-/// @param returnedIn  the folder in the home where these are
+/// The location of a user's home directory and the status of its current or latest move. The move fields are absent if
+/// there has been no move.
+/// @param node the home node; absent until the first session that stores files creates the home
+/// @param moveFrom the source node; absent if the user had no home before
+/// @param moveState `copying`, `done` or `failed`; more values may be added
+/// @param moveBytes the number of bytes transferred so far
+/// @param moveProblem the error message of a failed move
+/// @param silentSince the time since which the home node has been unreachable; absent if it is reachable
+/// @param replicas the replicas on other nodes, newest first
+/// @param returnedFrom a former home node that was down when the user switched to a replica, and that has since come
+///     back with different files
+/// @param returnedIn the folder in the home directory that contains the files from that node
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record HomeInfo(
         String user,
@@ -36,8 +37,8 @@ public record HomeInfo(
         return new HomeInfo(user, node, null, null, null, null, null, null, null, null, null, null);
     }
 
-    /// @param silentSince empty when its machine answers
-    public HomeInfo with(Optional<Instant> silentSince, List<HomeReplicaInfo> replicas) {
+    /// @param unreachableSince empty if the home node is reachable
+    public HomeInfo with(Optional<Instant> unreachableSince, List<HomeReplicaInfo> replicas) {
         return new HomeInfo(
                 user,
                 node,
@@ -47,13 +48,13 @@ public record HomeInfo(
                 moveBytes,
                 moveProblem,
                 moveSince,
-                silentSince.orElse(null),
+                unreachableSince.orElse(null),
                 List.copyOf(replicas),
                 returnedFrom,
                 returnedIn);
     }
 
-    /// @param folder in the home, with files that came back from that machine
+    /// @param folder the folder in the home directory that contains the files recovered from the former home node
     public HomeInfo returned(String from, String folder) {
         return new HomeInfo(
                 user,

@@ -2,6 +2,7 @@ package org.carrel.feature.homes.web;
 
 import org.jspecify.annotations.Nullable;
 
-/// @param to    name of the node that is to be the home
-/// @param files false: leave the files where they are and begin with an empty home; absent: true
+/// A request to move a user's home directory to another node.
+/// @param to the name of the new home node
+/// @param files false to leave the files behind and start with an empty home directory; defaults to true
 public record HomeMoveRequest(@Nullable String to, @Nullable Boolean files) {}

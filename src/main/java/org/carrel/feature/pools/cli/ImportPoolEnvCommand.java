@@ -32,7 +32,7 @@ public final class ImportPoolEnvCommand implements Callable<Integer> {
             names = {"-o", "--output"},
             paramLabel = "FILE",
             description = {
-                "Write the settings to FILE, and write the first-boot script " + PoolEnv.BOOT
+                "Write the settings to FILE, and write the first-boot script " + PoolEnvImporter.BOOT_SCRIPT
                         + " to the same directory.",
                 "Existing files are never overwritten."
             })
@@ -40,21 +40,21 @@ public final class ImportPoolEnvCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        PoolEnv.Pool pool = PoolEnv.read(files, System.getenv());
+        PoolEnvImporter.Pool pool = PoolEnvImporter.read(files, System.getenv());
         Path target = output;
         if (target == null) System.out.print(pool.imported().settings());
         else write(pool, target.toAbsolutePath());
         pool.imported().notes().forEach(System.err::println);
         if (target == null && !pool.boot().isEmpty())
-            System.err.println("The generated settings need the script " + PoolEnv.BOOT
+            System.err.println("The generated settings need the script " + PoolEnvImporter.BOOT_SCRIPT
                     + ". Use -o carrel.yaml to write both the settings and the script.");
         if (target != null) System.err.println("Next: " + ImportTarget.checkAndStart(target));
         return 0;
     }
 
-    private static void write(PoolEnv.Pool pool, Path settings) throws IOException {
-        Path boot = settings.resolveSibling(PoolEnv.BOOT);
-        ImportTarget.mustBeNew(List.of(settings, boot));
+    private static void write(PoolEnvImporter.Pool pool, Path settings) throws IOException {
+        Path boot = settings.resolveSibling(PoolEnvImporter.BOOT_SCRIPT);
+        ImportTarget.requireAbsent(List.of(settings, boot));
         if (!pool.boot().isEmpty()) Files.writeString(boot, pool.boot(), StandardOpenOption.CREATE_NEW);
         Files.writeString(settings, pool.imported().settings(), StandardOpenOption.CREATE_NEW);
     }

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.carrel.feature.pools.model.SlotToken;
 import org.carrel.feature.pools.inside.OwnershipFile;
-import org.carrel.feature.pools.inside.OwnershipKeeper;
+import org.carrel.feature.pools.inside.PoolMachineAgentServer;
 import org.carrel.feature.pools.inside.ProcLoad;
 import org.carrel.feature.pools.inside.SpotNotice;
+import org.carrel.feature.pools.model.SlotToken;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -36,12 +36,13 @@ import picocli.CommandLine.Spec;
             "  /opt/carrel/carrel inside --token {token} --key {key} --web {web} --port {agent}"
         })
 public final class InsideCommand implements Callable<Integer> {
-    private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
+    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final Path UPTIME = Path.of("/proc/uptime");
 
-    /// Seconds for a whole request, and open connections: orders are small, and come from few. The JDK's web server
-    /// reads this once, when it is first used.
-    private static final Map<String, String> BOUNDS =
+    /// Limits the duration of a request, in seconds, and the number of open connections. The limits are low because
+    /// requests are small and come from few clients. The JDK's HTTP server reads these properties once, on first
+    /// use.
+    private static final Map<String, String> HTTP_SERVER_LIMITS =
             Map.of("sun.net.httpserver.maxReqTime", "10", "jdk.httpserver.maxConnections", "64");
 
     @Spec
@@ -66,7 +67,7 @@ public final class InsideCommand implements Callable<Integer> {
             paramLabel = "PORT",
             defaultValue = "8787",
             description = "Port of the machine's web server, used to check that the machine is ready (default: 8787).")
-    private int web;
+    private int webPort;
 
     @Option(
             names = "--port",
@@ -96,33 +97,33 @@ public final class InsideCommand implements Callable<Integer> {
                         spec.commandLine(),
                         "invalid --token \"" + token + "\"; use the value that the pool substitutes for `{token}`"));
         InstantSource time = InstantSource.system();
-        OwnershipKeeper.Site site = new OwnershipKeeper.Site(
+        PoolMachineAgentServer.Environment site = new PoolMachineAgentServer.Environment(
                 machine,
                 key,
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), web),
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), webPort),
                 new ProcLoad(isSpot ? Optional.of(new SpotNotice(SpotNotice.EC2)) : Optional.empty()),
                 time,
-                InsideCommand::switchOff);
-        String boot = Files.readString(BOOT).strip();
-        BOUNDS.forEach(System::setProperty);
-        try (OwnershipKeeper inside =
-                OwnershipKeeper.open(site, new OwnershipFile(state), booted(time), boot, new InetSocketAddress(port))) {
+                InsideCommand::powerOff);
+        String boot = Files.readString(BOOT_ID).strip();
+        HTTP_SERVER_LIMITS.forEach(System::setProperty);
+        try (PoolMachineAgentServer inside = PoolMachineAgentServer.open(
+                site, new OwnershipFile(state), bootTime(time), boot, new InetSocketAddress(port))) {
             inside.awaitEnd();
             return 0;
         }
     }
 
-    private static Instant booted(InstantSource time) throws IOException {
+    private static Instant bootTime(InstantSource time) throws IOException {
         String seconds = Files.readString(UPTIME).split(" ", 2)[0];
         return time.instant().minus(Duration.ofMillis((long) (Double.parseDouble(seconds) * 1000)));
     }
 
-    private static void switchOff() {
+    private static void powerOff() {
         try {
             new ProcessBuilder(List.of("systemctl", "poweroff")).inheritIO().start();
-        } catch (IOException cannot) {
-            // it is ended after a while, since it doesn't rest
-            System.err.println("carrel: could not shut down this machine: " + cannot.getMessage());
+        } catch (IOException failure) {
+            // A machine that fails to stop is terminated after a while.
+            System.err.println("carrel: could not shut down this machine: " + failure.getMessage());
         }
     }
 }

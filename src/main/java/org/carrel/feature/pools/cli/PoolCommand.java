@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.carrel.base.json.Json;
 import org.carrel.cli.CommandEnvironment;
-import org.carrel.cli.Exit;
-import org.carrel.cli.Failure;
+import org.carrel.cli.CommandException;
+import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.cli.ServerOptions;
 import org.carrel.feature.pools.web.PoolInfo;
@@ -15,7 +15,7 @@ import org.carrel.feature.pools.web.PoolSizeRequest;
 import org.carrel.feature.pools.web.RetireRequest;
 import org.carrel.feature.pools.web.SlotInfo;
 import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.ApiProtocol;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `carrel pool resize | drain | undrain | retire`
+/// Implements `carrel pool`, whose subcommands resize, drain and undrain a pool, and retire its machines.
 @Command(
         name = "pool",
         description = {"Manage a pool of cloud instances.", "To list the pools, run `carrel pools`."},
@@ -46,7 +46,7 @@ public final class PoolCommand implements Runnable {
         this.environment = environment;
     }
 
-    public static CommandLine line(CommandEnvironment environment) {
+    public static CommandLine buildCommandLine(CommandEnvironment environment) {
         return new CommandLine(new PoolCommand(environment))
                 .addSubcommand("resize", new Resize(environment))
                 .addSubcommand("drain", new Drain(environment))
@@ -59,13 +59,13 @@ public final class PoolCommand implements Runnable {
         spec.commandLine().usage(environment.out());
     }
 
-    static String path(String pool) throws Failure {
+    static String path(String pool) throws CommandException {
         if (!pool.matches("[a-z0-9][a-z0-9-]{0,63}"))
-            throw new Failure(Exit.USAGE, "\"" + Formatting.clean(pool) + "\" is not a valid pool name.");
-        return ApiWords.POOLS + "/" + pool;
+            throw new CommandException(ExitCode.USAGE, "\"" + Formatting.clean(pool) + "\" is not a valid pool name.");
+        return ApiProtocol.POOLS + "/" + pool;
     }
 
-    /// One change of one pool.
+    /// The base class of the subcommands that change a pool.
     abstract static class Change implements Callable<Integer> {
         final CommandEnvironment environment;
 
@@ -80,18 +80,18 @@ public final class PoolCommand implements Runnable {
         }
 
         @Override
-        public Integer call() throws IOException, Failure {
+        public Integer call() throws IOException, CommandException {
             String path = path(name);
             ApiClient client = serverOptions.client(environment);
-            PoolInfo now = ask(client, path);
+            PoolInfo now = sendRequest(client, path);
             if (serverOptions.json) environment.out().println(Json.pretty(now));
-            else environment.out().println(Formatting.clean(said(now)));
-            return Exit.OK.code();
+            else environment.out().println(Formatting.clean(successMessage(now)));
+            return ExitCode.OK.code();
         }
 
-        abstract PoolInfo ask(ApiClient client, String path) throws IOException, Failure;
+        abstract PoolInfo sendRequest(ApiClient client, String path) throws IOException, CommandException;
 
-        abstract String said(PoolInfo now);
+        abstract String successMessage(PoolInfo now);
     }
 
     @Command(
@@ -126,15 +126,15 @@ public final class PoolCommand implements Runnable {
         }
 
         @Override
-        PoolInfo ask(ApiClient client, String path) throws IOException, Failure {
+        PoolInfo sendRequest(ApiClient client, String path) throws IOException, CommandException {
             if (minFree.isEmpty() && max.isEmpty())
-                throw new Failure(Exit.USAGE, "Specify --min-free, --max, or both.");
+                throw new CommandException(ExitCode.USAGE, "Specify --min-free, --max, or both.");
             return client.post(
                     path + "/resize", new PoolSizeRequest(minFree.orElse(null), max.orElse(null)), PoolInfo.class);
         }
 
         @Override
-        String said(PoolInfo now) {
+        String successMessage(PoolInfo now) {
             return now.name() + " now keeps " + now.minFree() + " free machines ready and has a maximum of " + now.max()
                     + " machines.";
         }
@@ -151,12 +151,12 @@ public final class PoolCommand implements Runnable {
         }
 
         @Override
-        PoolInfo ask(ApiClient client, String path) throws IOException {
+        PoolInfo sendRequest(ApiClient client, String path) throws IOException {
             return client.post(path + "/drain", Map.of(), PoolInfo.class);
         }
 
         @Override
-        String said(PoolInfo now) {
+        String successMessage(PoolInfo now) {
             return "Pool " + now.name() + " is draining and no longer assigns machines to users. Machines in use: "
                     + now.assigned() + ". To stop draining, run: carrel pool undrain " + now.name();
         }
@@ -172,12 +172,12 @@ public final class PoolCommand implements Runnable {
         }
 
         @Override
-        PoolInfo ask(ApiClient client, String path) throws IOException {
+        PoolInfo sendRequest(ApiClient client, String path) throws IOException {
             return client.post(path + "/undrain", Map.of(), PoolInfo.class);
         }
 
         @Override
-        String said(PoolInfo now) {
+        String successMessage(PoolInfo now) {
             return "Pool " + now.name() + " assigns machines to users again.";
         }
     }
@@ -204,29 +204,29 @@ public final class PoolCommand implements Runnable {
         }
 
         @Override
-        PoolInfo ask(ApiClient client, String path) throws IOException, Failure {
+        PoolInfo sendRequest(ApiClient client, String path) throws IOException, CommandException {
             SlotInfo slot = client.get(path, PoolInfo.class).slots().stream()
                     .filter(one -> machine.equals(Integer.toString(one.number())) || machine.equals(one.machine()))
                     .findFirst()
-                    .orElseThrow(() -> new Failure(
-                            Exit.NOT_FOUND,
+                    .orElseThrow(() -> new CommandException(
+                            ExitCode.NOT_FOUND,
                             "Machine \"" + Formatting.clean(machine)
                                     + "\" not found in this pool. To list the machines, run: carrel pools " + name));
-            if (now && slot.user() != null && !yes && !isAgreed(slot.user()))
-                throw new Failure(
-                        Exit.FAILED, "The machine was not terminated. To skip the confirmation prompt, use --yes.");
+            if (now && slot.user() != null && !yes && !confirm(slot.user()))
+                throw new CommandException(
+                        ExitCode.FAILED, "The machine was not terminated. To skip the confirmation prompt, use --yes.");
             return client.post(path + "/slots/" + slot.number() + "/retire", new RetireRequest(now), PoolInfo.class);
         }
 
-        /// A script has to say `--yes`: nobody reads the question there.
-        private boolean isAgreed(String user) {
+        /// Asks the user to confirm the termination. Scripts cannot be prompted, and must pass `--yes`.
+        private boolean confirm(String user) {
             String question = "This machine is assigned to " + Formatting.clean(user)
                     + ". Terminate it now? Unsaved work will be lost. [y/N] ";
-            return environment.isAgreed(question);
+            return environment.confirm(question);
         }
 
         @Override
-        String said(PoolInfo pool) {
+        String successMessage(PoolInfo pool) {
             return now
                     ? "The machine is being terminated."
                     : "The machine will not be assigned to users again. It"

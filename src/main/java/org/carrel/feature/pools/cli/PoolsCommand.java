@@ -8,20 +8,20 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.carrel.base.json.Json;
 import org.carrel.cli.CommandEnvironment;
-import org.carrel.cli.Exit;
-import org.carrel.cli.Failure;
+import org.carrel.cli.CommandException;
+import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.cli.ServerOptions;
 import org.carrel.feature.pools.web.PoolInfo;
 import org.carrel.feature.pools.web.PoolsInfo;
 import org.carrel.feature.pools.web.SlotInfo;
 import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.ApiProtocol;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// `carrel pools [POOL]`
+/// Implements `carrel pools [POOL]`, which lists the pools or the machines in one pool.
 @Command(
         name = "pools",
         description = {
@@ -45,19 +45,19 @@ public final class PoolsCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure {
+    public Integer call() throws IOException, CommandException {
         ApiClient client = server.client(environment);
-        if (name.isPresent()) one(client.get(PoolCommand.path(name.get()), PoolInfo.class));
-        else all(client.get(ApiWords.POOLS, PoolsInfo.class));
-        return Exit.OK.code();
+        if (name.isPresent()) printPool(client.get(PoolCommand.path(name.get()), PoolInfo.class));
+        else printPools(client.get(ApiProtocol.POOLS, PoolsInfo.class));
+        return ExitCode.OK.code();
     }
 
-    private void all(PoolsInfo pools) {
+    private void printPools(PoolsInfo pools) {
         if (server.json) environment.out().println(Json.pretty(pools));
         else if (pools.items().isEmpty())
             environment.err().println("No pools are configured. Define pools under \"pools:\" in carrel.yaml.");
         else
-            table(
+            printTable(
                     List.of("POOL", "STATE", "WAITING", "IN USE", "MIN-FREE", "MAX", "THIS MONTH"),
                     pools.items().stream()
                             .map(pool -> List.of(
@@ -76,7 +76,7 @@ public final class PoolsCommand implements Callable<Integer> {
                             + " is not responding. The pools managed by that node are missing from the list.");
     }
 
-    private void one(PoolInfo pool) {
+    private void printPool(PoolInfo pool) {
         if (server.json) {
             environment.out().println(Json.pretty(pool));
             return;
@@ -85,7 +85,7 @@ public final class PoolsCommand implements Callable<Integer> {
         environment.out().println("Cost this month: " + cost(pool) + ".");
         if (pool.draining()) environment.out().println("The pool is draining and does not assign machines to users.");
         environment.out().println();
-        table(
+        printTable(
                 List.of("SLOT", "STATE", "USER", "SINCE", "MACHINE", "TYPE", "WHY"),
                 pool.slots().stream().map(this::row).toList());
     }
@@ -103,7 +103,7 @@ public final class PoolsCommand implements Callable<Integer> {
                 Objects.requireNonNullElse(slot.why(), "-"));
     }
 
-    private void table(List<String> titles, List<List<String>> rows) {
+    private void printTable(List<String> titles, List<List<String>> rows) {
         Formatting.table(titles, rows, environment.colours()).forEach(environment.out()::println);
     }
 

@@ -15,17 +15,18 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import org.carrel.feature.pools.model.RentedMachine;
-import org.carrel.feature.pools.model.RentedMachine.Standing;
-import org.carrel.feature.pools.model.SlotToken;
 import org.carrel.feature.pools.engine.MachineEngine.Found;
-import org.carrel.feature.pools.inside.Load;
+import org.carrel.feature.pools.inside.MachineLoad;
 import org.carrel.feature.pools.inside.OwnershipFile;
-import org.carrel.feature.pools.inside.OwnershipKeeper;
+import org.carrel.feature.pools.inside.PoolMachineAgentServer;
+import org.carrel.feature.pools.model.RentedMachine;
+import org.carrel.feature.pools.model.RentedMachine.Status;
+import org.carrel.feature.pools.model.SlotToken;
 import org.carrel.feature.pools.service.Pools.Rented;
 
-/// One of `DemoMachines`: a web server with one page, and the agent that real machines have inside.
-final class DemoMachine implements Load {
+/// A simulated machine of `DemoMachines`. It consists of a web server with one page, and the same agent that real
+/// machines run.
+final class DemoMachine implements MachineLoad {
     private static final String PAGE = """
             <!doctype html><html lang="en"><head><meta charset="utf-8"><title>%1$s</title><link rel="icon" href="data:,">
             <meta name="viewport" content="width=device-width, initial-scale=1"><meta name="color-scheme" content="light dark"></head>
@@ -37,31 +38,32 @@ final class DemoMachine implements Load {
     final SlotToken token;
     private final String id;
     private final InstantSource time;
-    private final Instant began;
+    private final Instant launchedAt;
     private final HttpServer web;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final OwnershipKeeper inside;
+    private final PoolMachineAgentServer agent;
     private Optional<Instant> ended = Optional.empty();
     private RentedMachine.Notes notes = RentedMachine.Notes.NONE;
 
-    /// @param id        as an engine would call it
-    /// @param orderKey  by which orders of managers are known
-    /// @param directory for the ownership record
+    /// @param id the simulated instance ID
+    /// @param orderKey the public key that verifies pool managers' commands
+    /// @param directory the directory for the ownership record
     DemoMachine(SlotToken token, String id, String orderKey, Path directory, InstantSource time) throws IOException {
         this.token = token;
         this.id = id;
         this.time = time;
-        this.began = time.instant();
+        this.launchedAt = time.instant();
         InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         this.web = HttpServer.create(any, 16);
         web.setExecutor(threads);
-        web.createContext("/", this::answer);
-        OwnershipKeeper.Site site = new OwnershipKeeper.Site(token, orderKey, web.getAddress(), this, time, this::end);
-        this.inside = OwnershipKeeper.open(site, new OwnershipFile(directory), began, id, any);
+        web.createContext("/", this::servePage);
+        PoolMachineAgentServer.Environment site =
+                new PoolMachineAgentServer.Environment(token, orderKey, web.getAddress(), this, time, this::terminate);
+        this.agent = PoolMachineAgentServer.open(site, new OwnershipFile(directory), launchedAt, id, any);
         web.start();
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void servePage(HttpExchange exchange) throws IOException {
         try (exchange) {
             exchange.getRequestBody().readAllBytes();
             String user =
@@ -69,8 +71,8 @@ final class DemoMachine implements Load {
             byte[] page = PAGE.formatted(
                             id,
                             token.pool(),
-                            safe(user),
-                            safe(exchange.getRequestURI().toString()))
+                            escapeHtml(user),
+                            escapeHtml(exchange.getRequestURI().toString()))
                     .getBytes(StandardCharsets.UTF_8);
             boolean head = exchange.getRequestMethod().equals("HEAD");
             exchange.getResponseHeaders().set("Content-Type", "text/html; charset=utf-8");
@@ -79,12 +81,12 @@ final class DemoMachine implements Load {
         }
     }
 
-    private static String safe(String text) {
+    private static String escapeHtml(String text) {
         return text.replace("&", "&amp;").replace("<", "&lt;");
     }
 
-    synchronized Standing standing() {
-        return ended.isPresent() ? Standing.ENDED : Standing.RUNNING;
+    synchronized Status status() {
+        return ended.isPresent() ? Status.ENDED : Status.RUNNING;
     }
 
     synchronized boolean endedBefore(Instant then) {
@@ -98,38 +100,38 @@ final class DemoMachine implements Load {
     synchronized Found found() {
         boolean on = ended.isEmpty();
         return new Found(
-                new RentedMachine(token, standing(), began, ended, notes, false),
+                new RentedMachine(token, status(), launchedAt, ended, notes, false),
                 new Rented(
                         id,
                         "demo",
-                        began,
+                        launchedAt,
                         on
                                 ? Optional.of(URI.create(
                                         "http://127.0.0.1:" + web.getAddress().getPort()))
                                 : Optional.empty(),
                         Optional.empty(),
                         Map.of("Purpose", "RStudio")),
-                on ? Optional.of(inside.address()) : Optional.empty(),
+                on ? Optional.of(agent.address()) : Optional.empty(),
                 on ? Optional.of(web.getAddress()) : Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
     }
 
-    /// Also by itself, when it is told to switch itself off.
-    void end() {
+    /// Terminates the machine. The agent also calls this method when it is told to power off.
+    void terminate() {
         synchronized (this) {
             if (ended.isPresent()) return;
             ended = Optional.of(time.instant());
         }
-        // whoever told it to is still answered
+        // Stop in the background, so that the current request still gets its response.
         Thread.ofVirtual().start(() -> {
-            inside.close();
+            agent.close();
             web.stop(0);
             threads.shutdownNow();
         });
     }
 
-    /// What it does is seen by its user's requests alone.
+    /// Always returns 0, because only the user's requests count as activity on a simulated machine.
     @Override
     public double cpuPercent() {
         return 0;

@@ -12,20 +12,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.carrel.domain.user.UserId;
+import org.carrel.feature.pools.engine.MachineEngine;
 import org.carrel.feature.pools.model.PoolEvent;
 import org.carrel.feature.pools.model.PoolEvent.Refusal;
 import org.carrel.feature.pools.model.RentedMachine;
 import org.carrel.feature.pools.model.SlotToken;
-import org.carrel.domain.user.UserId;
-import org.carrel.feature.pools.engine.MachineEngine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// An engine whose machines are small web servers in this program, each at ports of its own. Everything around them is
-/// real: the manager, the agent inside, the way of a request. They end with the program.
+/// A simulated cloud provider whose machines are small web servers in this process, each with its own ports. The pool
+/// manager, the agents and the request routing are real. The machines stop when the process exits.
 public final class DemoMachines implements MachineEngine {
     private static final Logger log = LoggerFactory.getLogger(DemoMachines.class);
-    private static final Duration LISTED = Duration.ofHours(1);
+    private static final Duration TERMINATED_RETENTION = Duration.ofHours(1);
 
     private final String orderKey;
     private final Path directory;
@@ -33,8 +33,8 @@ public final class DemoMachines implements MachineEngine {
     private final Map<SlotToken, DemoMachine> machines = new HashMap<>();
     private int launched;
 
-    /// @param orderKey  by which machines know orders of managers
-    /// @param directory its own; what lies there is of machines that are gone
+    /// @param orderKey the public key that verifies pool managers' commands
+    /// @param directory a dedicated directory; its existing content belongs to former machines and is deleted
     public DemoMachines(String orderKey, Path directory, InstantSource time) throws IOException {
         this.orderKey = orderKey;
         this.directory = directory;
@@ -51,7 +51,7 @@ public final class DemoMachines implements MachineEngine {
 
     @Override
     public synchronized List<Found> list() {
-        Instant old = time.instant().minus(LISTED);
+        Instant old = time.instant().minus(TERMINATED_RETENTION);
         machines.values().removeIf(machine -> machine.endedBefore(old));
         return machines.values().stream().map(DemoMachine::found).toList();
     }
@@ -59,20 +59,20 @@ public final class DemoMachines implements MachineEngine {
     @Override
     public synchronized PoolEvent launch(SlotToken token, Optional<UserId> bound, Instant decided) {
         DemoMachine known = machines.get(token);
-        if (known != null) return new PoolEvent.Launched(token, known.standing());
+        if (known != null) return new PoolEvent.Launched(token, known.status());
         try {
             launched++;
             String id = "demo-" + launched;
             DemoMachine fresh = new DemoMachine(token, id, orderKey, directory.resolve(token.text()), time);
             machines.put(token, fresh);
-            return new PoolEvent.Launched(token, fresh.standing());
+            return new PoolEvent.Launched(token, fresh.status());
         } catch (IOException failed) {
             log.warn("could not start a machine for the demo pool cause=\"{}\"", failed.toString());
             return new PoolEvent.Refused(token, Refusal.CAPACITY);
         }
     }
 
-    /// None of them is ever switched off to be started again.
+    /// Always refuses, because simulated machines cannot be stopped and restarted.
     @Override
     public Optional<PoolEvent.Refused> start(SlotToken token) {
         return Optional.of(new PoolEvent.Refused(token, Refusal.IMPOSSIBLE));
@@ -80,15 +80,15 @@ public final class DemoMachines implements MachineEngine {
 
     @Override
     public void terminate(SlotToken token) throws IOException {
-        machine(token).end();
+        machine(token).terminate();
     }
 
     @Override
-    public void note(SlotToken token, RentedMachine.Notes notes, Instant now) throws IOException {
+    public void tag(SlotToken token, RentedMachine.Notes notes, Instant now) throws IOException {
         machine(token).note(notes);
     }
 
-    /// The agent inside knows.
+    /// Does nothing, because the machine's agent tracks activity.
     @Override
     public void used(SlotToken token, Instant at) {}
 
@@ -100,6 +100,6 @@ public final class DemoMachines implements MachineEngine {
 
     @Override
     public synchronized void close() {
-        machines.values().forEach(DemoMachine::end);
+        machines.values().forEach(DemoMachine::terminate);
     }
 }

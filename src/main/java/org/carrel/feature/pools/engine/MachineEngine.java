@@ -5,23 +5,26 @@ import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.PoolEvent;
 import org.carrel.feature.pools.model.RentedMachine;
 import org.carrel.feature.pools.model.SlotToken;
-import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.service.Pools;
 
-/// What rents out machines, for one pool. A plug-in beside `Launcher`, for what has no agent of its own on the spot.
+/// The cloud provider that supplies the machines of one pool. This interface is the counterpart of `Launcher` for
+/// machines that are not cluster nodes.
 ///
-/// Calls may come from any thread, block for half a minute at most, and be repeated: whoever asks twice gets the same.
-/// None is tried again in here; whoever calls knows whether it is still wanted.
+/// All methods are thread-safe and idempotent, and block for at most 30 seconds. They never retry, because only the
+/// caller knows whether an operation is still needed.
 public interface MachineEngine extends AutoCloseable {
-    /// @param machine what decisions rest on
-    /// @param rented  what people see of it
-    /// @param agent   where the agent inside answers; empty where there is none, or no address yet
-    /// @param web     where its web server answers: the engine's own word, never a request's
-    /// @param ready   since when it is, as a manager wrote it down
-    /// @param used    when its user last did something there, as far as managers wrote it down
+    /// A machine in the provider's list.
+    /// @param machine the data on which the pool's decisions are based
+    /// @param rented the details to display
+    /// @param agent the address of the machine's agent, or empty if the machine has no agent or no address yet
+    /// @param web the address of the machine's web server, which always comes from the provider and never from a
+    ///     request
+    /// @param ready when the machine became ready, as recorded by a manager
+    /// @param used when the user was last active, as recorded by a manager
     record Found(
             RentedMachine machine,
             Pools.Rented rented,
@@ -30,32 +33,33 @@ public interface MachineEngine extends AutoCloseable {
             Optional<Instant> ready,
             Optional<Instant> used) {}
 
-    /// All machines with tokens of this pool, those that ended a while ago too. It may be old.
+    /// Lists all machines with this pool's tokens, including recently terminated machines. The list may be stale.
     List<Found> list() throws IOException;
 
-    /// Machines that the older pool service launched for users and wrote their names on; they run, and no pool counts
-    /// them. Each has a token by which it can be noted and ended, and never launched; the number of
-    /// its generation is no slot's, and no other machine's.
+    /// Lists the running machines that the legacy pool service launched and tagged with a user. They do not count
+    /// toward any pool. Each gets a synthetic token that can be used to tag or terminate the machine, but never to
+    /// launch one. The token's generation number differs from that of every slot and every other machine.
     default List<Found> inherited() throws IOException {
         return List.of();
     }
 
-    /// @param bound   whom for; a part of what the token stands for
-    /// @param decided the call is void some minutes after this
+    /// @param bound the user for whom the machine is launched, which is part of the request that the token
+    ///     identifies
+    /// @param decided when the launch was decided. The request expires a few minutes later
     /// @return `Launched` or `Refused`
     PoolEvent launch(SlotToken token, Optional<UserId> bound, Instant decided);
 
-    /// Switches on one that was switched off.
-    /// @return `Refused`; empty when it is under way
+    /// Starts a stopped machine.
+    /// @return the refusal, or empty if the machine is starting
     Optional<PoolEvent.Refused> start(SlotToken token);
 
     void terminate(SlotToken token) throws IOException;
 
-    /// The last writer wins.
-    /// @param now when it got ready, if nobody has written that yet
-    void note(SlotToken token, RentedMachine.Notes notes, Instant now) throws IOException;
+    /// Writes tags on a machine. The last writer wins.
+    /// @param now the time to record as the machine's ready time, unless one is already recorded
+    void tag(SlotToken token, RentedMachine.Notes notes, Instant now) throws IOException;
 
-    /// Notes when its user last did something there, for managers that come after.
+    /// Records the time of the user's last activity on the machine, for later managers.
     void used(SlotToken token, Instant at) throws IOException;
 
     @Override

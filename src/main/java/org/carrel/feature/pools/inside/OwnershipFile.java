@@ -6,35 +6,35 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
+import org.carrel.base.file.AtomicFile;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.Ownership;
 import org.carrel.feature.pools.model.OwnershipRecord;
-import org.carrel.domain.user.UserId;
-import org.carrel.base.file.AtomicFile;
-import org.carrel.feature.pools.service.OrderWords;
+import org.carrel.feature.pools.service.MachineAgentProtocol;
 import org.jspecify.annotations.Nullable;
 
-/// The ownership record on the machine's disk, replaced as a whole. It outlives the agent and each time the machine is
-/// off.
+/// Stores the ownership record on the machine's disk, so that it survives agent restarts and power cycles. The file is
+/// replaced atomically.
 public final class OwnershipFile {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Path file;
 
-    /// @param directory made when it isn't there
+    /// @param directory the file's directory, which is created if necessary
     public OwnershipFile(Path directory) throws IOException {
         Files.createDirectories(directory);
         this.file = directory.resolve("claim.json");
     }
 
-    /// @param boot  since which the machine is on
-    /// @param since when it became whose it is
-    record Page(String boot, OwnershipRecord book, Instant since) {}
+    /// @param boot the ID of the boot during which the record was written
+    /// @param since when the ownership last changed
+    record State(String boot, OwnershipRecord ownership, Instant since) {}
 
     record Line(
             String boot, long epoch, String whose, @Nullable String user, String since) {}
 
-    /// @throws IOException when it is there and can't be read: then nobody knows whose the machine is
-    Optional<Page> read() throws IOException {
+    /// @throws IOException if the file exists but cannot be read, in which case the machine's owner is unknown
+    Optional<State> read() throws IOException {
         if (Files.notExists(file)) return Optional.empty();
         Line line = JSON.readValue(file.toFile(), Line.class);
         Ownership whose = switch (line.whose()) {
@@ -46,18 +46,18 @@ public final class OwnershipFile {
             default -> throw new IOException(file + " is damaged");
         };
         return Optional.of(
-                new Page(line.boot(), new OwnershipRecord(line.epoch(), whose), Instant.parse(line.since())));
+                new State(line.boot(), new OwnershipRecord(line.epoch(), whose), Instant.parse(line.since())));
     }
 
-    void write(Page page) throws IOException {
-        OwnershipRecord book = page.book();
-        String user = book.whose() instanceof Ownership.Held(var holder) ? holder.value() : null;
+    void write(State state) throws IOException {
+        OwnershipRecord ownership = state.ownership();
+        String user = ownership.whose() instanceof Ownership.Held(var holder) ? holder.value() : null;
         Line line = new Line(
-                page.boot(),
-                book.epoch(),
-                OrderWords.word(book.whose()),
+                state.boot(),
+                ownership.epoch(),
+                MachineAgentProtocol.word(ownership.whose()),
                 user,
-                page.since().toString());
+                state.since().toString());
         AtomicFile.replace(file, JSON.writeValueAsBytes(line), "rw-r--r--");
     }
 }

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Linux's own figures. Source: proc(5), `/proc/stat` and `/proc/net/tcp`.
-public final class ProcLoad implements Load {
+/// Reads the machine's activity from Linux's `/proc/stat` and `/proc/net/tcp`. Source: proc(5).
+public final class ProcLoad implements MachineLoad {
     private static final int USER = 1;
     private static final int SYSTEM = 3;
-    /// ticks a second, the same on all machines that Linux runs on today
+    /// The number of clock ticks per second, which is the same on all current Linux platforms.
     private static final double HERTZ = 100;
 
     private static final String ESTABLISHED = "01";
@@ -20,14 +20,14 @@ public final class ProcLoad implements Load {
     private long ticks = -1;
     private long at;
 
-    /// @param notice of a machine that can be taken back
+    /// @param notice the source of interruption notices, if the machine is a Spot Instance
     public ProcLoad(Optional<SpotNotice> notice) {
         this.notice = notice;
     }
 
     @Override
-    public boolean isDoomed() {
-        return notice.filter(SpotNotice::isGiven).isPresent();
+    public boolean isBeingReclaimed() {
+        return notice.filter(SpotNotice::isIssued).isPresent();
     }
 
     @Override
@@ -36,7 +36,7 @@ public final class ProcLoad implements Load {
             String[] fields =
                     Files.readAllLines(Path.of("/proc/stat")).getFirst().split("\\s+");
             long busy = 0;
-            // user, nice, system
+            // Add up the user, nice and system times.
             for (int field = USER; field <= SYSTEM; field++) busy += Long.parseLong(fields[field]);
             long now = System.nanoTime();
             double percent = ticks < 0 || now == at ? 0 : (busy - ticks) / HERTZ / ((now - at) / 1e9) * 100;

@@ -6,40 +6,42 @@ import java.net.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 
-/// Whether EC2 takes this machine back, which it says about two minutes before. Source: EC2 user guide, "Spot Instance
-/// interruption notices"; it advises to ask every five seconds.
+/// Checks whether EC2 is about to reclaim this Spot Instance, which EC2 announces about two minutes in advance. Source:
+/// EC2 user guide, "Spot Instance interruption notices", which recommends polling every five seconds.
 public final class SpotNotice {
     public static final URI EC2 = URI.create("http://169.254.169.254");
-    private static final int PATIENCE_MILLIS = 1_000;
-    private static final int TOKEN_MOST = 1_024;
+    private static final int TIMEOUT_MILLIS = 1_000;
+    private static final int MAX_TOKEN_BYTES = 1_024;
 
     private final URI metadata;
 
-    /// @param metadata where the machine asks about itself
+    /// @param metadata the URL of the instance metadata service
     public SpotNotice(URI metadata) {
         this.metadata = metadata;
     }
 
-    /// False too when nobody answers.
-    public boolean isGiven() {
+    /// Returns whether a notice has been issued, or false if the metadata service does not respond.
+    public boolean isIssued() {
         try {
-            HttpURLConnection proof = ask("/latest/api/token", "PUT", "X-aws-ec2-metadata-token-ttl-seconds", "60");
-            String token = new String(proof.getInputStream().readNBytes(TOKEN_MOST), StandardCharsets.US_ASCII);
-            return ask("/latest/meta-data/spot/instance-action", "GET", "X-aws-ec2-metadata-token", token)
+            HttpURLConnection tokenRequest =
+                    request("/latest/api/token", "PUT", "X-aws-ec2-metadata-token-ttl-seconds", "60");
+            String token =
+                    new String(tokenRequest.getInputStream().readNBytes(MAX_TOKEN_BYTES), StandardCharsets.US_ASCII);
+            return request("/latest/meta-data/spot/instance-action", "GET", "X-aws-ec2-metadata-token", token)
                             .getResponseCode()
                     == 200;
-        } catch (IOException silent) {
+        } catch (IOException failed) {
             return false;
         }
     }
 
-    private HttpURLConnection ask(String path, String method, String header, String value) throws IOException {
-        HttpURLConnection asked =
+    private HttpURLConnection request(String path, String method, String header, String value) throws IOException {
+        HttpURLConnection connection =
                 (HttpURLConnection) metadata.resolve(path).toURL().openConnection(Proxy.NO_PROXY);
-        asked.setConnectTimeout(PATIENCE_MILLIS);
-        asked.setReadTimeout(PATIENCE_MILLIS);
-        asked.setRequestMethod(method);
-        asked.setRequestProperty(header, value);
-        return asked;
+        connection.setConnectTimeout(TIMEOUT_MILLIS);
+        connection.setReadTimeout(TIMEOUT_MILLIS);
+        connection.setRequestMethod(method);
+        connection.setRequestProperty(header, value);
+        return connection;
     }
 }

@@ -22,11 +22,11 @@ import org.carrel.feature.pools.model.PoolOverride.Size;
 import org.carrel.feature.pools.model.PoolRules;
 import org.carrel.feature.pools.service.OrderKey;
 
-/// Pool overrides in the earlier versions: the metadata entry `pool.NAME`, with a value such as
-/// `2/10, draining instead of 1/5 since 2026-05-01T08:00:00Z signed SIGNATURE`. The latest time wins there. This node
-/// uses the record's change count as that time, in milliseconds.
+/// Synchronizes pool overrides with earlier versions. They use the metadata entry `pool.NAME`, with a value such as
+/// `2/10, draining instead of 1/5 since 2026-05-01T08:00:00Z signed SIGNATURE`, and keep the entry with the latest
+/// time. This node exports the record's change count as that time, in milliseconds.
 /// @param pools the settings of the pools that this node manages
-/// @param key   that the pools' managers share. Other nodes' entries count only if they are signed with it.
+/// @param key the key that pool managers share; other nodes' entries are accepted only if they are signed with it
 public record LegacyPoolOverrides(
         ReplicatedMap<PoolOverride> records, List<PoolRules> pools, OrderKey key, MetadataStore own)
         implements LegacyMetadata.Part {
@@ -74,8 +74,8 @@ public record LegacyPoolOverrides(
     private Optional<Choice> choiceIn(Metadata metadata, String pool, boolean isOwn) {
         String[] parts = metadata.entries().getOrDefault(PREFIX + pool, "").split(SIGNED, 2);
         return Choice.parse(parts[0])
-                .filter(_ ->
-                        isOwn || parts.length == 2 && OrderKey.isSigned(key.open(), message(pool, parts[0]), parts[1]));
+                .filter(_ -> isOwn
+                        || parts.length == 2 && OrderKey.verify(key.publicKey(), message(pool, parts[0]), parts[1]));
     }
 
     private void receive(String pool, Choice choice) {

@@ -7,20 +7,23 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.DurationFormat;
 
-/// Machines that end without ever having been ready cost money for nothing; most often their image is bad. After each
-/// the next launch waits longer, and after five in a row one is tried at a time.
+/// Slows down launches after machines terminate without ever becoming ready. Such machines waste money, and usually
+/// indicate a broken image. The delay grows with each failure. After five consecutive failures, machines are launched
+/// one at a time.
 ///
-/// It is read off the engine's list, so a successor, or a manager that starts again and again, doesn't begin anew.
-/// @param failures in a row, the latest ones
-/// @param last     when the latest ended
+/// The state is derived from the cloud provider's list of machines, so it survives a restart or replacement of the pool
+/// manager.
+/// @param failures the number of consecutive recent failures
+/// @param last when the latest failed machine terminated
 record CircuitBreaker(int failures, Instant last) {
     static final CircuitBreaker CLOSED = new CircuitBreaker(0, Instant.EPOCH);
-    static final int OPENS_AT = 5;
-    private static final Duration FIRST = Duration.ofSeconds(15);
-    private static final Duration OPEN = Duration.ofMinutes(5);
-    private static final Duration MOST = Duration.ofMinutes(30);
+    static final int FAILURE_THRESHOLD = 5;
+    private static final Duration INITIAL_DELAY = Duration.ofSeconds(15);
+    private static final Duration OPEN_DELAY = Duration.ofMinutes(5);
+    private static final Duration MAX_DELAY = Duration.ofMinutes(30);
 
-    /// What the list says, and what is known from before for as long as nothing got ready since.
+    /// Updates the state from the provider's list. Earlier failures still count unless a machine has become ready
+    /// since.
     CircuitBreaker after(List<RentedMachine> listed) {
         Instant lastGood = listed.stream()
                 .filter(machine -> machine.notes().ready())
@@ -32,36 +35,37 @@ record CircuitBreaker(int failures, Instant last) {
                 .filter(machine -> machine.began().isAfter(lastGood))
                 .map(machine -> machine.until().orElse(machine.began()))
                 .toList();
-        CircuitBreaker told = new CircuitBreaker(
+        CircuitBreaker fromList = new CircuitBreaker(
                 ends.size(), ends.stream().max(Comparator.naturalOrder()).orElse(Instant.EPOCH));
-        if (lastGood.isAfter(last)) return told;
-        // the earlier ones may have left the list
+        if (lastGood.isAfter(last)) return fromList;
+        // Earlier failures may no longer appear in the list.
         int more = (int) ends.stream().filter(end -> end.isAfter(last)).count();
-        return new CircuitBreaker(Math.max(told.failures, failures + more), told.last.isAfter(last) ? told.last : last);
+        return new CircuitBreaker(
+                Math.max(fromList.failures, failures + more), fromList.last.isAfter(last) ? fromList.last : last);
     }
 
     boolean isOpen() {
-        return failures >= OPENS_AT;
+        return failures >= FAILURE_THRESHOLD;
     }
 
     Instant until() {
         if (failures == 0) return Instant.EPOCH;
-        int steps = Math.min(isOpen() ? failures - OPENS_AT : failures - 1, 4);
-        Duration pause = (isOpen() ? OPEN : FIRST).multipliedBy(1L << steps);
-        return last.plus(pause.compareTo(MOST) < 0 ? pause : MOST);
+        int steps = Math.min(isOpen() ? failures - FAILURE_THRESHOLD : failures - 1, 4);
+        Duration pause = (isOpen() ? OPEN_DELAY : INITIAL_DELAY).multipliedBy(1L << steps);
+        return last.plus(pause.compareTo(MAX_DELAY) < 0 ? pause : MAX_DELAY);
     }
 
-    /// Why nothing more is launched now.
-    /// @param underWay machines that aren't ready yet
-    Optional<String> hindrance(int underWay, Instant now) {
+    /// Returns the reason why launches are paused, if they are.
+    /// @param starting the number of machines that are not ready yet
+    Optional<String> pauseReason(int starting, Instant now) {
         String failed = failures == 1
                 ? "the last machine never got ready"
                 : "the last " + failures + " machines never got ready";
         if (until().isAfter(now))
             return Optional.of(
-                    failed + "; the next attempt is in " + DurationFormat.words(Duration.between(now, until()))
+                    failed + "; the next attempt is in " + DurationFormat.format(Duration.between(now, until()))
                             + (isOpen() ? ". Check the pool's image" : ""));
-        if (isOpen() && underWay > 0)
+        if (isOpen() && starting > 0)
             return Optional.of(failed + ", so machines are launched one at a time. Check the pool's image");
         return Optional.empty();
     }

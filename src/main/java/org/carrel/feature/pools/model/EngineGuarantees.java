@@ -5,21 +5,24 @@ import static org.carrel.domain.Require.require;
 import java.time.Duration;
 import java.time.Instant;
 
-/// What an outside engine can be relied on for. All that keeps a pool below its greatest size rests on these two.
+/// The two guarantees of a cloud provider on which a pool's size limit depends.
 ///
-/// An engine gives the same machine for the same token, but not for ever, and lists ended machines for a while only. So
-/// somebody who knows nothing of a slot's past can't go on counting where others are. Therefore generations are counted
-/// anew in each round, and a round is shorter than tokens are remembered: who begins at 1 is told of each machine that
-/// has ended, and so arrives where everybody else is. When a slot's round turns, nothing is launched in it for `lag`;
-/// what was launched before is in every list then. The rounds of different slots turn at different times.
-/// @param round at most as long as a token is remembered after the end of its machine (EC2: 24 h, "Ensuring
-///              idempotency"); a whole number of seconds
-/// @param lag   after which a call that was sent has taken place or never will, and everybody's list shows what came
-///              of it, whatever the clocks say (EC2: a signature is good for 5 min)
+/// A provider returns the same machine for the same launch token, but remembers tokens and lists terminated machines
+/// only for a limited time. A manager that does not know a slot's history therefore could not find the slot's current
+/// generation. To solve this, generations restart at 1 in each round, and a round is no longer than the provider
+/// remembers tokens. A manager that starts at 1 learns of each terminated machine and reaches the same generation as
+/// all other managers.
+///
+/// When a slot's new round starts, nothing is launched in the slot for `lag`. After that time, all earlier launches
+/// appear in every list. The rounds of different slots are staggered.
+/// @param round the length of a round in whole seconds, at most the time for which a token is remembered after its
+///     machine terminates (EC2: 24 hours, see "Ensuring idempotency")
+/// @param lag the time after which a request has either taken effect and is visible in every list, or will never take
+///     effect, regardless of clock skew (EC2: a signature is valid for 5 minutes)
 public record EngineGuarantees(Duration round, Duration lag) {
     public static final EngineGuarantees EC2 = new EngineGuarantees(Duration.ofHours(12), Duration.ofMinutes(10));
-    public static final Duration LEAST_LAG = Duration.ofSeconds(10);
-    public static final Duration MOST_LAG = Duration.ofHours(1);
+    public static final Duration MIN_LAG = Duration.ofSeconds(10);
+    public static final Duration MAX_LAG = Duration.ofHours(1);
 
     public EngineGuarantees {
         require(
@@ -33,21 +36,20 @@ public record EngineGuarantees(Duration round, Duration lag) {
                         + " is how long the provider takes to list a new machine");
     }
 
-    /// The same, with another lag.
-    public EngineGuarantees behind(Duration other) {
+    public EngineGuarantees withLag(Duration other) {
         return new EngineGuarantees(round, other);
     }
 
     long roundOf(int slot, Instant now) {
-        return Math.floorDiv(now.getEpochSecond() - turnsLater(slot), round.toSeconds());
+        return Math.floorDiv(now.getEpochSecond() - roundOffset(slot), round.toSeconds());
     }
 
-    /// Whether everything that was launched in this slot in earlier rounds was visible at this time.
+    /// Returns whether all launches from the slot's earlier rounds were visible at the given time.
     boolean isSettled(int slot, Instant at) {
-        return Math.floorMod(at.getEpochSecond() - turnsLater(slot), round.toSeconds()) >= lag.toSeconds();
+        return Math.floorMod(at.getEpochSecond() - roundOffset(slot), round.toSeconds()) >= lag.toSeconds();
     }
 
-    private long turnsLater(int slot) {
+    private long roundOffset(int slot) {
         return slot * lag.toSeconds() % round.toSeconds();
     }
 }

@@ -10,41 +10,42 @@ import org.carrel.feature.pools.model.SlotState.Stopped;
 import org.carrel.feature.pools.model.SlotState.Taken;
 import org.carrel.feature.pools.model.SlotState.Terminating;
 
-/// What the engine's list changes in what is known of a slot. The list may be old, so only an end is believed at once.
-/// @param asked when the list was asked for
-record EngineListing(EngineGuarantees engine, Instant asked, Instant now) {
-    /// @param machines of this slot, all that are listed
-    Slot of(Slot before, List<RentedMachine> rentedMachines) {
+/// Reconciles a slot's state with the cloud provider's list of machines. The list may be stale, so only a termination
+/// is accepted immediately.
+/// @param requestedAt when the list was requested
+record EngineListing(EngineGuarantees engine, Instant requestedAt, Instant now) {
+    /// @param rentedMachines all listed machines of this slot
+    Slot reconcile(Slot before, List<RentedMachine> rentedMachines) {
         Slot slot = before;
         for (RentedMachine rentedMachine : rentedMachines)
             if (!rentedMachine.isThere())
                 slot = slot.spent(rentedMachine.token().generation());
-        Optional<RentedMachine> there = Optional.empty();
+        Optional<RentedMachine> newest = Optional.empty();
         for (RentedMachine rentedMachine : rentedMachines)
             if (rentedMachine.isThere()
                     && !slot.isSpent(rentedMachine.token().generation())
-                    && there.filter(other -> isLater(other.token(), rentedMachine.token()))
-                            .isEmpty()) there = Optional.of(rentedMachine);
-        return there.isPresent() ? follow(slot, there.get()) : missed(slot);
+                    && newest.filter(other -> isLater(other.token(), rentedMachine.token()))
+                            .isEmpty()) newest = Optional.of(rentedMachine);
+        return newest.isPresent() ? applyListed(slot, newest.get()) : applyUnlisted(slot);
     }
 
     private static boolean isLater(SlotToken one, SlotToken other) {
         return one.generation().compareTo(other.generation()) > 0;
     }
 
-    private Slot follow(Slot slot, RentedMachine rentedMachine) {
+    private Slot applyListed(Slot slot, RentedMachine rentedMachine) {
         if (!(slot.state() instanceof Taken taken) || isLater(rentedMachine.token(), taken.token()))
-            return adopted(slot, rentedMachine);
-        // an earlier one, whose end this list doesn't show yet
+            return adopt(slot, rentedMachine);
+        // The machine is from an earlier generation, and the list does not show its termination yet.
         if (isLater(taken.token(), rentedMachine.token())) return slot;
         SlotState next = switch (rentedMachine.standing()) {
             case ENDING -> taken instanceof Terminating ? taken : ending(taken);
-            case STOPPED -> isNews(slot, rentedMachine) ? new Stopped(taken.token()) : taken;
+            case STOPPED -> isStopCurrent(slot, rentedMachine) ? new Stopped(taken.token()) : taken;
             case RUNNING ->
                 switch (taken) {
                     case Launching launching -> launching.boot(launching.bound(), rentedMachine.began());
                     case Stopped stopped -> stopped.boot(Optional.empty(), rentedMachine.began());
-                    // somebody started it again
+                    // The machine was restarted.
                     case Booting booting
                     when rentedMachine.began().isAfter(booting.since()) ->
                         booting.boot(booting.bound(), rentedMachine.began());
@@ -57,15 +58,16 @@ record EngineListing(EngineGuarantees engine, Instant asked, Instant now) {
         return slot.in(next).with(rentedMachine.notes());
     }
 
-    /// It was switched off after it was last heard, or started.
-    private static boolean isNews(Slot slot, RentedMachine rentedMachine) {
+    /// Returns whether the machine was stopped after its last response and after its last start.
+    private static boolean isStopCurrent(Slot slot, RentedMachine rentedMachine) {
         Instant off = rentedMachine.until().orElse(Instant.MAX);
         boolean isBefore = slot.state() instanceof Booting booting && !off.isAfter(booting.since());
-        return !isBefore && slot.contact().heard().filter(off::isBefore).isEmpty();
+        return !isBefore && slot.contact().lastResponse().filter(off::isBefore).isEmpty();
     }
 
-    /// Another manager launched it, or this one before it died. All that is known of it is to be heard from inside.
-    private Slot adopted(Slot slot, RentedMachine rentedMachine) {
+    /// Adopts a machine that was launched by another manager, or by this manager before a restart. Only the
+    /// machine's agent can report its actual state.
+    private Slot adopt(Slot slot, RentedMachine rentedMachine) {
         SlotToken token = rentedMachine.token();
         Generation generation = token.generation();
         Slot adopting = generation.number() == 1
@@ -77,23 +79,25 @@ record EngineListing(EngineGuarantees engine, Instant asked, Instant now) {
             case ENDING -> ending(booting);
             default -> booting;
         };
-        return adopting.in(state).with(MachineContact.begun(now)).with(rentedMachine.notes());
+        return adopting.in(state).with(MachineContact.initial(now)).with(rentedMachine.notes());
     }
 
     private Terminating ending(Taken taken) {
         return new Terminating(taken.token(), "the machine was terminated outside Carrel", now);
     }
 
-    /// What exists is in each list that is asked for later than `lag` after it began.
-    private Slot missed(Slot slot) {
+    /// Handles a slot whose machine is not listed. An existing machine appears in every list that is requested more
+    /// than `lag` after its launch.
+    private Slot applyUnlisted(Slot slot) {
         if (!(slot.state() instanceof Taken taken)) return slot;
         if (taken instanceof Launching) {
-            boolean isOfEarlierRound = taken.token().generation().round() < engine.roundOf(slot.number(), asked);
-            return isOfEarlierRound && engine.isSettled(slot.number(), asked) ? slot.in(new Empty()) : slot;
+            boolean isOfEarlierRound = taken.token().generation().round() < engine.roundOf(slot.number(), requestedAt);
+            return isOfEarlierRound && engine.isSettled(slot.number(), requestedAt) ? slot.in(new Empty()) : slot;
         }
-        if (asked.isBefore(slot.contact().known())) return slot;
-        Slot missing = slot.missing(asked);
-        boolean isGone = !missing.missing().orElse(asked).plus(engine.lag()).isAfter(asked);
+        if (requestedAt.isBefore(slot.contact().firstSeen())) return slot;
+        Slot missing = slot.missingSince(requestedAt);
+        boolean isGone =
+                !missing.missingSince().orElse(requestedAt).plus(engine.lag()).isAfter(requestedAt);
         return isGone ? slot.spent(taken.token().generation()) : missing;
     }
 }

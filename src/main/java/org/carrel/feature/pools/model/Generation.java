@@ -2,7 +2,7 @@ package org.carrel.feature.pools.model;
 
 import static org.carrel.domain.Require.require;
 
-/// The how manieth machine of a slot it is, counted from 1 in each round (`EngineGuarantees`).
+/// The sequence number of a machine within its slot. Numbering restarts at 1 in each round; see `EngineGuarantees`.
 public record Generation(long round, int number) implements Comparable<Generation> {
     public Generation {
         require(round >= 0 && number >= 1, "invalid generation: " + round + "-" + number);

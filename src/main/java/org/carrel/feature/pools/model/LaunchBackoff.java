@@ -6,35 +6,38 @@ import java.util.Optional;
 import org.carrel.domain.DurationFormat;
 import org.carrel.feature.pools.model.PoolEvent.Refusal;
 
-/// The engine refuses to launch: it is asked less and less often, until it launches something.
-/// @param refusals in a row
-record LaunchBackoff(int refusals, Instant until, String why) {
+/// Delays launches with exponential backoff while the cloud provider rejects them. A successful launch resets the
+/// delay.
+/// @param refusals the number of consecutive rejections
+record LaunchBackoff(int refusals, Instant until, String reason) {
     static final LaunchBackoff OFF = new LaunchBackoff(0, Instant.EPOCH, "");
 
     LaunchBackoff refused(Refusal refusal, Instant now) {
         return switch (refusal) {
-            case THROTTLED -> longer(Duration.ofSeconds(2), now, "the cloud provider is rate limiting requests");
+            case THROTTLED -> increase(Duration.ofSeconds(2), now, "the cloud provider is rate limiting requests");
             case CAPACITY ->
-                longer(Duration.ofSeconds(10), now, "the cloud provider has no capacity for this machine type");
+                increase(Duration.ofSeconds(10), now, "the cloud provider has no capacity for this machine type");
             case IMPOSSIBLE ->
-                longer(
+                increase(
                         Duration.ofMinutes(1),
                         now,
                         "the cloud provider rejected the pool's settings; see the log for the reason");
-            // it can be asked again at once: the token makes it safe
+            // An immediate retry is safe, because the token makes the launch idempotent.
             case UNANSWERED, OTHERWISE -> this;
         };
     }
 
-    /// Refusals of one moment count once.
-    private LaunchBackoff longer(Duration first, Instant now, String because) {
+    /// Increases the delay. Rejections that arrive during the current delay do not increase it again.
+    private LaunchBackoff increase(Duration initialDelay, Instant now, String newReason) {
         if (until.isAfter(now)) return this;
-        return new LaunchBackoff(refusals + 1, now.plus(first.multipliedBy(1L << Math.min(refusals, 5))), because);
+        return new LaunchBackoff(
+                refusals + 1, now.plus(initialDelay.multipliedBy(1L << Math.min(refusals, 5))), newReason);
     }
 
-    Optional<String> hindrance(Instant now) {
+    Optional<String> pauseReason(Instant now) {
         return until.isAfter(now)
-                ? Optional.of(why + "; the next attempt is in " + DurationFormat.words(Duration.between(now, until)))
+                ? Optional.of(
+                        reason + "; the next attempt is in " + DurationFormat.format(Duration.between(now, until)))
                 : Optional.empty();
     }
 }

@@ -4,47 +4,61 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/// What one manager has heard of the agent inside a machine.
-/// @param known  when this manager first knew of the machine
-/// @param told   when it was told something that it hasn't answered yet
-/// @param heard  its last answer
-/// @param silent orders in a row without an answer
-/// @param since  when the first of those was noticed
+/// Tracks a pool manager's communication with the agent on one machine.
+/// @param firstSeen when this manager first learned of the machine
+/// @param sentAt when the currently unanswered command was sent
+/// @param lastResponse when the agent last responded
+/// @param failures the number of consecutive unanswered commands
+/// @param failingSince when the first of those failures was detected
 record MachineContact(
-        Instant known, Optional<Instant> told, Optional<Instant> heard, int silent, Optional<Instant> since) {
-    /// An answer that takes longer has been lost, and so has the word that there was none.
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+        Instant firstSeen,
+        Optional<Instant> sentAt,
+        Optional<Instant> lastResponse,
+        int failures,
+        Optional<Instant> failingSince) {
+    /// A command is considered lost if neither a response nor a failure is reported within this time.
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
 
-    static MachineContact begun(Instant now) {
+    static MachineContact initial(Instant now) {
         return new MachineContact(now, Optional.empty(), Optional.empty(), 0, Optional.empty());
     }
 
-    MachineContact told(Instant now) {
-        return new MachineContact(known, Optional.of(now), heard, silent, since);
+    MachineContact sentAt(Instant now) {
+        return new MachineContact(firstSeen, Optional.of(now), lastResponse, failures, failingSince);
     }
 
     MachineContact answered(Instant now) {
-        return new MachineContact(known, Optional.empty(), Optional.of(now), 0, Optional.empty());
+        return new MachineContact(firstSeen, Optional.empty(), Optional.of(now), 0, Optional.empty());
     }
 
-    /// Who notices it much too late has stood still itself, and what was silent before may have spoken to others since.
+    /// Records an unanswered command. If the failure is detected very late, this manager was probably suspended.
+    /// The count then restarts, because the agent may have responded to other managers in the meantime.
     MachineContact unanswered(Instant now) {
-        boolean slept = told.filter(at -> at.plus(PATIENCE.multipliedBy(2)).isBefore(now))
+        boolean wasSuspended = sentAt.filter(
+                        at -> at.plus(RESPONSE_TIMEOUT.multipliedBy(2)).isBefore(now))
                 .isPresent();
-        return slept
-                ? new MachineContact(known, Optional.empty(), heard, 1, Optional.of(now))
-                : new MachineContact(known, Optional.empty(), heard, silent + 1, since.or(() -> Optional.of(now)));
+        return wasSuspended
+                ? new MachineContact(firstSeen, Optional.empty(), lastResponse, 1, Optional.of(now))
+                : new MachineContact(
+                        firstSeen,
+                        Optional.empty(),
+                        lastResponse,
+                        failures + 1,
+                        failingSince.or(() -> Optional.of(now)));
     }
 
     boolean isWaiting(Instant now) {
-        return told.filter(at -> at.plus(PATIENCE).isAfter(now)).isPresent();
+        return sentAt.filter(at -> at.plus(RESPONSE_TIMEOUT).isAfter(now)).isPresent();
     }
 
     boolean isLost(Instant now) {
-        return told.isPresent() && !isWaiting(now);
+        return sentAt.isPresent() && !isWaiting(now);
     }
 
     boolean isQuietFor(Duration time, Instant now) {
-        return heard.or(() -> since).map(at -> !at.plus(time).isAfter(now)).orElse(true);
+        return lastResponse
+                .or(() -> failingSince)
+                .map(at -> !at.plus(time).isAfter(now))
+                .orElse(true);
     }
 }

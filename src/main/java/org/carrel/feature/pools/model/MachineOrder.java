@@ -6,18 +6,20 @@ import java.time.Duration;
 import java.util.Optional;
 import org.carrel.domain.user.UserId;
 
-/// What a pool's manager says to the agent inside a machine. The answer to each is whose the machine is now; whoever
-/// reads in it what was asked for has got it. So all of them can be repeated.
+/// A command from a pool manager to the agent on a machine. Every response is the machine's current ownership, which
+/// shows whether the command took effect. All commands are therefore idempotent.
 public sealed interface MachineOrder {
-    record Ask() implements MachineOrder {}
+    record Query() implements MachineOrder {}
 
     record Claim(UserId user) implements MachineOrder {}
 
-    /// The machine isn't wanted any more.
-    /// @param holder refused when it is somebody else's meanwhile; empty: when it is anybody's
-    /// @param unused refused when it was used within this
-    /// @param rests  it is to switch itself off rather than to be ended; only a free one does. A machine is never
-    ///               stopped from outside: such a call could come late, when it has been started for somebody
+    /// Retires a machine that is no longer needed.
+    /// @param holder the expected user, or empty if the machine is expected to be free. The command is refused if
+    ///     the machine belongs to any other user
+    /// @param unused the minimum idle time. The command is refused if the machine was used more recently
+    /// @param rests whether a free machine should shut itself down instead of being terminated. A manager never
+    ///     stops a machine through the provider, because a delayed request could arrive after the machine was
+    ///     restarted for a user
     record Retire(Optional<UserId> holder, Duration unused, boolean rests) implements MachineOrder {
         public Retire {
             require(!unused.isNegative(), "the idle time cannot be negative");

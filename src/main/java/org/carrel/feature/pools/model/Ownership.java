@@ -2,19 +2,19 @@ package org.carrel.feature.pools.model;
 
 import org.carrel.domain.user.UserId;
 
-/// Whose a machine is, in the words of the agent inside it, the only one who knows.
+/// The ownership of a pool machine as reported by its agent, which is the only authority on ownership.
 public sealed interface Ownership {
-    /// It isn't ready yet: the session that is tried first hasn't answered.
+    /// The machine is not ready yet, because its initial test session has not responded.
     record Preparing() implements Ownership {}
 
     record Free() implements Ownership {}
 
-    /// It was claimed, or is bound since its launch.
+    /// The machine was claimed for a user or was launched for that user.
     record Held(UserId user) implements Ownership {}
 
-    /// It is switching itself off; free again when it is started.
+    /// The machine is shutting itself down. It becomes free again after it is restarted.
     record Resting() implements Ownership {}
 
-    /// Nobody's any more, for ever: it may be ended.
+    /// The machine is permanently unavailable to users and may be terminated.
     record Retired() implements Ownership {}
 }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.PoolEffect.Run;
 import org.carrel.feature.pools.model.PoolState.Memory;
 import org.carrel.feature.pools.model.SlotState.Assigned;
@@ -17,23 +18,22 @@ import org.carrel.feature.pools.model.SlotState.Booting;
 import org.carrel.feature.pools.model.SlotState.Launching;
 import org.carrel.feature.pools.model.SlotState.Offered;
 import org.carrel.feature.pools.model.SlotState.Ready;
-import org.carrel.domain.user.UserId;
 
-/// One step of a pool's manager: a working copy of its state, thrown away when the step is taken.
+/// A mutable working copy of a `PoolState`, which applies one event and is then discarded.
 final class PoolChange {
     private final long epoch;
     private final Instant now;
     private final SlotTransitions slots;
-    private final PoolLine lineBefore;
+    private final PoolQueue queueBefore;
     private PoolRules rules;
     private List<RentedMachine> listed;
-    private Optional<Instant> asked;
-    private PoolLine line;
+    private Optional<Instant> listedAt;
+    private PoolQueue queue;
     private Spending spending;
     private CircuitBreaker circuit;
-    private LaunchBackoff brake;
-    private ScalingTarget.Rush rush;
-    private Optional<Instant> surplus;
+    private LaunchBackoff backoff;
+    private ScalingTarget.Surge rush;
+    private Optional<Instant> surplusSince;
     private List<Instant> launches;
     private PoolPlan plan;
     private Optional<Long> outranked;
@@ -44,14 +44,14 @@ final class PoolChange {
         this.now = now;
         this.slots = new SlotTransitions(before.rules, epoch, before.slots, now);
         this.listed = before.memory.listed();
-        this.asked = before.memory.asked();
-        this.lineBefore = before.memory.line();
-        this.line = lineBefore.at(now);
+        this.listedAt = before.memory.listedAt();
+        this.queueBefore = before.memory.queue();
+        this.queue = queueBefore.withoutExpired(now);
         this.spending = before.memory.spending();
         this.circuit = before.memory.circuit();
-        this.brake = before.memory.brake();
+        this.backoff = before.memory.backoff();
         this.rush = before.memory.rush();
-        this.surplus = before.memory.surplus();
+        this.surplusSince = before.memory.surplusSince();
         this.launches = before.memory.launches();
         this.plan = before.plan();
         this.outranked = before.outranked();
@@ -60,109 +60,114 @@ final class PoolChange {
     void apply(PoolEvent event) {
         if (outranked.isPresent()) return;
         switch (event) {
-            case PoolEvent.Listed(var rentedMachines, var when) -> listed(rentedMachines, when);
-            case PoolEvent.Launched(var token, var standing) -> {
-                brake = LaunchBackoff.OFF;
-                slots.launched(token, standing);
+            case PoolEvent.Listed(var rentedMachines, var when) -> onListed(rentedMachines, when);
+            case PoolEvent.Launched(var token, var status) -> {
+                backoff = LaunchBackoff.OFF;
+                slots.onLaunched(token, status);
             }
-            case PoolEvent.Refused(var token, var why) -> {
-                brake = brake.refused(why, now);
-                slots.refused(token, why);
+            case PoolEvent.Refused(var token, var reason) -> {
+                backoff = backoff.refused(reason, now);
+                slots.onRefused(token, reason);
             }
-            case PoolEvent.Answered(var token, var whose, var use) -> slots.answered(token, whose, use);
-            case PoolEvent.Silent(var token) -> slots.silent(token);
-            case PoolEvent.Unheeded(var token) -> slots.unheeded(token);
+            case PoolEvent.Answered(var token, var ownership, var use) -> slots.onResponse(token, ownership, use);
+            case PoolEvent.TimedOut(var token) -> slots.onTimeout(token);
+            case PoolEvent.OrderRejected(var token) -> slots.onOrderRejected(token);
             case PoolEvent.Outranked(var by) -> outranked = Optional.of(by);
-            case PoolEvent.Wanted(var user) -> line = line.wanted(user, of(user).isEmpty(), now);
-            case PoolEvent.Left(var user) -> line = line.without(user);
-            case PoolEvent.Done(var user) -> done(user);
+            case PoolEvent.Requested(var user) ->
+                queue = queue.addOrRenew(user, slotOf(user).isEmpty(), now);
+            case PoolEvent.Left(var user) -> queue = queue.without(user);
+            case PoolEvent.Released(var user) -> release(user);
             case PoolEvent.Retire(var slot, var now) -> slots.retire(slot, now);
-            case PoolEvent.Ruled(var other) -> rules = other;
-            case PoolEvent.Tick() -> slots.passTime();
+            case PoolEvent.RulesChanged(var other) -> rules = other;
+            case PoolEvent.Tick() -> slots.runTimers();
         }
-        boolean isNews = event instanceof PoolEvent.Tick || isFromUser(event) || slots.haveMoved();
-        if (outranked.isEmpty() && asked.isPresent() && isNews) settle();
+        boolean needsReplanning = event instanceof PoolEvent.Tick || isFromUser(event) || slots.hasChanged();
+        if (outranked.isEmpty() && listedAt.isPresent() && needsReplanning) replan();
     }
 
     private static boolean isFromUser(PoolEvent event) {
-        return event instanceof PoolEvent.Wanted || event instanceof PoolEvent.Left || event instanceof PoolEvent.Ruled;
+        return event instanceof PoolEvent.Requested
+                || event instanceof PoolEvent.Left
+                || event instanceof PoolEvent.RulesChanged;
     }
 
     PoolState.Step step() {
-        lineBefore.waiters().forEach(this::enterWait);
-        Memory memory = new Memory(listed, asked, line, spending, circuit, brake, rush, surplus, launches);
+        queueBefore.waiters().forEach(this::recordWait);
+        Memory memory = new Memory(listed, listedAt, queue, spending, circuit, backoff, rush, surplusSince, launches);
         return new PoolState.Step(new PoolState(rules, epoch, slots.slots(), memory, plan, outranked), slots.effects());
     }
 
-    private void listed(List<RentedMachine> rentedMachines, Instant when) {
-        // an older one that was overtaken
-        if (asked.filter(when::isBefore).isPresent()) return;
-        if (asked.isEmpty()) recall(rentedMachines, when);
+    private void onListed(List<RentedMachine> rentedMachines, Instant when) {
+        // Ignore a list that is older than the last one received.
+        if (listedAt.filter(when::isBefore).isPresent()) return;
+        if (listedAt.isEmpty()) restoreSpentTokens(rentedMachines, when);
         listed = rentedMachines;
-        asked = Optional.of(when);
+        listedAt = Optional.of(when);
         circuit = circuit.after(rentedMachines);
-        enter(rentedMachines);
+        recordEndedRuns(rentedMachines);
         Map<Integer, List<RentedMachine>> bySlot = new TreeMap<>();
         for (Slot slot : slots.all()) bySlot.put(slot.number(), new ArrayList<>());
         for (RentedMachine rentedMachine : rentedMachines)
             bySlot.computeIfAbsent(rentedMachine.token().slot(), _ -> new ArrayList<>())
                     .add(rentedMachine);
-        bySlot.forEach((slot, there) -> slots.seen(slot, there, when));
+        bySlot.forEach((slot, machines) -> slots.onListed(slot, machines, when));
     }
 
-    /// Which tokens of this round are used up, though no list tells it any more.
-    private void recall(List<RentedMachine> rentedMachines, Instant when) {
+    /// Uses the ledger to mark this round's tokens as spent if the provider no longer lists their machines.
+    private void restoreSpentTokens(List<RentedMachine> rentedMachines, Instant when) {
         EngineGuarantees engine = rules.engine();
-        for (SlotToken token : spending.forgotten(rentedMachines, when.minus(engine.lag())))
-            if (token.generation().round() == engine.roundOf(token.slot(), now)) slots.ended(token);
+        for (SlotToken token : spending.unlistedTokens(rentedMachines, when.minus(engine.lag())))
+            if (token.generation().round() == engine.roundOf(token.slot(), now)) slots.onTerminated(token);
     }
 
-    private void enter(List<RentedMachine> rentedMachines) {
+    private void recordEndedRuns(List<RentedMachine> rentedMachines) {
         List<Run> ended = rentedMachines.stream()
                 .filter(rentedMachine -> rentedMachine.until().isPresent())
                 .map(rentedMachine -> new Run(
                         rentedMachine.token(),
                         rentedMachine.began(),
                         rentedMachine.until().orElseThrow()))
-                .filter(run -> !spending.knows(run))
+                .filter(run -> !spending.contains(run))
                 .toList();
         if (ended.isEmpty()) return;
-        ended.forEach(run -> slots.emit(new PoolEffect.Enter(run)));
+        ended.forEach(run -> slots.emit(new PoolEffect.RecordRun(run)));
         spending = spending.with(ended, now);
     }
 
-    private void done(UserId user) {
-        line = line.without(user);
+    private void release(UserId user) {
+        queue = queue.without(user);
         for (Slot slot : List.copyOf(slots.all()))
             if (slot.state() instanceof Assigned assigned && assigned.user().equals(user))
                 slots.drain(assigned.token(), user + " released the machine", Duration.ZERO, false);
     }
 
-    private void settle() {
+    private void replan() {
         Set<SlotToken> outdated = listed.stream()
                 .filter(RentedMachine::isOutdated)
                 .map(RentedMachine::token)
                 .collect(Collectors.toSet());
         serve(outdated);
         int free = count(Ready.class);
-        int coming = coming();
-        rush = rush.after(line.arrivals().size(), free, ScalingTarget.stillExpected(rules, slots.all(), now), now);
+        int coming = startingCount();
+        rush = rush.after(queue.arrivals().size(), free, ScalingTarget.stillExpected(rules, slots.all(), now), now);
         ScalingTarget scalingTarget = ScalingTarget.of(rules, slots.all(), rush, now);
-        // the next of them to go is replaced first
+        // Launch a replacement before the next outdated machine is removed.
         boolean isRolling = slots.all().stream().anyMatch(slot -> isFree(slot, outdated));
-        List<Optional<UserId>> wanted = wanted(scalingTarget, free + coming - (isRolling ? 1 : 0));
-        ScaleOut scaleOut = new ScaleOut(rules, slots, circuit, brake, this::spent, asked.orElseThrow(), launches, now);
-        Optional<String> hindrance = scaleOut.launch(wanted);
+        List<Optional<UserId>> wanted = machinesToLaunch(scalingTarget, free + coming - (isRolling ? 1 : 0));
+        ScaleOut scaleOut =
+                new ScaleOut(rules, slots, circuit, backoff, this::spent, listedAt.orElseThrow(), launches, now);
+        Optional<String> pauseReason = scaleOut.launch(wanted);
         launches = scaleOut.launches();
-        surplus = ScaleIn.step(rules, slots, scalingTarget, unserved().size(), outdated, surplus, now);
-        plan = new PoolPlan(scalingTarget.warm(), scalingTarget.because(), count(Ready.class), coming(), hindrance);
+        surplusSince = ScaleIn.step(rules, slots, scalingTarget, unserved().size(), outdated, surplusSince, now);
+        plan = new PoolPlan(
+                scalingTarget.warm(), scalingTarget.reason(), count(Ready.class), startingCount(), pauseReason);
     }
 
     private long spent() {
         return spending.soFar(listed, rules.cost().hour(), now);
     }
 
-    private List<Optional<UserId>> wanted(ScalingTarget scalingTarget, int have) {
+    private List<Optional<UserId>> machinesToLaunch(ScalingTarget scalingTarget, int have) {
         List<UserId> waiting = unserved();
         if (rules.binding() == PoolRules.Binding.AT_LAUNCH)
             return waiting.stream().map(Optional::of).toList();
@@ -171,17 +176,17 @@ final class PoolChange {
         return wanted;
     }
 
-    /// Those who wait get what is theirs already, or else a free machine, first come first served.
-    /// @param outdated given away only when there is no other
+    /// Gives each waiting user their existing machine, or otherwise a free machine, in order of arrival.
+    /// @param outdated the machines that are assigned only if no other machine is free
     private void serve(Set<SlotToken> outdated) {
-        line.waiters().forEach(this::giveOwn);
-        // one of the machines that nobody has asked yet may be theirs
+        queue.waiters().forEach(this::deliverAssignedMachine);
+        // A machine whose agent has not responded yet may already belong to a waiting user.
         if (rules.binding() == PoolRules.Binding.AT_LAUNCH
-                || slots.all().stream().anyMatch(PoolChange::isUnheard)) return;
+                || slots.all().stream().anyMatch(PoolChange::awaitsFirstResponse)) return;
         for (UserId user : unserved()) {
             Optional<Slot> free = slots.all().stream()
                     .filter(slot ->
-                            slot.state() instanceof Ready && slot.contact().silent() == 0)
+                            slot.state() instanceof Ready && slot.contact().failures() == 0)
                     .min(Comparator.comparing((Slot slot) -> isFree(slot, outdated))
                             .thenComparingInt(Slot::number));
             if (free.isEmpty()) return;
@@ -193,39 +198,40 @@ final class PoolChange {
         return slot.state() instanceof Ready ready && among.contains(ready.token());
     }
 
-    private void giveOwn(UserId user, PoolLine.Waiter waiter) {
-        Optional<Slot> own = of(user).filter(slot -> slot.contact().silent() == 0);
+    private void deliverAssignedMachine(UserId user, PoolQueue.Waiter waiter) {
+        Optional<Slot> own = slotOf(user).filter(slot -> slot.contact().failures() == 0);
         if (own.isEmpty() || !(own.get().state() instanceof Assigned assigned)) return;
-        slots.emit(new PoolEffect.Given(user, assigned.token(), Duration.between(waiter.since(), now)));
-        line = line.without(user);
+        slots.emit(new PoolEffect.GrantAccess(user, assigned.token(), Duration.between(waiter.since(), now)));
+        queue = queue.without(user);
     }
 
-    /// Of who was in the queue and isn't any more. Who had a machine before asking only came back to it.
-    private void enterWait(UserId user, PoolLine.Waiter waiter) {
-        if (line.waiters().containsKey(user)) return;
+    /// Records the waiting time of a user who has left the queue. Users who only returned to their existing machine
+    /// are not recorded.
+    private void recordWait(UserId user, PoolQueue.Waiter waiter) {
+        if (queue.waiters().containsKey(user)) return;
         Optional<Assigned> own =
-                of(user).map(Slot::state).filter(Assigned.class::isInstance).map(Assigned.class::cast);
+                slotOf(user).map(Slot::state).filter(Assigned.class::isInstance).map(Assigned.class::cast);
         if (own.filter(rentedMachine -> rentedMachine.since().isBefore(waiter.since()))
                 .isPresent()) return;
         boolean given = own.isPresent();
-        slots.emit(new PoolEffect.Waited(user, waiter.since(), given ? now : waiter.renewed(), given));
+        slots.emit(new PoolEffect.RecordWait(user, waiter.since(), given ? now : waiter.renewed(), given));
     }
 
-    private static boolean isUnheard(Slot slot) {
+    private static boolean awaitsFirstResponse(Slot slot) {
         return slot.state() instanceof Booting
                 && slot.notes().ready()
-                && slot.contact().heard().isEmpty()
-                && slot.contact().silent() < 3;
+                && slot.contact().lastResponse().isEmpty()
+                && slot.contact().failures() < 3;
     }
 
-    /// Those who wait and for whom no machine is on its way.
+    /// Returns the waiting users for whom no machine is assigned, offered or starting.
     private List<UserId> unserved() {
-        return line.waiters().keySet().stream()
-                .filter(user -> of(user).isEmpty())
+        return queue.waiters().keySet().stream()
+                .filter(user -> slotOf(user).isEmpty())
                 .toList();
     }
 
-    private Optional<Slot> of(UserId user) {
+    private Optional<Slot> slotOf(UserId user) {
         return slots.all().stream()
                 .filter(slot -> switch (slot.state()) {
                     case Assigned assigned -> assigned.user().equals(user);
@@ -238,7 +244,7 @@ final class PoolChange {
                 .findFirst();
     }
 
-    private int coming() {
+    private int startingCount() {
         return (int) slots.all().stream()
                 .filter(slot -> slot.state() instanceof Launching
                         || slot.state() instanceof Booting booting && booting.isOurs())

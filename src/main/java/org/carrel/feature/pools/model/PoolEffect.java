@@ -5,40 +5,44 @@ import java.time.Instant;
 import java.util.Optional;
 import org.carrel.domain.user.UserId;
 
-/// What the shell is to do after a step. What comes of it returns as a `PoolEvent`. All but `Given` can be repeated,
-/// by any number of managers.
+/// An action that the pool manager must perform after a state transition. The result is reported as a `PoolEvent`. All
+/// effects except `GrantAccess` are idempotent, even across managers.
 public sealed interface PoolEffect {
-    /// Have the engine launch a machine by this token; report `Launched` or `Refused`.
-    /// @param bound   whom for; a part of what the token stands for
-    /// @param decided the call must be void after `EngineGuarantees.lag`, so sign it with this time
+    /// Asks the cloud provider to launch a machine with this token. The result is `Launched` or
+    /// `StreamRefusedException`.
+    /// @param bound the user for whom the machine is launched, which is part of the request that the token
+    ///     identifies
+    /// @param decided the time with which to sign the request, so that the request expires within
+    ///     `EngineGuarantees.lag`
     record Launch(SlotToken token, Optional<UserId> bound, Instant decided) implements PoolEffect {}
 
-    /// Switch a stopped machine on; report `Refused` or nothing.
+    /// Starts a stopped machine. Only a failure is reported, as `StreamRefusedException`.
     record Start(SlotToken token) implements PoolEffect {}
 
-    /// End it for ever. Nothing to report: the list will tell.
+    /// Terminates a machine. No result is reported, because the next list of machines shows it.
     record Terminate(SlotToken token, String why) implements PoolEffect {}
 
-    /// Write on it. Nothing to report.
+    /// Writes tags on a machine. No result is reported.
     record Tag(SlotToken token, RentedMachine.Notes notes) implements PoolEffect {}
 
-    /// Tell the agent inside; report `Answered`, `Silent`, `Unheeded` or `Outranked`.
-    record Tell(SlotToken token, long epoch, MachineOrder order) implements PoolEffect {}
+    /// Sends a command to the machine's agent. The result is `Answered`, `Silent`, `Unheeded` or `Outranked`.
+    record SendOrder(SlotToken token, long epoch, MachineOrder order) implements PoolEffect {}
 
-    /// It is this user's: let them in.
-    /// @param waited since the user first asked here
-    record Given(UserId user, SlotToken token, Duration waited) implements PoolEffect {}
+    /// Gives the user access to the machine that is now assigned to them.
+    /// @param waited the time since the user's first request to this manager
+    record GrantAccess(UserId user, SlotToken token, Duration waited) implements PoolEffect {}
 
-    /// Somebody came who had no machine, and waits no more. For the ledger.
-    /// @param since when they first asked here
-    /// @param until when there was a machine for them, or when they asked for the last time
-    /// @param given false: they waited in vain
-    record Waited(UserId user, Instant since, Instant until, boolean given) implements PoolEffect {}
+    /// Records in the ledger that a user without a machine has stopped waiting.
+    /// @param since the time of the user's first request to this manager
+    /// @param until when the user got a machine, or otherwise the time of their last request
+    /// @param given whether the user got a machine
+    record RecordWait(UserId user, Instant since, Instant until, boolean given) implements PoolEffect {}
 
-    /// A machine ran for so long. For the ledger, where the same run has one line however often it is entered.
-    record Enter(Run run) implements PoolEffect {}
+    /// Records a machine's running time in the ledger. Recording the same run again adds no second entry.
+    record RecordRun(Run run) implements PoolEffect {}
 
-    /// @param from  when it was switched on, by the engine's clock
-    /// @param until when that ended
+    /// A period during which a machine was running.
+    /// @param from when the machine was started, by the provider's clock
+    /// @param until when the machine stopped or was terminated
     record Run(SlotToken token, Instant from, Instant until) {}
 }

@@ -2,67 +2,68 @@ package org.carrel.feature.pools.model;
 
 import java.time.Instant;
 import java.util.List;
-import org.carrel.domain.idle.UseSignals;
+import org.carrel.domain.idle.ActivitySignals;
 import org.carrel.domain.user.UserId;
 
-/// What can happen to a pool's manager. News may be late, doubled or out of order.
+/// An input to a pool manager's state machine. Events may be late, duplicated or out of order.
 public sealed interface PoolEvent {
-    /// All machines with tokens of this pool, as the engine lists them; every few seconds.
-    /// @param asked when that was asked for
-    record Listed(List<RentedMachine> machines, Instant asked) implements PoolEvent {
+    /// The cloud provider's list of all machines with this pool's tokens, which is fetched every few seconds.
+    /// @param requestedAt when the list was requested
+    record Listed(List<RentedMachine> machines, Instant requestedAt) implements PoolEvent {
         public Listed {
             machines = List.copyOf(machines);
         }
     }
 
-    /// The engine has a machine by this token, from now or from before.
-    record Launched(SlotToken token, RentedMachine.Standing standing) implements PoolEvent {}
+    /// The provider has a machine for this token, from this launch request or an earlier one.
+    record Launched(SlotToken token, RentedMachine.Status status) implements PoolEvent {}
 
-    record Refused(SlotToken token, Refusal why) implements PoolEvent {}
+    record Refused(SlotToken token, Refusal reason) implements PoolEvent {}
 
     enum Refusal {
-        /// too many calls
+        /// The provider's rate limit was exceeded.
         THROTTLED,
-        /// the engine has no such machine to give just now
+        /// The provider currently has no capacity for this machine type.
         CAPACITY,
-        /// nobody knows whether it took place
+        /// The provider did not respond, so the outcome is unknown.
         UNANSWERED,
-        /// by this token somebody has asked for a machine for another user, or with other settings. There may be one
+        /// The token was already used for another user or with other settings. A machine may exist.
         OTHERWISE,
-        /// it will never be launched as it is set up: no such image, no right to
+        /// The launch can never succeed with these settings, for example because the image or a permission is
+        /// missing.
         IMPOSSIBLE
     }
 
-    /// The agent inside a machine answered an order.
-    /// @param use as it is just now; counts only when somebody holds the machine
-    record Answered(SlotToken token, Ownership whose, UseSignals use) implements PoolEvent {}
+    /// A machine's agent responded to a command.
+    /// @param use the current activity, which is meaningful only if the machine belongs to a user
+    record Answered(SlotToken token, Ownership ownership, ActivitySignals use) implements PoolEvent {}
 
-    /// It didn't, in time.
-    record Silent(SlotToken token) implements PoolEvent {}
+    /// A machine's agent did not respond in time.
+    record TimedOut(SlotToken token) implements PoolEvent {}
 
-    /// It answered that the order isn't for it to follow: it heeds managers with another key, or its clock is wrong.
-    record Unheeded(SlotToken token) implements PoolEvent {}
+    /// A machine's agent rejected a command, because the agent trusts another key or its clock is wrong.
+    record OrderRejected(SlotToken token) implements PoolEvent {}
 
-    /// An agent inside follows a manager of a later epoch.
+    /// A machine's agent follows a manager with a later epoch.
     record Outranked(long epoch) implements PoolEvent {}
 
-    /// A user wants a machine, or still waits for it; repeated at least every half minute.
-    record Wanted(UserId user) implements PoolEvent {}
+    /// A user requests a machine or is still waiting. A waiting user repeats the request at least every 30 seconds.
+    record Requested(UserId user) implements PoolEvent {}
 
-    /// The user doesn't wait any more.
+    /// The user has stopped waiting.
     record Left(UserId user) implements PoolEvent {}
 
-    /// The user gives the machine back.
-    record Done(UserId user) implements PoolEvent {}
+    /// The user has released the machine.
+    record Released(UserId user) implements PoolEvent {}
 
-    /// An administrator wants this slot's machine to go. One that is somebody's goes by itself when it is unused, and
-    /// nobody else ever gets it, so only `now` changes anything for it.
-    /// @param now also when somebody is at work there
-    record Retire(int slot, boolean now) implements PoolEvent {}
+    /// An administrator retires the machine in this slot. An assigned machine is affected only if `force` is set,
+    /// because it is never reassigned and is terminated anyway once it is idle.
+    /// @param force whether to retire the machine even if it is in use
+    record Retire(int slot, boolean force) implements PoolEvent {}
 
     /// An administrator changed the rules.
-    record Ruled(PoolRules rules) implements PoolEvent {}
+    record RulesChanged(PoolRules rules) implements PoolEvent {}
 
-    /// Time has passed; every few seconds.
+    /// A timer tick, which occurs every few seconds.
     record Tick() implements PoolEvent {}
 }

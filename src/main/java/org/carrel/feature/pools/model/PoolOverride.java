@@ -6,17 +6,19 @@ import org.carrel.domain.replication.ChangeCounts;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.replication.Right;
 
-/// What administrators have changed about a pool while it runs, as a record of the replicated store. In every method,
-/// `by` is the store's writer.
-/// @param size    one value, because its numbers must fit each other
-/// @param serving revoked by draining the pool, which therefore wins over a concurrent resumption
+/// The changes that administrators have made to a running pool, as a record in the replicated store. In every method,
+/// `by` is the writer ID of the local store.
+/// @param size the size limits, which are merged as one value because they must be consistent with each other
+/// @param serving whether the pool serves users. Draining revokes this right, and therefore overrides a concurrent
+///     resumption
 public record PoolOverride(Latest<Optional<Size>> size, Right serving, ChangeCounts changes) {
     public static final PoolOverride NONE =
             new PoolOverride(Latest.initial(Optional.empty()), Right.GIVEN, ChangeCounts.NONE);
-    /// the only part in `changes`
+    /// The only key under which `changes` counts changes to a pool.
     public static final String CHOICE = "choice";
 
-    /// @param insteadOf `min-free/max` of the settings at that time. When the settings change them, they apply again.
+    /// @param insteadOf the configured `min-free/max` values when the override was made. If the settings change
+    ///     these values, the override no longer applies
     public record Size(int minFree, int max, String insteadOf) {
         public static Size of(PoolRules settings) {
             return new Size(settings.minFree(), settings.max(), settings.minFree() + "/" + settings.max());
@@ -27,7 +29,8 @@ public record PoolOverride(Latest<Optional<Size>> size, Right serving, ChangeCou
         return !serving.inForce();
     }
 
-    /// The chosen size, unless the settings have changed since, or it does not fit them.
+    /// Returns the overridden size. Returns the configured size instead if the settings have changed since or
+    /// conflict with the override.
     public Size sizeFor(PoolRules settings) {
         Size ofSettings = Size.of(settings);
         return size.value()
@@ -48,7 +51,7 @@ public record PoolOverride(Latest<Optional<Size>> size, Right serving, ChangeCou
         return rules(settings, sizeFor(settings), draining());
     }
 
-    /// A pool that is draining keeps no machine warm.
+    /// Builds the effective rules. A draining pool keeps no warm machines.
     private static PoolRules rules(PoolRules settings, Size size, boolean draining) {
         return new PoolRules(
                 settings.name(),
@@ -63,7 +66,7 @@ public record PoolOverride(Latest<Optional<Size>> size, Right serving, ChangeCou
                 settings.engine());
     }
 
-    /// @throws IllegalArgumentException if the numbers do not fit each other or the settings
+    /// @throws IllegalArgumentException if the numbers conflict with each other or with the settings
     public PoolOverride resized(PoolRules settings, Optional<Integer> minFree, Optional<Integer> max, String by) {
         Size now = sizeFor(settings);
         Size next = new Size(minFree.orElse(now.minFree()), max.orElse(now.max()), now.insteadOf());

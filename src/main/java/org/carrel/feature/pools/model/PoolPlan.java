@@ -2,19 +2,19 @@ package org.carrel.feature.pools.model;
 
 import java.util.Optional;
 
-/// How many machines are to wait for users, and why.
-/// @param warm      so many
-/// @param because   the end of a sentence
-/// @param free      so many do
-/// @param coming    so many will soon
-/// @param hindrance why fewer are launched than are wanted
+/// The target number of warm machines in a pool, with the reason and the current progress.
+/// @param warm the target number of warm machines
+/// @param because the reason for the target, as a clause that follows "because"
+/// @param free the number of machines that are ready and unassigned
+/// @param coming the number of machines that are starting
+/// @param hindrance the reason why fewer machines are launched than needed, if any
 public record PoolPlan(int warm, String because, int free, int coming, Optional<String> hindrance) {
     static final PoolPlan NONE = new PoolPlan(0, "the cloud provider has not responded yet", 0, 0, Optional.empty());
 
-    /// For the pool's page.
+    /// Returns a summary for the pool's page.
     public String sentence() {
         String now = free + " ready" + (coming == 0 ? "" : ", " + coming + " starting");
         return warm + " kept warm because " + because + " (" + now + ")"
-                + hindrance.map(why -> ". Launching is paused: " + why).orElse("");
+                + hindrance.map(reason -> ". Launching is paused: " + reason).orElse("");
     }
 }

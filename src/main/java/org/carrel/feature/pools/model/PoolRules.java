@@ -8,13 +8,13 @@ import java.util.Optional;
 import org.carrel.domain.app.ExpectedUsers;
 import org.carrel.domain.idle.IdlePolicy;
 
-/// What an administrator wants of a pool, and what its engine promises.
-/// @param name     as in `SlotToken`
-/// @param max      machines there ever are at once, 1 to 1000; slots beyond it run empty
-/// @param minFree  machines that wait for users at any time; 0 when `binding` is `AT_LAUNCH`
-/// @param stopped  of those that are too many, so many are switched off rather than ended
+/// The configuration of a pool and the guarantees of its cloud provider.
+/// @param name the pool's name, in the format that `SlotToken` requires
+/// @param max the maximum number of machines, 1 to 1000. Slots above this number get no new machines
+/// @param minFree the minimum number of warm machines, which must be 0 if `binding` is `AT_LAUNCH`
+/// @param stopped the number of surplus machines that are stopped instead of terminated
 /// @param expected the calendar from today on, at most 1000 entries
-/// @param idle     when a user's machine is taken back
+/// @param idle the policy for reclaiming a user's machine
 public record PoolRules(
         String name,
         int max,
@@ -26,19 +26,20 @@ public record PoolRules(
         Cost cost,
         IdlePolicy idle,
         EngineGuarantees engine) {
-    /// How a machine becomes a user's. There is no third way: tags can't do it.
+    /// Specifies how a machine is assigned to a user. Provider tags cannot safely be used for this purpose.
     public enum Binding {
-        /// An agent inside gives it away.
+        /// The agent on the machine assigns it to a user.
         BY_CLAIM,
-        /// It is launched for one user; without an agent inside, and so never warm.
+        /// The machine is launched for one user. It has no agent and therefore cannot be kept warm.
         AT_LAUNCH
     }
 
-    /// @param lead       how long before they are needed machines are launched: the usual boot, and something on top
-    /// @param launches   a minute, at most
-    /// @param scaleDelay for which there must be too many before one goes
-    /// @param ageAtLeast of a free machine that goes
-    /// @param neverCame  after which a machine goes to whose user nobody came
+    /// The timing of scaling decisions.
+    /// @param lead how long in advance machines are launched, which is the typical boot time plus a margin
+    /// @param launches the maximum number of launches per minute
+    /// @param scaleDelay how long a surplus must last before a machine is removed
+    /// @param ageAtLeast the minimum age at which a free machine is removed
+    /// @param neverCame the time after which an assigned machine is removed if its user never connected
     public record Pace(Duration lead, int launches, Duration scaleDelay, Duration ageAtLeast, Duration neverCame) {
         public static final Pace DEFAULT = new Pace(
                 Duration.ofMinutes(10), 60, Duration.ofMinutes(15), Duration.ofMinutes(15), Duration.ofMinutes(10));
@@ -48,9 +49,10 @@ public record PoolRules(
         }
     }
 
-    /// Money in millionths.
-    /// @param hour    of one machine
-    /// @param ceiling of a calendar month (UTC); what runs goes on beyond it, nothing is launched
+    /// The cost settings, in millionths of the currency unit.
+    /// @param hour the cost of one machine per hour
+    /// @param ceiling the spending limit per calendar month (UTC). At the limit, running machines continue but no
+    ///     more are launched
     public record Cost(long hour, Optional<Long> ceiling) {
         public static final Cost NONE = new Cost(0, Optional.empty());
 
@@ -61,7 +63,7 @@ public record PoolRules(
 
     public PoolRules {
         expected = List.copyOf(expected);
-        require(max >= 1 && max <= SlotToken.SLOTS_MOST, "a pool must have 1 to 1000 machines, not " + max);
+        require(max >= 1 && max <= SlotToken.MAX_SLOTS, "a pool must have 1 to 1000 machines, not " + max);
         require(minFree >= 0 && minFree <= max, "`min-free` must be between 0 and " + max + ", not " + minFree);
         require(stopped >= 0, "the number of stopped machines cannot be negative");
         require(expected.size() <= 1000, "a pool calendar can have at most 1000 entries");

@@ -7,22 +7,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.carrel.feature.pools.model.PoolEffect.Run;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.pools.model.PoolEffect.Run;
 
-/// All that one manager of a pool knows and decides: how many machines wait for users, who gets which, which ones go.
+/// The state machine of a pool manager. It decides how many machines are kept warm, which user gets which machine, and
+/// which machines are removed.
 ///
-/// Immutable: an event and the time give the next state and the effects to carry out. Nothing of it needs to be kept:
-/// whoever begins with an empty state learns everything from the engine's list and from the agents inside the machines.
-/// Any number of managers may be at work at once, and none needs to know of the others:
+/// The state is immutable. An event and the current time produce the next state and the effects to perform. The state
+/// is not persisted, because a new manager rebuilds it from the provider's list and the machines' agents. These
+/// guarantees hold even if several managers run concurrently without knowing of each other:
 ///
-/// * there are never more machines than slots, because a slot's next machine has one token, whoever launches it, and
-///   the one after it is launched only when the engine says that this one has ended (`SlotToken`,
-/// `EngineGuarantees`);
-/// * no machine is given to two users, because the agent inside gives it away, once (`OwnershipRecord`), or because
-/// it was
-///   launched for one user, by a token that the engine refuses for another;
-/// * no machine is taken from its user, because the agent inside lets it go only when it is unused.
+/// - There are never more machines than slots. All managers use the same token for a slot's next machine, and launch
+///   its successor only after the provider reports its termination (`SlotToken`, `EngineGuarantees`).
+/// - No machine is assigned to two users. Either the agent assigns the machine once (`OwnershipRecord`), or the machine
+///   is launched for one user with a token that the provider rejects for other users.
+/// - No machine is taken from an active user, because the agent releases the machine only when it is idle.
 public final class PoolState {
     public record Step(PoolState next, List<PoolEffect> effects) {
         public Step {
@@ -30,19 +29,19 @@ public final class PoolState {
         }
     }
 
-    /// What is known beyond the slots.
-    /// @param listed   the engine's last list, and when it was asked for; nothing is decided before the first
-    /// @param surplus  since when there have been too many free machines
-    /// @param launches of the last minute
+    /// The state that does not belong to a single slot.
+    /// @param listed the provider's latest list of machines. No decisions are made before the first list arrives
+    /// @param surplusSince the time since which there have been too many free machines
+    /// @param launches the times of the launches in the last minute
     record Memory(
             List<RentedMachine> listed,
-            Optional<Instant> asked,
-            PoolLine line,
+            Optional<Instant> listedAt,
+            PoolQueue queue,
             Spending spending,
             CircuitBreaker circuit,
-            LaunchBackoff brake,
-            ScalingTarget.Rush rush,
-            Optional<Instant> surplus,
+            LaunchBackoff backoff,
+            ScalingTarget.Surge rush,
+            Optional<Instant> surplusSince,
             List<Instant> launches) {
         Memory {
             listed = List.copyOf(listed);
@@ -72,18 +71,19 @@ public final class PoolState {
         this.outranked = outranked;
     }
 
-    /// @param epoch rises with each manager that begins, as well as that can be arranged: where two are at work, agents
-    ///              inside machines follow the later one. Nothing breaks when both have the same
-    /// @param month from the ledger: the runs that have ended this month. They tell too which tokens are used up
-    public static PoolState beginning(PoolRules rules, long epoch, Collection<Run> month) {
+    /// Returns the state of a newly started manager.
+    /// @param epoch a number that should increase with each new manager. If two managers are running, agents follow
+    ///     the one with the later epoch. Equal epochs are harmless
+    /// @param runsThisMonth the runs that ended this month, from the ledger. They also show which tokens are spent
+    public static PoolState initial(PoolRules rules, long epoch, Collection<Run> runsThisMonth) {
         Memory memory = new Memory(
                 List.of(),
                 Optional.empty(),
-                PoolLine.EMPTY,
-                Spending.of(month),
+                PoolQueue.EMPTY,
+                Spending.of(runsThisMonth),
                 CircuitBreaker.CLOSED,
                 LaunchBackoff.OFF,
-                ScalingTarget.Rush.NONE,
+                ScalingTarget.Surge.NONE,
                 Optional.empty(),
                 List.of());
         return new PoolState(rules, epoch, new TreeMap<>(), memory, PoolPlan.NONE, Optional.empty());
@@ -95,7 +95,7 @@ public final class PoolState {
         return change.step();
     }
 
-    /// by number
+    /// Returns the slots, ordered by number.
     public Collection<Slot> slots() {
         return slots.values();
     }
@@ -108,18 +108,18 @@ public final class PoolState {
         return epoch;
     }
 
-    /// The epoch of another manager that agents inside follow. This one does nothing any more; if it is still meant to
-    /// manage the pool, it has to begin again, with a later epoch.
+    /// Returns the epoch of a later manager that the agents follow, if any. This manager then takes no further
+    /// action. To manage the pool again, it must restart with a later epoch.
     public Optional<Long> outranked() {
         return outranked;
     }
 
-    /// How many come before this user, counting the user; empty for who doesn't wait.
-    public Optional<Integer> place(UserId user) {
-        return memory.line().place(user);
+    /// Returns the user's position in the queue, starting at 1, or empty if the user is not waiting.
+    public Optional<Integer> queuePosition(UserId user) {
+        return memory.queue().position(user);
     }
 
-    /// What this month has cost until now, in millionths.
+    /// Returns this month's cost so far, in millionths of the currency unit.
     public long spent(Instant now) {
         return memory.spending().soFar(memory.listed(), rules.cost().hour(), now);
     }

@@ -4,32 +4,33 @@ import java.time.Instant;
 import java.util.Optional;
 import org.carrel.domain.user.UserId;
 
-/// A machine as the engine lists it. The list may be old, and parts of it older than others.
-/// @param began the last time it was switched on, by the engine's clock
-/// @param until when that came to its end: it stopped or was ended
-/// @param isOutdated it was launched with other settings than today's
+/// A machine as the cloud provider lists it. The list may be stale, and some entries may be older than others.
+/// @param began when the machine was last started, by the provider's clock
+/// @param until when the machine stopped or was terminated after that start
+/// @param isOutdated whether the machine was launched with settings that have since changed
 public record RentedMachine(
-        SlotToken token, Standing standing, Instant began, Optional<Instant> until, Notes notes, boolean isOutdated) {
-    public enum Standing {
-        /// or is about to, or is stopping
+        SlotToken token, Status standing, Instant began, Optional<Instant> until, Notes notes, boolean isOutdated) {
+    public enum Status {
+        /// The machine is starting, running or stopping.
         RUNNING,
-        /// switched off, and can be started again
+        /// The machine is stopped and can be started again.
         STOPPED,
-        /// is being ended
+        /// The machine is being terminated.
         ENDING,
-        /// for ever
+        /// The machine is permanently terminated.
         ENDED
     }
 
-    /// What managers wrote on it, for people and for each other. The last writer wins, and everybody reads it
-    /// late: so nobody gets a machine because of it.
-    /// @param ready  it was ready once, or was let go before it could be: its end says nothing against its image
-    /// @param holder whose it is
+    /// The tags that managers write on a machine, for administrators and for other managers. The last writer wins
+    /// and reads may be stale, so tags never decide who gets a machine.
+    /// @param ready whether the machine has been ready or was deliberately removed before that. If so, its
+    ///     termination does not count as a failure of the image
+    /// @param holder the user to whom the machine is assigned
     public record Notes(boolean ready, Optional<UserId> holder) {
         public static final Notes NONE = new Notes(false, Optional.empty());
     }
 
     boolean isThere() {
-        return standing != Standing.ENDED;
+        return standing != Status.ENDED;
     }
 }

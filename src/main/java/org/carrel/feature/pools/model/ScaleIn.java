@@ -15,52 +15,54 @@ import org.carrel.feature.pools.model.SlotState.Offered;
 import org.carrel.feature.pools.model.SlotState.Ready;
 import org.carrel.feature.pools.model.SlotState.Stopped;
 
-/// Lets free machines go that have been too many for a while: never while users are expected or a rush is on, only old
-/// ones, and a tenth of the pool at once. Those that were launched with other settings than today's go one by one, each
-/// when there is another in its stead. All are asked from inside, so one that another manager gave away stays.
+/// Removes free machines after the pool has had a surplus for a while. No machine is removed while users are expected
+/// or during a surge. Only machines above a minimum age are removed, and at most a tenth of the pool at once.
+///
+/// Machines with outdated settings are removed one at a time, each after its replacement is ready. Every removal needs
+/// the agent's consent, so a machine that another manager has assigned is kept.
 final class ScaleIn {
     private ScaleIn() {}
 
-    /// @param outdated launched with other settings than today's
-    /// @param surplus  since when there have been too many
-    /// @return the same after this step
+    /// @param outdated the machines that were launched with settings that have since changed
+    /// @param surplusSince the time since which there have been too many free machines
+    /// @return the new value of `surplusSince`
     static Optional<Instant> step(
             PoolRules rules,
             SlotTransitions slots,
             ScalingTarget scalingTarget,
             int waiting,
             Set<SlotToken> outdated,
-            Optional<Instant> surplus,
+            Optional<Instant> surplusSince,
             Instant now) {
-        beyondTheEnd(rules, slots);
-        replace(slots, outdated, waiting + scalingTarget.warm());
+        drainExcessSlots(rules, slots);
+        drainOneOutdated(slots, outdated, waiting + scalingTarget.warm());
         List<Slot> free = free(slots);
         int tooMany = free.size() - waiting - scalingTarget.warm();
-        if (tooMany <= 0) wake(rules, slots, outdated, now);
-        if (tooMany <= 0 || scalingTarget.isSteady()) return Optional.empty();
-        Instant since = surplus.orElse(now);
+        if (tooMany <= 0) startSurplusStopped(rules, slots, outdated, now);
+        if (tooMany <= 0 || scalingTarget.blocksScaleIn()) return Optional.empty();
+        Instant since = surplusSince.orElse(now);
         if (since.plus(rules.pace().scaleDelay()).isAfter(now)) return Optional.of(since);
         free.stream()
                 .filter(slot -> isOlder(slot, rules.pace().ageAtLeast(), now))
                 .sorted(Comparator.comparingInt(Slot::number).reversed())
-                .limit(Math.max(0, Math.min(tooMany, atOnce(slots) - leaving(slots))))
-                .forEach(slot -> letGo(
+                .limit(Math.max(0, Math.min(tooMany, maxConcurrentRemovals(slots) - leaving(slots))))
+                .forEach(slot -> release(
                         rules,
                         slots,
                         slot,
                         "the pool had " + tooMany + " more " + (tooMany == 1 ? "machine" : "machines")
-                                + " than it needed for " + DurationFormat.words(Duration.between(since, now))));
+                                + " than it needed for " + DurationFormat.format(Duration.between(since, now))));
         return Optional.of(since);
     }
 
-    /// The pool was made smaller: what is free beyond its last slot goes at once.
-    private static void beyondTheEnd(PoolRules rules, SlotTransitions slots) {
+    /// Immediately drains the free machines in slots above the maximum, after the pool was made smaller.
+    private static void drainExcessSlots(PoolRules rules, SlotTransitions slots) {
         for (Slot slot : List.copyOf(slots.all()))
             if (slot.number() > rules.max() && slot.state() instanceof Ready ready)
                 slots.drain(ready.token(), "the pool was reduced to " + rules.max() + " slots", Duration.ZERO, false);
     }
 
-    private static void replace(SlotTransitions slots, Set<SlotToken> outdated, int wanted) {
+    private static void drainOneOutdated(SlotTransitions slots, Set<SlotToken> outdated, int wanted) {
         List<Slot> free = free(slots);
         if (free.size() <= wanted) return;
         free.stream()
@@ -77,16 +79,21 @@ final class ScaleIn {
                 .toList();
     }
 
-    /// One that is switched off can't be asked, and another manager may be starting it for somebody. So it is
-    /// started, and goes as a free one does; one at a time, and not soon again when the engine refuses. One that
-    /// is somebody's stays: its user may have switched it off.
-    private static void wake(PoolRules rules, SlotTransitions slots, Set<SlotToken> outdated, Instant now) {
+    /// Starts one unneeded stopped machine, so that it can be removed like any free machine. A stopped machine
+    /// cannot be terminated directly, because its agent is unreachable and another manager may be starting it for a
+    /// user. If the provider refuses, the next attempt is delayed. Assigned machines are kept, because their users
+    /// may have stopped them.
+    private static void startSurplusStopped(
+            PoolRules rules, SlotTransitions slots, Set<SlotToken> outdated, Instant now) {
         if (slots.all().stream().anyMatch(slot -> slot.state() instanceof Booting booting && booting.isOurs())) return;
         int kept = 0;
         for (Slot slot : slots.all())
             if (slot.state() instanceof Stopped stopped
                     && slot.notes().holder().isEmpty()
-                    && !slot.contact().known().plus(rules.pace().scaleDelay()).isAfter(now)
+                    && !slot.contact()
+                            .firstSeen()
+                            .plus(rules.pace().scaleDelay())
+                            .isAfter(now)
                     && (slot.number() > rules.max()
                             || outdated.contains(stopped.token())
                             || ++kept > rules.stopped())) {
@@ -95,24 +102,24 @@ final class ScaleIn {
             }
     }
 
-    private static void letGo(PoolRules rules, SlotTransitions slots, Slot slot, String why) {
+    private static void release(PoolRules rules, SlotTransitions slots, Slot slot, String reason) {
         if (!(slot.state() instanceof Ready ready)) return;
-        long rested = slots.all().stream()
+        long stoppedCount = slots.all().stream()
                 .filter(other -> other.state() instanceof Stopped
                         || other.state() instanceof Draining draining && draining.rests())
                 .count();
-        slots.drain(ready.token(), why, Duration.ZERO, rested < rules.stopped());
+        slots.drain(ready.token(), reason, Duration.ZERO, stoppedCount < rules.stopped());
     }
 
     private static boolean isOlder(Slot slot, Duration age, Instant now) {
         return slot.state() instanceof Ready ready && !ready.since().plus(age).isAfter(now);
     }
 
-    private static int atOnce(SlotTransitions slots) {
-        long there = slots.all().stream()
+    private static int maxConcurrentRemovals(SlotTransitions slots) {
+        long running = slots.all().stream()
                 .filter(slot -> !(slot.state() instanceof Empty || slot.state() instanceof Stopped))
                 .count();
-        return (int) Math.max(1, there / 10);
+        return (int) Math.max(1, running / 10);
     }
 
     private static int leaving(SlotTransitions slots) {

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.SlotState.Empty;
 import org.carrel.feature.pools.model.SlotState.Stopped;
-import org.carrel.domain.user.UserId;
 
-/// Launches what is missing, as far as nothing speaks against it.
+/// Launches the machines that a pool needs, subject to the rate limit, the backoff and the spending limit.
 final class ScaleOut {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
@@ -21,20 +21,21 @@ final class ScaleOut {
     private final CircuitBreaker circuitBreaker;
     private final LaunchBackoff launchBackoff;
     private final LongSupplier spent;
-    /// the last list: what was launched before a slot's round turned is in it
-    private final Instant listed;
+    /// When the latest list of machines was requested. A slot is used only if this list includes all launches from
+    /// the slot's previous round.
+    private final Instant listedAt;
     private final Instant now;
     private final List<Instant> launches;
 
-    /// @param spent    this month, in millionths
-    /// @param launches of the last minute
+    /// @param spent supplies this month's cost, in millionths of the currency unit
+    /// @param launches the times of the launches in the last minute
     ScaleOut(
             PoolRules rules,
             SlotTransitions slots,
             CircuitBreaker circuitBreaker,
             LaunchBackoff launchBackoff,
             LongSupplier spent,
-            Instant listed,
+            Instant listedAt,
             List<Instant> launches,
             Instant now) {
         this.rules = rules;
@@ -42,7 +43,7 @@ final class ScaleOut {
         this.circuitBreaker = circuitBreaker;
         this.launchBackoff = launchBackoff;
         this.spent = spent;
-        this.listed = listed;
+        this.listedAt = listedAt;
         this.now = now;
         this.launches = new ArrayList<>(launches);
         this.launches.removeIf(at -> !at.plus(MINUTE).isAfter(now));
@@ -52,12 +53,12 @@ final class ScaleOut {
         return launches;
     }
 
-    /// @param wanted one for each machine: the user it is bound to, or nobody
-    /// @return why not all of them are launched
+    /// @param wanted one element per machine to launch, containing its user or empty for a warm machine
+    /// @return the reason why not all machines were launched, if any
     Optional<String> launch(List<Optional<UserId>> wanted) {
         for (Optional<UserId> bound : wanted) {
-            Optional<String> hindrance = hindrance();
-            if (hindrance.isPresent()) return hindrance;
+            Optional<String> pauseReason = pauseReason();
+            if (pauseReason.isPresent()) return pauseReason;
             Optional<Slot> stopped = bound.isPresent() ? Optional.empty() : stopped();
             Optional<Slot> slot = stopped.or(() -> empty(bound));
             if (slot.isEmpty()) return Optional.of("all " + rules.max() + " machines in the pool are in use");
@@ -69,44 +70,47 @@ final class ScaleOut {
     }
 
     private Optional<Slot> stopped() {
-        return ours(Stopped.class).findFirst();
+        return slotsInState(Stopped.class).findFirst();
     }
 
-    /// Best the one that was refused for the same user, and last one that was refused for another.
+    /// Selects an empty slot. A slot whose last launch was refused for the same user is preferred. A slot that was
+    /// refused for another user is the last choice.
     private Optional<Slot> empty(Optional<UserId> bound) {
-        return ours(Empty.class)
-                .filter(slot -> mayCount(slot.number()))
-                .min(Comparator.comparingInt(
-                        slot -> slot.inVain().isEmpty() ? 1 : slot.inVain().equals(bound) ? 0 : 2));
+        return slotsInState(Empty.class)
+                .filter(slot -> isGenerationStable(slot.number()))
+                .min(Comparator.comparingInt(slot ->
+                        slot.refusedFor().isEmpty() ? 1 : slot.refusedFor().equals(bound) ? 0 : 2));
     }
 
-    private Stream<Slot> ours(Class<? extends SlotState> state) {
+    private Stream<Slot> slotsInState(Class<? extends SlotState> state) {
         return slots.all().stream().filter(slot -> slot.number() <= rules.max() && state.isInstance(slot.state()));
     }
 
-    /// Around the turn of a slot's round others may count differently.
-    private boolean mayCount(int slot) {
+    /// Returns false near the start of a slot's new round, when other managers may compute a different generation.
+    private boolean isGenerationStable(int slot) {
         EngineGuarantees engine = rules.engine();
-        return engine.isSettled(slot, listed) && engine.roundOf(slot, listed) == engine.roundOf(slot, now);
+        return engine.isSettled(slot, listedAt) && engine.roundOf(slot, listedAt) == engine.roundOf(slot, now);
     }
 
-    private Optional<String> hindrance() {
+    private Optional<String> pauseReason() {
         if (launches.size() >= rules.pace().launches())
             return Optional.of(
                     rules.pace().launches() + " machines were launched in the last minute, which is the limit");
         return launchBackoff
-                .hindrance(now)
-                .or(() -> circuitBreaker.hindrance(count(true), now))
-                .or(this::ceiling);
+                .pauseReason(now)
+                .or(() -> circuitBreaker.pauseReason(count(true), now))
+                .or(this::checkSpendingLimit);
     }
 
-    /// What runs is paid for another hour before anything new is.
-    private Optional<String> ceiling() {
+    /// Checks the monthly spending limit. One more hour for every running machine is budgeted before a new machine
+    /// is allowed.
+    private Optional<String> checkSpendingLimit() {
         if (rules.cost().ceiling().isEmpty()) return Optional.empty();
         long ceiling = rules.cost().ceiling().get();
         long already = spent.getAsLong();
         if (already + (count(false) + 1) * rules.cost().hour() <= ceiling) return Optional.empty();
-        return Optional.of("usage this month has cost " + Spending.money(already) + " of the " + Spending.money(ceiling)
+        return Optional.of("usage this month has cost " + Spending.formatMoney(already) + " of the "
+                + Spending.formatMoney(ceiling)
                 + " allowed, and running machines need the rest. Raise"
                 + " the pool's ceiling or wait until next month");
     }

@@ -9,49 +9,49 @@ import java.util.stream.Collectors;
 import org.carrel.domain.DurationFormat;
 import org.carrel.domain.app.ExpectedUsers;
 
-/// How many machines are to be free: the most that any reason asks for.
-/// @param isSteady nothing may be let go: users are expected, or a rush is on
-record ScalingTarget(int warm, String because, boolean isSteady) {
-    /// More users than expected came in a short time; so many machines are kept ready for a while.
-    /// Knative's panic mode does the same.
-    record Rush(int warm, int came, Instant until) {
-        static final Rush NONE = new Rush(0, 0, Instant.EPOCH);
-        private static final Duration LIFE = Duration.ofMinutes(10);
+/// The target number of free machines, which is the highest number that the settings, the calendar or a surge require.
+/// @param blocksScaleIn whether scale-in is suspended, because users are expected or a surge is in progress
+record ScalingTarget(int warm, String reason, boolean blocksScaleIn) {
+    /// A burst of unexpected users, after which extra machines are kept warm for a while. Knative's panic mode
+    /// works the same way.
+    record Surge(int warm, int arrived, Instant until) {
+        static final Surge NONE = new Surge(0, 0, Instant.EPOCH);
+        private static final Duration DURATION = Duration.ofMinutes(10);
 
-        /// @param came  within `PoolLine.LATELY`
-        /// @param free  machines
-        /// @param still expected by the calendar
-        Rush after(int came, int free, int still, Instant now) {
-            boolean isRush = still == 0 && came > 1 && came > 2 * free && 2 * came >= warm;
-            if (isRush) return new Rush(2 * came, came, now.plus(LIFE));
+        /// @param arrived the number of users who arrived within `PoolQueue.ARRIVAL_WINDOW`
+        /// @param free the number of free machines
+        /// @param stillExpected the number of users that the calendar still expects
+        Surge after(int arrived, int free, int stillExpected, Instant now) {
+            boolean isSurge = stillExpected == 0 && arrived > 1 && arrived > 2 * free && 2 * arrived >= warm;
+            if (isSurge) return new Surge(2 * arrived, arrived, now.plus(DURATION));
             return until.isAfter(now) ? this : NONE;
         }
     }
 
-    static ScalingTarget of(PoolRules rules, Collection<Slot> slots, Rush rush, Instant now) {
+    static ScalingTarget of(PoolRules rules, Collection<Slot> slots, Surge surge, Instant now) {
         if (rules.binding() == PoolRules.Binding.AT_LAUNCH)
             return new ScalingTarget(0, "each machine is launched on demand for its user", false);
         List<ExpectedUsers> open = open(rules, now);
         int expected = stillExpected(rules, slots, now);
         ScalingTarget scalingTarget = new ScalingTarget(rules.minFree(), "min-free is " + rules.minFree(), false);
         if (expected > scalingTarget.warm)
-            scalingTarget = new ScalingTarget(expected, because(open, expected, now), true);
-        if (rush.warm() > scalingTarget.warm)
+            scalingTarget = new ScalingTarget(expected, reason(open, expected, now), true);
+        if (surge.warm() > scalingTarget.warm)
             scalingTarget = new ScalingTarget(
-                    rush.warm(),
-                    rush.came() + " users arrived in the last " + DurationFormat.words(PoolLine.LATELY),
+                    surge.warm(),
+                    surge.arrived() + " users arrived in the last " + DurationFormat.format(PoolQueue.ARRIVAL_WINDOW),
                     true);
-        boolean isSteady = !open.isEmpty() || rush.warm() > 0;
+        boolean blocksScaleIn = !open.isEmpty() || surge.warm() > 0;
         return scalingTarget.warm > rules.max()
                 ? new ScalingTarget(
                         rules.max(),
-                        scalingTarget.because + ", and the pool's maximum size is " + rules.max(),
-                        isSteady)
-                : new ScalingTarget(scalingTarget.warm, scalingTarget.because, isSteady);
+                        scalingTarget.reason + ", and the pool's maximum size is " + rules.max(),
+                        blocksScaleIn)
+                : new ScalingTarget(scalingTarget.warm, scalingTarget.reason, blocksScaleIn);
     }
 
-    /// Users of the calendar who haven't come yet. Who came is counted by what the machines themselves say, so it
-    /// is the same after a restart.
+    /// Returns the number of users in the calendar who have not arrived yet. Arrivals are counted from the
+    /// machines' own reports, so the count survives a restart.
     static int stillExpected(PoolRules rules, Collection<Slot> slots, Instant now) {
         List<ExpectedUsers> open = open(rules, now);
         if (open.isEmpty()) return 0;
@@ -60,11 +60,11 @@ record ScalingTarget(int warm, String because, boolean isSteady) {
                 .min(Comparator.naturalOrder())
                 .orElseThrow()
                 .minus(rules.pace().lead());
-        long came = slots.stream()
+        long arrived = slots.stream()
                 .filter(slot -> slot.state() instanceof SlotState.Assigned assigned
                         && !assigned.since().isBefore(since))
                 .count();
-        return (int) Math.max(0, open.stream().mapToInt(ExpectedUsers::users).sum() - came);
+        return (int) Math.max(0, open.stream().mapToInt(ExpectedUsers::users).sum() - arrived);
     }
 
     private static List<ExpectedUsers> open(PoolRules rules, Instant now) {
@@ -73,15 +73,15 @@ record ScalingTarget(int warm, String because, boolean isSteady) {
                 .toList();
     }
 
-    private static String because(List<ExpectedUsers> open, int still, Instant now) {
+    private static String reason(List<ExpectedUsers> open, int stillExpected, Instant now) {
         int users = open.stream().mapToInt(ExpectedUsers::users).sum();
         String titles = open.stream().map(ExpectedUsers::title).limit(3).collect(Collectors.joining(" and "));
         Instant from = open.stream()
                 .map(ExpectedUsers::from)
                 .min(Comparator.naturalOrder())
                 .orElseThrow();
-        String when = from.isAfter(now) ? ", starting in " + DurationFormat.words(Duration.between(now, from)) : "";
-        String came = still == users ? "" : "; " + (users - still) + " of them have arrived";
-        return users + " users are expected for " + titles + when + came;
+        String when = from.isAfter(now) ? ", starting in " + DurationFormat.format(Duration.between(now, from)) : "";
+        String arrived = stillExpected == users ? "" : "; " + (users - stillExpected) + " of them have arrived";
+        return users + " users are expected for " + titles + when + arrived;
     }
 }

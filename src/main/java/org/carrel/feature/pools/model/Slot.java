@@ -4,14 +4,13 @@ import java.time.Instant;
 import java.util.Optional;
 import org.carrel.domain.user.UserId;
 
-/// One of the places of a pool, and what one manager knows of it.
-/// @param spent   the latest generation that has ended, by the engine's own word; nothing else makes it rise
-/// @param notes   on its machine, as last listed
-/// @param noted   when this manager last wrote some
-/// @param missing since which list its machine has been missing in all lists
-/// @param inVain  for whom its next machine was asked for when there was none to be had. An engine may keep to that,
-/// and
-///                refuse the same token for anybody else (EC2: `IdempotentParameterMismatch`)
+/// A numbered position in a pool, with one manager's knowledge of its machine.
+/// @param spent the latest generation that has terminated. Only information from the cloud provider advances this value
+/// @param notes the machine's tags in the latest list
+/// @param noted when this manager last wrote the tags
+/// @param missingSince the time since which the machine has been absent from every list
+/// @param refusedFor the user for whom the last launch was refused. The provider may remember that request and reject
+///     the same token for another user (EC2: `IdempotentParameterMismatch`)
 public record Slot(
         int number,
         Optional<Generation> spent,
@@ -19,14 +18,14 @@ public record Slot(
         MachineContact contact,
         RentedMachine.Notes notes,
         Optional<Instant> noted,
-        Optional<Instant> missing,
-        Optional<UserId> inVain) {
+        Optional<Instant> missingSince,
+        Optional<UserId> refusedFor) {
     static Slot empty(int number) {
         return new Slot(
                 number,
                 Optional.empty(),
                 new SlotState.Empty(),
-                MachineContact.begun(Instant.EPOCH),
+                MachineContact.initial(Instant.EPOCH),
                 RentedMachine.Notes.NONE,
                 Optional.empty(),
                 Optional.empty(),
@@ -34,30 +33,31 @@ public record Slot(
     }
 
     Slot in(SlotState next) {
-        return new Slot(number, spent, next, contact, notes, noted, missing, inVain);
+        return new Slot(number, spent, next, contact, notes, noted, missingSince, refusedFor);
     }
 
     Slot with(MachineContact next) {
-        return new Slot(number, spent, state, next, notes, noted, missing, inVain);
+        return new Slot(number, spent, state, next, notes, noted, missingSince, refusedFor);
     }
 
     Slot with(RentedMachine.Notes seen) {
-        return new Slot(number, spent, state, contact, seen, noted, Optional.empty(), inVain);
+        return new Slot(number, spent, state, contact, seen, noted, Optional.empty(), refusedFor);
     }
 
     Slot refused(Optional<UserId> user) {
-        return new Slot(number, spent, state, contact, notes, noted, missing, user);
+        return new Slot(number, spent, state, contact, notes, noted, missingSince, user);
     }
 
     Slot noted(RentedMachine.Notes written, Instant now) {
-        return new Slot(number, spent, state, contact, written, Optional.of(now), missing, inVain);
+        return new Slot(number, spent, state, contact, written, Optional.of(now), missingSince, refusedFor);
     }
 
-    Slot missing(Instant since) {
-        return new Slot(number, spent, state, contact, notes, noted, Optional.of(missing.orElse(since)), inVain);
+    Slot missingSince(Instant since) {
+        return new Slot(
+                number, spent, state, contact, notes, noted, Optional.of(missingSince.orElse(since)), refusedFor);
     }
 
-    /// This generation and all before it have ended.
+    /// Records that this generation and all earlier generations have terminated.
     Slot spent(Generation generation) {
         Generation latest =
                 spent.filter(known -> known.compareTo(generation) > 0).orElse(generation);
@@ -71,22 +71,22 @@ public record Slot(
                 next.contact,
                 next.notes,
                 next.noted,
-                next.missing,
-                next.inVain);
+                next.missingSince,
+                next.refusedFor);
     }
 
     boolean isSpent(Generation generation) {
         return spent.filter(latest -> latest.compareTo(generation) >= 0).isPresent();
     }
 
-    /// The next generation, for whoever counts along in this round.
+    /// Returns the generation of the slot's next machine in the given round.
     Generation next(long round) {
         return spent.filter(latest -> latest.round() == round)
                 .map(Generation::next)
                 .orElse(Generation.first(round));
     }
 
-    boolean isAbout(SlotToken token) {
+    boolean hasToken(SlotToken token) {
         return state instanceof SlotState.Taken taken && taken.token().equals(token);
     }
 }

@@ -6,18 +6,18 @@ import java.util.Optional;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.user.UserId;
 
-/// What one manager knows of a slot.
+/// The state of a slot, as one pool manager knows it.
 /// ```
 ///          launch            exists          Free          offer             Held
 /// Empty ----------> Launching -----> Booting -----> Ready <-----> Offered ---------> Assigned
 ///   ^                   | refused       ^             |                                  |
 ///   +-------------------+               | started     | drain                            | drain
 ///   |                                Stopped <---- Draining <----------------------------+
-///   +---- the engine says: ended ---- Terminating <---+ Retired
+///   +---- listed as terminated ------ Terminating <---+ Retired
 /// ```
-/// What the agent inside says replaces what was thought, whatever that was: another manager may have gone on meanwhile.
+/// A report from the machine's agent overrides this state, because another manager may have acted in the meantime.
 public sealed interface SlotState {
-    /// one word, for pages and the API
+    /// Returns the state's keyword for pages and the API.
     String word();
 
     record Empty() implements SlotState {
@@ -31,12 +31,12 @@ public sealed interface SlotState {
         }
     }
 
-    /// There is a machine, or soon will be.
+    /// A state in which the slot has a machine or is about to get one.
     sealed interface Taken extends SlotState {
         SlotToken token();
 
-        default Terminating end(String why) {
-            return new Terminating(token(), why, Instant.MIN);
+        default Terminating terminate(String reason) {
+            return new Terminating(token(), reason, Instant.MIN);
         }
 
         default Booting boot(Optional<UserId> bound, Instant since) {
@@ -44,7 +44,7 @@ public sealed interface SlotState {
         }
     }
 
-    /// The engine hasn't answered.
+    /// The cloud provider has not yet responded to the launch request.
     record Launching(SlotToken token, Optional<UserId> bound, Instant since) implements Taken {
         @Override
         public String word() {
@@ -52,9 +52,10 @@ public sealed interface SlotState {
         }
     }
 
-    /// It exists; the agent inside hasn't said that it is ready.
-    /// @param bound  whom it is launched for, as far as known
-    /// @param isOurs false: nobody may wait for it here; it was launched otherwise, or its agent heeds others
+    /// The machine exists, but its agent has not reported that it is ready.
+    /// @param bound the user for whom the machine was launched, if known
+    /// @param isOurs false if this manager cannot expect to use the machine, because it was launched with other
+    ///     parameters or its agent follows other managers
     record Booting(SlotToken token, Optional<UserId> bound, Instant since, boolean isOurs) implements Taken {
         Booting ours(boolean isOurs) {
             return new Booting(token, bound, since, isOurs);
@@ -66,7 +67,7 @@ public sealed interface SlotState {
         }
     }
 
-    /// Warm, and nobody's.
+    /// The machine is warm and unassigned.
     record Ready(SlotToken token, Instant since) implements Taken {
         @Override
         public String word() {
@@ -78,21 +79,21 @@ public sealed interface SlotState {
         }
     }
 
-    /// It was claimed for a user, and the agent inside hasn't answered.
-    /// @param since when it got ready
+    /// The machine was claimed for a user, and its agent has not responded yet.
+    /// @param since when the machine became ready
     record Offered(SlotToken token, UserId to, Instant since) implements Taken {
         @Override
         public String word() {
             return "ready";
         }
 
-        Ready back() {
+        Ready cancelOffer() {
             return new Ready(token, since);
         }
     }
 
-    /// @param since   when it became this user's
-    /// @param verdict whether it goes on, and why
+    /// @param since when the machine was assigned to the user
+    /// @param verdict whether the machine keeps running, and why
     record Assigned(SlotToken token, UserId user, Instant since, IdleVerdict verdict) implements Taken {
         @Override
         public String word() {
@@ -100,11 +101,12 @@ public sealed interface SlotState {
         }
     }
 
-    /// The agent inside is asked to let it go, and may refuse.
-    /// @param user   whose it is; nobody's when empty, and if it isn't, it stays
-    /// @param unused as in `MachineOrder.Retire`
-    /// @param rests  as in `MachineOrder.Retire`
-    /// @param since  of one that was never ready: when it was switched on
+    /// The agent has been asked to retire the machine, and may refuse.
+    /// @param user the expected user, or empty if the machine is expected to be free. The machine is kept if it
+    ///     belongs to any other user
+    /// @param unused the minimum idle time; see `MachineOrder.Retire`
+    /// @param rests whether the machine should shut down instead of being terminated
+    /// @param since when draining started or, for a machine that never became ready, when the machine was started
     record Draining(SlotToken token, Optional<UserId> user, String why, Duration unused, boolean rests, Instant since)
             implements Taken {
         @Override
@@ -113,8 +115,8 @@ public sealed interface SlotState {
         }
     }
 
-    /// Nobody can get it any more, and the engine is told so until it says that it has ended.
-    /// @param told the last time
+    /// The machine can no longer be assigned. The termination request is repeated until the provider confirms it.
+    /// @param told when the request was last sent
     record Terminating(SlotToken token, String why, Instant told) implements Taken {
         @Override
         public String word() {
@@ -122,7 +124,7 @@ public sealed interface SlotState {
         }
     }
 
-    /// Switched off, and quicker to have than a new one.
+    /// The machine is stopped. Starting it is faster than launching a new machine.
     record Stopped(SlotToken token) implements Taken {
         @Override
         public String word() {

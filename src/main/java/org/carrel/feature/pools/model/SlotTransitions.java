@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.carrel.domain.idle.ActivitySignals;
 import org.carrel.domain.idle.IdleDecision;
 import org.carrel.domain.idle.IdleVerdict;
-import org.carrel.domain.idle.UseSignals;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.SlotState.Assigned;
 import org.carrel.feature.pools.model.SlotState.Booting;
 import org.carrel.feature.pools.model.SlotState.Draining;
@@ -21,27 +22,26 @@ import org.carrel.feature.pools.model.SlotState.Ready;
 import org.carrel.feature.pools.model.SlotState.Stopped;
 import org.carrel.feature.pools.model.SlotState.Taken;
 import org.carrel.feature.pools.model.SlotState.Terminating;
-import org.carrel.domain.user.UserId;
 
-/// A working copy of a pool's slots during one step, and what has to be done about them.
+/// A mutable working copy of a pool's slots for one state transition, which also collects the resulting effects.
 final class SlotTransitions {
-    /// So many orders in a row without an answer: the agent inside is no more.
-    private static final int SILENT_MOST = 5;
+    /// The number of consecutive unanswered commands after which an agent is considered dead.
+    private static final int MAX_UNANSWERED = 5;
     private static final String RETIRED = "an administrator retired the machine";
-    /// More than clocks and boots differ.
+    /// A safety margin that covers clock skew and variation in boot times.
     private static final Duration MARGIN = Duration.ofMinutes(1);
-    /// For a user's machine that doesn't answer, where nothing is said of idleness.
-    private static final Duration SILENCE_BORNE = Duration.ofHours(2);
+    /// How long an unresponsive assigned machine is kept if no idle timeout is configured.
+    private static final Duration DEFAULT_UNRESPONSIVE_TIMEOUT = Duration.ofHours(2);
 
-    private static final Duration AGAIN = Duration.ofSeconds(30);
-    private static final Duration SOON = Duration.ofSeconds(5);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration FAST_POLL_INTERVAL = Duration.ofSeconds(5);
 
     private final PoolRules rules;
     private final long epoch;
     private final Instant now;
     private final SortedMap<Integer, Slot> slots;
     private final List<PoolEffect> effects = new ArrayList<>();
-    private boolean moved;
+    private boolean changed;
 
     SlotTransitions(PoolRules rules, long epoch, SortedMap<Integer, Slot> before, Instant now) {
         this.rules = rules;
@@ -59,9 +59,9 @@ final class SlotTransitions {
         return slots;
     }
 
-    /// Something is in another state than at the beginning of this step.
-    boolean haveMoved() {
-        return moved;
+    /// Returns whether any slot has changed state during this transition.
+    boolean hasChanged() {
+        return changed;
     }
 
     List<PoolEffect> effects() {
@@ -72,60 +72,60 @@ final class SlotTransitions {
         effects.add(effect);
     }
 
-    // ---- what the engine says
+    // ---- Events from the cloud provider
 
-    /// @param machines of this slot, all that are listed
-    void seen(int number, List<RentedMachine> rentedMachines, Instant asked) {
+    /// @param rentedMachines all listed machines of this slot
+    void onListed(int number, List<RentedMachine> rentedMachines, Instant listedAt) {
         Slot slot = slots.getOrDefault(number, Slot.empty(number));
-        put(new EngineListing(rules.engine(), asked, now).of(slot, rentedMachines));
+        put(new EngineListing(rules.engine(), listedAt, now).reconcile(slot, rentedMachines));
     }
 
-    void ended(SlotToken token) {
-        put(of(token).spent(token.generation()));
+    void onTerminated(SlotToken token) {
+        put(slotOf(token).spent(token.generation()));
     }
 
-    void launched(SlotToken token, RentedMachine.Standing standing) {
-        Slot slot = of(token);
-        if (standing == RentedMachine.Standing.ENDED) ended(token);
-        else if (slot.isAbout(token) && slot.state() instanceof Launching launching)
-            put(slot.in(launching.boot(launching.bound(), now)).with(MachineContact.begun(now)));
+    void onLaunched(SlotToken token, RentedMachine.Status status) {
+        Slot slot = slotOf(token);
+        if (status == RentedMachine.Status.ENDED) onTerminated(token);
+        else if (slot.hasToken(token) && slot.state() instanceof Launching launching)
+            put(slot.in(launching.boot(launching.bound(), now)).with(MachineContact.initial(now)));
     }
 
-    void refused(SlotToken token, PoolEvent.Refusal why) {
-        Slot slot = of(token);
-        if (!slot.isAbout(token)) return;
+    void onRefused(SlotToken token, PoolEvent.Refusal reason) {
+        Slot slot = slotOf(token);
+        if (!slot.hasToken(token)) return;
         switch (slot.state()) {
             case Launching launching -> {
-                boolean exists = why == PoolEvent.Refusal.OTHERWISE;
+                boolean exists = reason == PoolEvent.Refusal.OTHERWISE;
                 SlotState next = exists ? launching.boot(Optional.empty(), now).ours(false) : new Empty();
-                put(slot.in(next).with(MachineContact.begun(now)).refused(launching.bound()));
+                put(slot.in(next).with(MachineContact.initial(now)).refused(launching.bound()));
             }
-            // it wasn't started; if it was all the same, the list will tell
+            // The start failed. If the machine started anyway, the next list will show that.
             case Booting booting -> put(slot.in(new Stopped(booting.token())));
             default -> {}
         }
     }
 
-    // ---- what the agents inside say
+    // ---- Responses from agents
 
-    void answered(SlotToken token, Ownership ownership, UseSignals use) {
-        Slot slot = of(token);
-        if (!slot.isAbout(token) || !(slot.state() instanceof Taken taken) || taken instanceof Terminating) return;
+    void onResponse(SlotToken token, Ownership ownership, ActivitySignals use) {
+        Slot slot = slotOf(token);
+        if (!slot.hasToken(token) || !(slot.state() instanceof Taken taken) || taken instanceof Terminating) return;
         slot = slot.with(slot.contact().answered(now));
         switch (ownership) {
-            case Ownership.Preparing() -> preparing(slot, taken);
-            case Ownership.Free() -> free(slot, taken);
-            case Ownership.Held(var user) -> held(slot, taken, user, use);
-            case Ownership.Resting() -> resting(slot, taken);
+            case Ownership.Preparing() -> onPreparing(slot, taken);
+            case Ownership.Free() -> onFree(slot, taken);
+            case Ownership.Held(var user) -> onHeld(slot, taken, user, use);
+            case Ownership.Resting() -> onResting(slot, taken);
             case Ownership.Retired() -> {
-                String why = taken instanceof Draining draining ? draining.why() : "the machine was retired";
+                String reason = taken instanceof Draining draining ? draining.why() : "the machine was retired";
                 put(slot);
-                terminate(slot, taken.end(why));
+                terminate(slot, taken.terminate(reason));
             }
         }
     }
 
-    private void preparing(Slot slot, Taken taken) {
+    private void onPreparing(Slot slot, Taken taken) {
         if (taken instanceof Draining) put(slot);
         else if (!(taken instanceof Booting booting)) put(slot.in(taken.boot(Optional.empty(), now)));
         else {
@@ -135,56 +135,57 @@ final class SlotTransitions {
         }
     }
 
-    /// @param since when it was switched on
+    /// @param since when the machine was started
     private boolean isOverdue(Instant since) {
-        return since.plus(OwnershipRecord.READY_WITHIN).plus(MARGIN).isBefore(now);
+        return since.plus(OwnershipRecord.READY_TIMEOUT).plus(MARGIN).isBefore(now);
     }
 
-    /// What was somebody's once is nobody else's: whoever works on a machine may let its agent say anything.
+    /// Returns the user to whom the machine is known to have been assigned. A machine is never reassigned, because
+    /// its user could make the agent report anything.
     private static Optional<UserId> holder(Slot slot, Taken taken) {
         return switch (taken) {
             case Assigned assigned -> Optional.of(assigned.user());
             case Draining draining when draining.user().isPresent() -> draining.user();
-            case Offered _ -> Optional.empty(); // it was free, and answers the claim
+            case Offered _ -> Optional.empty(); // The machine was free and is responding to the claim.
             default -> slot.notes().holder();
         };
     }
 
-    private void free(Slot slot, Taken taken) {
+    private void onFree(Slot slot, Taken taken) {
         if (holder(slot, taken).isPresent()) {
-            put(slot); // late at best
+            put(slot); // The response is stale or false.
             return;
         }
         Slot next = switch (taken) {
-            // an answer to what was asked before the claim or the retirement
+            // This response is to a command that was sent before the claim or the retirement.
             case Ready _, Offered _, Draining _ -> slot;
             default -> slot.in(new Ready(taken.token(), now));
         };
-        put(noted(next, taken.token(), new RentedMachine.Notes(true, Optional.empty())));
+        put(updateTags(next, taken.token(), new RentedMachine.Notes(true, Optional.empty())));
     }
 
-    private void held(Slot slot, Taken taken, UserId user, UseSignals use) {
+    private void onHeld(Slot slot, Taken taken, UserId user, ActivitySignals use) {
         if (holder(slot, taken).filter(known -> !known.equals(user)).isPresent()) {
-            terminate(slot, taken.end("the machine reports that it belongs to another user"));
+            terminate(slot, taken.terminate("the machine reports that it belongs to another user"));
             return;
         }
-        IdleVerdict verdict = IdleDecision.judge(rules.idle(), use, now);
+        IdleVerdict verdict = IdleDecision.decide(rules.idle(), use, now);
         SlotToken token = taken.token();
         Slot next = slot.in(new Assigned(token, user, now.minus(use.age()), verdict));
-        put(noted(next, token, new RentedMachine.Notes(true, Optional.of(user))));
+        put(updateTags(next, token, new RentedMachine.Notes(true, Optional.of(user))));
         boolean neverCame = use.sinceInput().compareTo(use.age()) >= 0
                 && use.age().compareTo(rules.pace().neverCame()) >= 0;
-        if (verdict instanceof IdleVerdict.Stop(var why)) {
+        if (verdict instanceof IdleVerdict.Stop(var reason)) {
             boolean isOld = rules.idle()
                     .maxLife()
                     .filter(life -> use.age().compareTo(life) >= 0)
                     .isPresent();
-            drain(token, why, isOld ? Duration.ZERO : rules.idle().after().orElse(Duration.ZERO), false);
+            drain(token, reason, isOld ? Duration.ZERO : rules.idle().after().orElse(Duration.ZERO), false);
         } else if (neverCame)
             drain(token, user + " never connected to the machine", rules.pace().neverCame(), false);
     }
 
-    private void resting(Slot slot, Taken taken) {
+    private void onResting(Slot slot, Taken taken) {
         if (!(taken instanceof Draining draining)) {
             Draining rests = new Draining(
                     taken.token(), Optional.empty(), "the machine is shutting itself down", Duration.ZERO, true, now);
@@ -196,8 +197,8 @@ final class SlotTransitions {
         } else put(slot);
     }
 
-    /// Writes on the machine what is true, when the last list said something else.
-    private Slot noted(Slot slot, SlotToken token, RentedMachine.Notes notes) {
+    /// Updates the machine's tags if the latest list showed different values.
+    private Slot updateTags(Slot slot, SlotToken token, RentedMachine.Notes notes) {
         boolean isWritten =
                 slot.noted().filter(at -> at.plus(MARGIN).isAfter(now)).isPresent()
                         && slot.notes().holder().equals(notes.holder());
@@ -206,35 +207,36 @@ final class SlotTransitions {
         return slot.noted(notes, now);
     }
 
-    void silent(SlotToken token) {
-        Slot slot = of(token);
-        if (!slot.isAbout(token) || !(slot.state() instanceof Taken taken)) return;
+    void onTimeout(SlotToken token) {
+        Slot slot = slotOf(token);
+        if (!slot.hasToken(token) || !(slot.state() instanceof Taken taken)) return;
         slot = slot.with(slot.contact().unanswered(now));
         put(slot);
-        if (slot.contact().silent() >= SILENT_MOST && isGivenUp(slot, taken))
+        if (slot.contact().failures() >= MAX_UNANSWERED && shouldAbandon(slot, taken))
             terminate(
                     slot,
-                    taken.end("the machine has not responded since "
-                            + slot.contact().since().orElse(now)));
-        else if (slot.contact().silent() > 2)
+                    taken.terminate("the machine has not responded since "
+                            + slot.contact().failingSince().orElse(now)));
+        else if (slot.contact().failures() > 2)
             switch (taken) {
-                case Offered offered -> put(slot.in(offered.back()));
-                // it is off, or hangs: the list will tell, or else it is taken for one that never boots
+                case Offered offered -> put(slot.in(offered.cancelOffer()));
+                // The machine is off or hung. Either the list will show it as stopped, or it is treated as a failed
+                // boot.
                 case Draining draining when draining.rests() -> put(slot.in(draining.boot(Optional.empty(), now)));
                 default -> {}
             }
     }
 
-    /// The agent inside lives, and somebody may be at work there whom another manager let in. So it stays, until
-    /// somebody here wants it to go whoever uses it.
-    void unheeded(SlotToken token) {
-        Slot slot = of(token);
-        if (!slot.isAbout(token) || !(slot.state() instanceof Taken taken)) return;
+    /// Handles a command that the agent rejected. The agent is alive, and another manager may have assigned the
+    /// machine to a user. The machine is therefore kept unless its removal is forced.
+    void onOrderRejected(SlotToken token) {
+        Slot slot = slotOf(token);
+        if (!slot.hasToken(token) || !(slot.state() instanceof Taken taken)) return;
         slot = slot.with(slot.contact().answered(now));
         switch (taken) {
             case Draining draining
             when draining.user().isPresent() && draining.unused().isZero() ->
-                terminate(slot, draining.end(draining.why()));
+                terminate(slot, draining.terminate(draining.why()));
             case Booting booting -> put(slot.in(booting.ours(false)));
             case Ready _, Offered _, Draining _ ->
                 put(slot.in(taken.boot(Optional.empty(), now).ours(false)));
@@ -242,120 +244,123 @@ final class SlotTransitions {
         }
     }
 
-    private boolean isGivenUp(Slot slot, Taken taken) {
-        Duration borne = rules.idle().after().orElse(SILENCE_BORNE);
-        boolean isBorne =
-                slot.contact().since().filter(at -> at.plus(borne).isAfter(now)).isPresent();
+    private boolean shouldAbandon(Slot slot, Taken taken) {
+        Duration gracePeriod = rules.idle().after().orElse(DEFAULT_UNRESPONSIVE_TIMEOUT);
+        boolean isInGracePeriod = slot.contact()
+                .failingSince()
+                .filter(at -> at.plus(gracePeriod).isAfter(now))
+                .isPresent();
         return switch (taken) {
-            case Booting booting -> slot.notes().ready() ? !isBorne : isOverdue(booting.since());
-            case Ready _, Offered _ -> slot.notes().holder().isEmpty() || !isBorne;
-            case Assigned _ -> !isBorne;
-            // it may still be starting, and another manager gives it away then
+            case Booting booting -> slot.notes().ready() ? !isInGracePeriod : isOverdue(booting.since());
+            case Ready _, Offered _ -> slot.notes().holder().isEmpty() || !isInGracePeriod;
+            case Assigned _ -> !isInGracePeriod;
+            // The machine may still be booting, after which another manager could assign it.
             case Draining draining
             when draining.user().isEmpty() && !slot.notes().ready() -> !draining.rests() && isOverdue(draining.since());
             case Draining draining ->
                 !draining.rests()
-                        && (draining.user().isEmpty() || draining.unused().isZero() || !isBorne);
+                        && (draining.user().isEmpty() || draining.unused().isZero() || !isInGracePeriod);
             case Launching _, Stopped _, Terminating _ -> false;
         };
     }
 
-    // ---- what is decided here
+    // ---- Actions of this manager
 
     void launch(Slot slot, Optional<UserId> bound) {
         long round = rules.engine().roundOf(slot.number(), now);
         SlotToken token = new SlotToken(rules.name(), slot.number(), slot.next(round));
-        put(slot.in(new Launching(token, bound, now)).with(MachineContact.begun(now)));
+        put(slot.in(new Launching(token, bound, now)).with(MachineContact.initial(now)));
         emit(new PoolEffect.Launch(token, bound, now));
     }
 
     void start(Slot slot, Stopped stopped) {
-        put(slot.in(stopped.boot(Optional.empty(), now)).with(MachineContact.begun(now)));
+        put(slot.in(stopped.boot(Optional.empty(), now)).with(MachineContact.initial(now)));
         emit(new PoolEffect.Start(stopped.token()));
     }
 
     void offer(Slot slot, Ready ready, UserId to) {
         put(slot.in(ready.offer(to)));
-        tell(ready.token(), new MachineOrder.Claim(to));
+        send(ready.token(), new MachineOrder.Claim(to));
     }
 
-    void drain(SlotToken token, String why, Duration unused, boolean rests) {
-        Slot slot = of(token);
+    void drain(SlotToken token, String reason, Duration minIdle, boolean shutDown) {
+        Slot slot = slotOf(token);
         Optional<UserId> user =
                 slot.state() instanceof Assigned assigned ? Optional.of(assigned.user()) : Optional.empty();
         Instant since = slot.state() instanceof Booting booting ? booting.since() : now;
-        put(slot.in(new Draining(token, user, why, unused, rests, since)));
-        tell(token, new MachineOrder.Retire(user, unused, rests));
+        put(slot.in(new Draining(token, user, reason, minIdle, shutDown, since)));
+        send(token, new MachineOrder.Retire(user, minIdle, shutDown));
     }
 
-    /// @param now also when it is somebody's
-    void retire(int number, boolean now) {
+    /// @param force whether to retire the machine even if it is assigned
+    void retire(int number, boolean force) {
         Slot slot = slots.getOrDefault(number, Slot.empty(number));
-        String why = RETIRED;
+        String reason = RETIRED;
         switch (slot.state()) {
-            case Stopped stopped -> terminate(slot, stopped.end(why));
-            case Booting booting when now -> terminate(slot, booting.end(why));
-            case Booting booting -> drain(booting.token(), why, Duration.ZERO, false);
-            case Ready ready -> drain(ready.token(), why, Duration.ZERO, false);
-            case Offered offered -> drain(offered.token(), why, Duration.ZERO, false);
+            case Stopped stopped -> terminate(slot, stopped.terminate(reason));
+            case Booting booting when force -> terminate(slot, booting.terminate(reason));
+            case Booting booting -> drain(booting.token(), reason, Duration.ZERO, false);
+            case Ready ready -> drain(ready.token(), reason, Duration.ZERO, false);
+            case Offered offered -> drain(offered.token(), reason, Duration.ZERO, false);
             case Assigned assigned -> {
-                if (now) drain(assigned.token(), why, Duration.ZERO, false);
+                if (force) drain(assigned.token(), reason, Duration.ZERO, false);
             }
-            // not there yet, or on its way out
+            // The machine does not exist yet or is already being removed.
             case Empty _, Launching _, Draining _, Terminating _ -> {}
         }
     }
 
     private void terminate(Slot slot, Terminating end) {
-        if (end.why().equals(RETIRED)) // which says nothing against its image
-        slot = noted(
+        if (end.why().equals(RETIRED)) // A retirement must not count as a failure of the image.
+        slot = updateTags(
                 slot, end.token(), new RentedMachine.Notes(true, slot.notes().holder()));
         put(slot.in(new Terminating(end.token(), end.why(), now)));
         emit(new PoolEffect.Terminate(end.token(), end.why()));
     }
 
-    private void tell(SlotToken token, MachineOrder machineOrder) {
-        Slot slot = of(token);
-        put(slot.with(slot.contact().told(now)));
-        emit(new PoolEffect.Tell(token, epoch, machineOrder));
+    private void send(SlotToken token, MachineOrder machineOrder) {
+        Slot slot = slotOf(token);
+        put(slot.with(slot.contact().sentAt(now)));
+        emit(new PoolEffect.SendOrder(token, epoch, machineOrder));
     }
 
-    /// Asks those who haven't been heard lately, and says again what wasn't answered.
-    void passTime() {
+    /// Polls the agents that have not responded recently, and repeats unanswered commands.
+    void runTimers() {
         for (Slot slot : List.copyOf(slots.values())) {
             if (!(slot.state() instanceof Taken taken) || slot.contact().isWaiting(now)) continue;
-            if (slot.contact().isLost(now)) silent(taken.token());
+            if (slot.contact().isLost(now)) onTimeout(taken.token());
             else
                 switch (taken) {
                     case Launching launching -> {
                         if (launching.since().plus(MARGIN).isBefore(now))
-                            refused(launching.token(), PoolEvent.Refusal.UNANSWERED);
+                            onRefused(launching.token(), PoolEvent.Refusal.UNANSWERED);
                     }
-                    case Booting _ -> ask(slot, taken, SOON);
-                    case Ready _, Assigned _ -> ask(slot, taken, slot.contact().silent() > 0 ? SOON : AGAIN);
-                    case Offered offered -> tell(offered.token(), new MachineOrder.Claim(offered.to()));
+                    case Booting _ -> poll(slot, taken, FAST_POLL_INTERVAL);
+                    case Ready _, Assigned _ ->
+                        poll(slot, taken, slot.contact().failures() > 0 ? FAST_POLL_INTERVAL : POLL_INTERVAL);
+                    case Offered offered -> send(offered.token(), new MachineOrder.Claim(offered.to()));
                     case Draining draining ->
-                        tell(
+                        send(
                                 draining.token(),
                                 new MachineOrder.Retire(draining.user(), draining.unused(), draining.rests()));
                     case Terminating ending -> {
-                        if (ending.told().plus(AGAIN).isBefore(now)) terminate(slot, ending);
+                        if (ending.told().plus(POLL_INTERVAL).isBefore(now)) terminate(slot, ending);
                     }
                     case Stopped _ -> {}
                 }
         }
     }
 
-    private void ask(Slot slot, Taken taken, Duration after) {
-        if (slot.contact().isQuietFor(after, now)) tell(taken.token(), new MachineOrder.Ask());
+    private void poll(Slot slot, Taken taken, Duration after) {
+        if (slot.contact().isQuietFor(after, now)) send(taken.token(), new MachineOrder.Query());
     }
 
-    private Slot of(SlotToken token) {
+    private Slot slotOf(SlotToken token) {
         return slots.getOrDefault(token.slot(), Slot.empty(token.slot()));
     }
 
     private void put(Slot slot) {
         Slot before = slots.put(slot.number(), slot);
-        if (before == null || before.state().getClass() != slot.state().getClass()) moved = true;
+        if (before == null || before.state().getClass() != slot.state().getClass()) changed = true;
     }
 }

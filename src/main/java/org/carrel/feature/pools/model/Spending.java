@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.carrel.feature.pools.model.PoolEffect.Run;
 
-/// What the machines of this month have cost, from the runs that have ended and those in the engine's last list.
-/// @param ended bounded by what a pool can launch in a month
+/// Computes a pool's cost for the current month from its completed runs and the provider's latest list of machines.
+/// @param ended the completed runs, whose number is bounded by what a pool can launch in a month
 record Spending(Map<Spending.Key, Run> ended) {
     record Key(SlotToken token, Instant from) {}
 
@@ -28,11 +28,11 @@ record Spending(Map<Spending.Key, Run> ended) {
         return new Spending(ended);
     }
 
-    boolean knows(Run run) {
+    boolean contains(Run run) {
         return ended.containsKey(new Key(run.token(), run.from()));
     }
 
-    /// Without what ended before this month.
+    /// Adds the given runs and drops the runs that ended before this month.
     Spending with(Collection<Run> more, Instant now) {
         Map<Key, Run> all = new HashMap<>(ended);
         for (Run run : more) all.put(new Key(run.token(), run.from()), run);
@@ -40,32 +40,32 @@ record Spending(Map<Spending.Key, Run> ended) {
         return new Spending(all);
     }
 
-    /// Machines that ended before this time, and that the engine has forgotten. One that rests has runs that have ended
-    /// too, but it is in each list.
-    List<SlotToken> forgotten(List<RentedMachine> listed, Instant time) {
-        Set<SlotToken> there = listed.stream().map(RentedMachine::token).collect(Collectors.toSet());
+    /// Returns the tokens of machines that ended before the given time and that the provider no longer lists. A
+    /// stopped machine also has completed runs, but is always listed.
+    List<SlotToken> unlistedTokens(List<RentedMachine> listed, Instant time) {
+        Set<SlotToken> listedTokens = listed.stream().map(RentedMachine::token).collect(Collectors.toSet());
         return ended.values().stream()
                 .filter(run -> run.until().isBefore(time))
                 .map(Run::token)
-                .filter(token -> !there.contains(token))
+                .filter(token -> !listedTokens.contains(token))
                 .toList();
     }
 
-    /// In this month until now, in millionths.
-    long soFar(List<RentedMachine> listed, long hour, Instant now) {
+    /// Returns this month's cost so far, in millionths of the currency unit.
+    long soFar(List<RentedMachine> listed, long costPerHour, Instant now) {
         long millis = 0;
-        for (Run run : ended.values()) millis += inMonth(run.from(), run.until(), now);
+        for (Run run : ended.values()) millis += millisInMonth(run.from(), run.until(), now);
         for (RentedMachine rentedMachine : listed)
             if (rentedMachine.until().isEmpty()
                     && !ended.containsKey(new Key(rentedMachine.token(), rentedMachine.began())))
-                millis += inMonth(rentedMachine.began(), now, now);
-        return Math.round(millis / 3.6e6 * hour);
+                millis += millisInMonth(rentedMachine.began(), now, now);
+        return Math.round(millis / 3.6e6 * costPerHour);
     }
 
-    private static long inMonth(Instant from, Instant until, Instant now) {
+    private static long millisInMonth(Instant from, Instant until, Instant now) {
         Instant month = monthOf(now);
-        Instant begin = from.isBefore(month) ? month : from;
-        return Math.max(0, Duration.between(begin, until).toMillis());
+        Instant start = from.isBefore(month) ? month : from;
+        return Math.max(0, Duration.between(start, until).toMillis());
     }
 
     private static Instant monthOf(Instant now) {
@@ -75,7 +75,7 @@ record Spending(Map<Spending.Key, Run> ended) {
                 .toInstant();
     }
 
-    static String money(long millionths) {
+    static String formatMoney(long millionths) {
         return String.format(Locale.ROOT, "%.2f", millionths / 1e6);
     }
 }

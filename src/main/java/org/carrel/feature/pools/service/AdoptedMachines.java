@@ -10,56 +10,58 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.carrel.domain.idle.ActivitySignals;
 import org.carrel.domain.idle.IdleDecision;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.idle.IdleVerdict;
-import org.carrel.domain.idle.UseSignals;
-import org.carrel.feature.pools.model.RentedMachine.Notes;
-import org.carrel.feature.pools.model.SlotState;
-import org.carrel.feature.pools.model.SlotToken;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.engine.MachineEngine;
 import org.carrel.feature.pools.engine.MachineEngine.Found;
+import org.carrel.feature.pools.model.RentedMachine.Notes;
+import org.carrel.feature.pools.model.SlotState;
+import org.carrel.feature.pools.model.SlotToken;
 import org.carrel.feature.pools.service.Pools.Place;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Machines that the older pool service launched. Each stays its user's until it is given back or unused; there are
-/// fewer and fewer, and none counts among the pool's own. Whose one is stands on it, and nobody else writes there.
+/// Tracks the machines that the legacy pool service launched. Each stays assigned to its user until it is released or
+/// idle. These machines are not replaced and do not count toward the pool's size. The user is recorded in the machine's
+/// tags, which nothing else writes.
 final class AdoptedMachines {
     private static final Logger log = LoggerFactory.getLogger(AdoptedMachines.class);
-    private static final Duration BETWEEN = Duration.ofMinutes(1);
+    private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(1);
 
     private final MachineEngine engine;
-    private final AgentlessMachine inside;
-    private final LastUses lastUses;
+    private final AgentlessMachine agent;
+    private final MachineActivity lastUses;
     private final IdlePolicy idle;
     private final InstantSource time;
     private final CountDownLatch known = new CountDownLatch(1);
-    private Instant looked = Instant.MIN;
+    private Instant lastRefresh = Instant.MIN;
     private volatile List<Place> places = List.of();
 
-    /// @param uses what gateways carried there
-    AdoptedMachines(MachineEngine engine, LastUses lastUses, IdlePolicy idle, InstantSource time) {
+    /// @param lastUses the user activity that the gateway has observed
+    AdoptedMachines(MachineEngine engine, MachineActivity lastUses, IdlePolicy idle, InstantSource time) {
         this.engine = engine;
-        this.inside = new AgentlessMachine(lastUses, time);
+        this.agent = new AgentlessMachine(lastUses, time);
         this.lastUses = lastUses;
         this.idle = idle;
         this.time = time;
     }
 
-    /// By one thread at a time.
+    /// Returns whether it is time for the next refresh. Only one thread at a time may call this method.
     boolean isDue() {
         Instant now = time.instant();
-        if (looked.equals(Instant.MIN) || !looked.plus(BETWEEN).isAfter(now)) {
-            looked = now;
+        if (lastRefresh.equals(Instant.MIN)
+                || !lastRefresh.plus(REFRESH_INTERVAL).isAfter(now)) {
+            lastRefresh = now;
             return true;
         }
         return false;
     }
 
-    /// Looks which there are, and ends those that are unused. Blocks.
-    void look() throws IOException {
+    /// Lists the machines and terminates the idle ones. This method blocks.
+    void refresh() throws IOException {
         List<Place> found = new ArrayList<>();
         for (Found machine : engine.inherited()) {
             Optional<UserId> user = machine.machine().notes().holder();
@@ -67,9 +69,10 @@ final class AdoptedMachines {
             SlotToken token = machine.machine().token();
             Optional<Instant> seen = lastUses.last(token);
             if (seen.isPresent() && !machine.used().equals(seen)) engine.used(token, seen.get());
-            if (machine.ready().isEmpty()) engine.note(token, new Notes(true, user), time.instant());
-            UseSignals use = inside.use(machine);
-            if (IdleDecision.judge(idle, use, time.instant()) instanceof IdleVerdict.Stop(var why)) end(token, why);
+            if (machine.ready().isEmpty()) engine.tag(token, new Notes(true, user), time.instant());
+            ActivitySignals use = agent.use(machine);
+            if (IdleDecision.decide(idle, use, time.instant()) instanceof IdleVerdict.Stop(var reason))
+                terminate(token, reason);
             else found.add(place(machine, user.get(), use));
         }
         found.sort(Comparator.comparingInt(Place::number));
@@ -81,22 +84,26 @@ final class AdoptedMachines {
         return known.getCount() == 0;
     }
 
-    /// Whether it is known which there are; waits for it.
-    boolean isKnown(Duration patience) throws InterruptedException {
-        return known.await(patience.toMillis(), TimeUnit.MILLISECONDS);
+    /// Waits until the machines have been listed once, and returns false on timeout.
+    boolean isKnown(Duration timeout) throws InterruptedException {
+        return known.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /// Its number is its own for every manager and for as long as it lives, so that nobody ends another one by it.
-    private Place place(Found machine, UserId user, UseSignals use) {
+    /// Describes the machine as a slot. The slot number is permanent and the same for every pool manager, so that
+    /// retiring it never terminates a different machine.
+    private Place place(Found machine, UserId user, ActivitySignals use) {
         Instant now = time.instant();
         int number = machine.machine().token().generation().number();
         SlotState state = new SlotState.Assigned(
-                machine.machine().token(), user, now.minus(use.age()), IdleDecision.judge(idle, use, now));
+                machine.machine().token(), user, now.minus(use.age()), IdleDecision.decide(idle, use, now));
         return new Place(number, state, Optional.of(machine.rented()));
     }
 
-    private void end(SlotToken token, String why) throws IOException {
-        log.info("terminated a machine that was launched by the previous pool service token={} why=\"{}\"", token, why);
+    private void terminate(SlotToken token, String reason) throws IOException {
+        log.info(
+                "terminated a machine that was launched by the previous pool service token={} why=\"{}\"",
+                token,
+                reason);
         engine.terminate(token);
     }
 
@@ -111,13 +118,13 @@ final class AdoptedMachines {
                 .findFirst();
     }
 
-    void used(Place place) {
+    void recordUse(Place place) {
         if (place.state() instanceof SlotState.Assigned assigned) lastUses.saw(assigned.token(), time.instant());
     }
 
-    void end(Place place, String why) throws IOException {
+    void terminate(Place place, String reason) throws IOException {
         if (!(place.state() instanceof SlotState.Assigned assigned)) return;
-        end(assigned.token(), why);
+        terminate(assigned.token(), reason);
         places = places.stream().filter(other -> !other.equals(place)).toList();
     }
 }

@@ -1,13 +1,14 @@
 package org.carrel.feature.pools.service;
 
+import org.carrel.feature.pools.engine.MachineEngine.Found;
 import org.carrel.feature.pools.model.MachineOrder;
 import org.carrel.feature.pools.model.PoolEvent;
-import org.carrel.feature.pools.engine.MachineEngine.Found;
 
-/// Who answers for a machine: the agent inside it, or, where there is none, whoever looks at it from here.
+/// Executes a pool manager's commands for a machine, either through the agent on that machine or by observing it from
+/// this node.
 interface MachineAgent {
-    /// Blocks for some seconds at most.
-    /// @param epoch of the manager that gives the order
+    /// Sends a command, and blocks for at most a few seconds.
+    /// @param epoch the epoch of the pool manager that sends the command
     /// @return `Answered`, `Silent`, `Unheeded` or `Outranked`
-    PoolEvent tell(Found machine, long epoch, MachineOrder machineOrder);
+    PoolEvent send(Found machine, long epoch, MachineOrder machineOrder);
 }

@@ -14,6 +14,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.carrel.domain.user.UserId;
+import org.carrel.feature.pools.engine.MachineEngine;
+import org.carrel.feature.pools.engine.MachineEngine.Found;
 import org.carrel.feature.pools.model.PoolEffect.Run;
 import org.carrel.feature.pools.model.PoolEvent;
 import org.carrel.feature.pools.model.PoolOverride;
@@ -23,113 +26,134 @@ import org.carrel.feature.pools.model.PoolState;
 import org.carrel.feature.pools.model.Slot;
 import org.carrel.feature.pools.model.SlotState;
 import org.carrel.feature.pools.model.SlotToken;
-import org.carrel.domain.user.UserId;
-import org.carrel.feature.pools.engine.MachineEngine;
-import org.carrel.feature.pools.engine.MachineEngine.Found;
-import org.carrel.feature.usage.api.MachineRuns;
 import org.carrel.feature.pools.service.Pools.Wanted.Given;
 import org.carrel.feature.pools.service.Pools.Wanted.Waiting;
+import org.carrel.feature.usage.api.MachineRuns;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The pools that this node manages. Others may manage the same ones: see `PoolState`.
+/// The pools that this node manages. Other nodes may manage the same pools; see `PoolState`.
 public final class ManagedPools implements Pools, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ManagedPools.class);
-    private static final Duration BEAT = Duration.ofSeconds(5);
-    /// A claim takes a moment; somebody's machine that has to be found again after a restart, some seconds.
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final Duration TICK_INTERVAL = Duration.ofSeconds(5);
+    /// The timeout for requests. Claiming a machine is quick, but finding a user's machine again after a restart
+    /// takes several seconds.
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
-    /// @param rules   as the settings say
-    /// @param purpose as in `Pool`
-    /// @param type    of its machines, as the engine calls it
-    /// @param engine  closed with the pools
-    public record Site(PoolRules rules, String purpose, String type, MachineEngine engine) {}
+    /// @param rules the rules from the settings
+    /// @param purpose the purpose, as in `Pool`
+    /// @param type the cloud provider's instance type
+    /// @param engine the cloud provider's client, which is closed together with the pools
+    public record PoolDefinition(PoolRules rules, String purpose, String type, MachineEngine engine) {}
 
     private final PoolOverrides poolOverrides;
     private final InstantSource time;
     private final Map<String, Managed> pools = new TreeMap<>();
-    private final Optional<Thread> heart;
+    private final Optional<Thread> ticker;
 
     private record Managed(
-            PoolRules settings, String purpose, PoolController manager, AdoptedMachines inherited, LastUses uses) {}
+            PoolRules settings,
+            String purpose,
+            PoolController manager,
+            AdoptedMachines inherited,
+            MachineActivity uses) {}
 
     private ManagedPools(
-            List<Site> sites,
+            List<PoolDefinition> definitions,
             OrderKey key,
             PoolOverrides poolOverrides,
             MachineRuns runs,
             InstantSource time,
-            boolean beats)
+            boolean startTicker)
             throws IOException, InterruptedException {
-        Map<String, List<Run>> months = months(sites, runs, time);
+        Map<String, List<Run>> months = readMonthlyRuns(definitions, runs, time);
         this.poolOverrides = poolOverrides;
         this.time = time;
-        for (Site site : sites) {
-            LastUses uses = new LastUses();
-            MachineAgent inside = switch (site.rules().binding()) {
+        for (PoolDefinition definition : definitions) {
+            MachineActivity uses = new MachineActivity();
+            MachineAgent agent = switch (definition.rules().binding()) {
                 case BY_CLAIM -> new RemoteMachineAgent(key, uses, time);
                 case AT_LAUNCH -> new AgentlessMachine(uses, time);
             };
-            AdoptedMachines inherited =
-                    new AdoptedMachines(site.engine(), uses, site.rules().idle(), time);
-            String name = site.rules().name();
+            AdoptedMachines inherited = new AdoptedMachines(
+                    definition.engine(), uses, definition.rules().idle(), time);
+            String name = definition.rules().name();
             PoolController manager = new PoolController(
                     new PoolController.Parts(
-                            site.rules(), site.type(), site.engine(), inside, inherited, uses, runs, time),
+                            definition.rules(),
+                            definition.type(),
+                            definition.engine(),
+                            agent,
+                            inherited,
+                            uses,
+                            runs,
+                            time),
                     months.getOrDefault(name, List.of()));
-            pools.put(name, new Managed(site.rules(), site.purpose(), manager, inherited, uses));
+            pools.put(name, new Managed(definition.rules(), definition.purpose(), manager, inherited, uses));
         }
-        this.heart = beats ? Optional.of(Thread.ofVirtual().name("pools").start(this::run)) : Optional.empty();
+        this.ticker = startTicker ? Optional.of(Thread.ofVirtual().name("pools").start(this::run)) : Optional.empty();
     }
 
-    /// Read before anything begins: whoever can't know what the month has cost rents nothing, and leaves nothing open.
-    private static Map<String, List<Run>> months(List<Site> sites, MachineRuns runs, InstantSource time)
+    /// Reads this month's machine runs before any pool starts. No machine may be launched if the month's cost is
+    /// unknown, so a failure closes all engines.
+    private static Map<String, List<Run>> readMonthlyRuns(
+            List<PoolDefinition> definitions, MachineRuns runs, InstantSource time)
             throws IOException, InterruptedException {
         try {
             Map<String, List<Run>> months = new TreeMap<>();
-            for (Site site : sites)
-                months.put(site.rules().name(), runs.endedThisMonth(site.rules().name(), time.instant()));
+            for (PoolDefinition definition : definitions)
+                months.put(
+                        definition.rules().name(),
+                        runs.endedThisMonth(definition.rules().name(), time.instant()));
             return months;
         } catch (IOException | InterruptedException | RuntimeException unread) {
-            sites.forEach(site -> site.engine().close());
+            definitions.forEach(definition -> definition.engine().close());
             throw unread;
         }
     }
 
-    /// @param key what orders are signed with, the same for all managers of a pool
+    /// @param key the key that signs commands, which must be the same for all managers of a pool
     public static ManagedPools open(
-            List<Site> sites, OrderKey key, PoolOverrides poolOverrides, MachineRuns runs, InstantSource time)
+            List<PoolDefinition> definitions,
+            OrderKey key,
+            PoolOverrides poolOverrides,
+            MachineRuns runs,
+            InstantSource time)
             throws IOException, InterruptedException {
-        return new ManagedPools(sites, key, poolOverrides, runs, time, true);
+        return new ManagedPools(definitions, key, poolOverrides, runs, time, true);
     }
 
-    /// Nothing happens by itself: whoever has it calls `beat`.
-    static ManagedPools still(
-            List<Site> sites, OrderKey key, PoolOverrides poolOverrides, MachineRuns runs, InstantSource time)
+    /// Creates an instance without a background thread. The caller must call `tick`.
+    static ManagedPools withoutTicker(
+            List<PoolDefinition> definitions,
+            OrderKey key,
+            PoolOverrides poolOverrides,
+            MachineRuns runs,
+            InstantSource time)
             throws IOException, InterruptedException {
-        return new ManagedPools(sites, key, poolOverrides, runs, time, false);
+        return new ManagedPools(definitions, key, poolOverrides, runs, time, false);
     }
 
     private void run() {
         try {
             while (true) {
                 try {
-                    beat();
+                    tick();
                 } catch (RuntimeException broken) {
                     log.error("periodic pool check failed and will run again at the next interval", broken);
                 }
-                Thread.sleep(BEAT);
+                Thread.sleep(TICK_INTERVAL);
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         }
     }
 
-    void beat() {
+    void tick() {
         for (Managed pool : pools.values()) {
-            pool.manager().rule(choice(pool.settings()).applyTo(pool.settings()));
-            if (choice(pool.settings()).draining()) retireFree(pool);
-            pool.manager().beat();
+            pool.manager().applyRules(overrideOf(pool.settings()).applyTo(pool.settings()));
+            if (overrideOf(pool.settings()).draining()) retireFree(pool);
+            pool.manager().tick();
         }
     }
 
@@ -138,56 +162,57 @@ public final class ManagedPools implements Pools, AutoCloseable {
     }
 
     private static void retireFree(Managed pool) {
-        for (Slot slot : pool.manager().sight().state().slots())
+        for (Slot slot : pool.manager().snapshot().state().slots())
             if (slot.state() instanceof SlotState.Ready
                     || slot.state() instanceof SlotState.Stopped
                     || slot.state() instanceof SlotState.Booting booting
                             && booting.bound().isEmpty()
-                            && !slot.notes().ready()) pool.manager().tell(new PoolEvent.Retire(slot.number(), false));
+                            && !slot.notes().ready())
+                pool.manager().postEvent(new PoolEvent.Retire(slot.number(), false));
     }
 
-    private PoolOverride choice(PoolRules settings) {
+    private PoolOverride overrideOf(PoolRules settings) {
         return poolOverrides.of(settings.name());
     }
 
     @Override
-    public Heard all() {
+    public Listing all() {
         List<Pool> all = new ArrayList<>();
         for (Managed pool : pools.values()) {
-            PoolController.Sight sight = pool.manager().sight();
-            PoolState state = sight.state();
-            PoolOverride chosen = choice(pool.settings());
+            PoolController.Snapshot snapshot = pool.manager().snapshot();
+            PoolState state = snapshot.state();
+            PoolOverride chosen = overrideOf(pool.settings());
             all.add(new Pool(
-                    sight.rules(),
+                    snapshot.rules(),
                     pool.purpose(),
                     chosen.sizeFor(pool.settings()).minFree(),
                     Stream.concat(
-                                    state.slots().stream().map(slot -> place(sight, slot)),
+                                    state.slots().stream().map(slot -> place(snapshot, slot)),
                                     pool.inherited().places().stream())
                             .toList(),
                     plan(pool.manager()),
                     state.spent(time.instant()),
                     chosen.draining(),
-                    sight.isListed() && pool.inherited().isKnown()));
+                    snapshot.isListed() && pool.inherited().isKnown()));
         }
-        return new Heard(all, List.of());
+        return new Listing(all, List.of());
     }
 
     private static PoolPlan plan(PoolController manager) {
-        PoolPlan plan = manager.sight().state().plan();
-        return manager.trouble()
-                .map(why -> new PoolPlan(
+        PoolPlan plan = manager.snapshot().state().plan();
+        return manager.listFailure()
+                .map(reason -> new PoolPlan(
                         plan.warm(),
                         plan.because(),
                         plan.free(),
                         plan.coming(),
-                        Optional.of("could not list the cloud provider's machines: " + why)))
+                        Optional.of("could not list the cloud provider's machines: " + reason)))
                 .orElse(plan);
     }
 
-    private static Place place(PoolController.Sight sight, Slot slot) {
+    private static Place place(PoolController.Snapshot snapshot, Slot slot) {
         Optional<Rented> machine = slot.state() instanceof SlotState.Taken taken
-                ? Optional.ofNullable(sight.machines().get(taken.token())).map(Found::rented)
+                ? Optional.ofNullable(snapshot.machines().get(taken.token())).map(Found::rented)
                 : Optional.empty();
         return new Place(slot.number(), slot.state(), machine);
     }
@@ -201,27 +226,27 @@ public final class ManagedPools implements Pools, AutoCloseable {
     }
 
     @Override
-    public Wanted want(String name, UserId user) throws IOException, InterruptedException {
+    public Wanted requestMachine(String name, UserId user) throws IOException, InterruptedException {
         Managed pool = pool(name);
-        if (!pool.inherited().isKnown(PATIENCE))
+        if (!pool.inherited().isKnown(TIMEOUT))
             throw new IOException("still waiting for the cloud provider to list the"
                     + " machines that the previous pool service launched");
         Optional<Place> inherited = pool.inherited().of(user);
         if (inherited.isPresent()) return new Given(inherited.get());
-        if (choice(pool.settings()).draining() && !has(pool.manager(), user))
+        if (overrideOf(pool.settings()).draining() && !hasMachine(pool.manager(), user))
             return new Waiting(1, "this pool is no longer assigning machines");
-        Optional<SlotToken> given = given(pool.manager(), user);
-        PoolController.Sight sight = pool.manager().sight();
-        return given.flatMap(token -> placeOf(sight, token))
+        Optional<SlotToken> given = awaitAssignment(pool.manager(), user);
+        PoolController.Snapshot snapshot = pool.manager().snapshot();
+        return given.flatMap(token -> placeOf(snapshot, token))
                 .<Wanted>map(Given::new)
-                .orElseGet(() -> waiting(sight, user));
+                .orElseGet(() -> waiting(snapshot, user));
     }
 
-    private static Optional<SlotToken> given(PoolController manager, UserId user)
+    private static Optional<SlotToken> awaitAssignment(PoolController manager, UserId user)
             throws IOException, InterruptedException {
-        CompletableFuture<Optional<SlotToken>> given = manager.want(user);
+        CompletableFuture<Optional<SlotToken>> given = manager.requestMachine(user);
         try {
-            return given.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            return given.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException later) {
             given.cancel(false);
             return Optional.empty();
@@ -230,54 +255,56 @@ public final class ManagedPools implements Pools, AutoCloseable {
         }
     }
 
-    private static boolean has(PoolController manager, UserId user) {
-        PoolController.Sight sight = manager.sight();
-        return sight.state().slots().stream()
-                .anyMatch(slot -> place(sight, slot).user().filter(user::equals).isPresent());
+    private static boolean hasMachine(PoolController manager, UserId user) {
+        PoolController.Snapshot snapshot = manager.snapshot();
+        return snapshot.state().slots().stream()
+                .anyMatch(slot ->
+                        place(snapshot, slot).user().filter(user::equals).isPresent());
     }
 
-    private static Optional<Place> placeOf(PoolController.Sight sight, SlotToken token) {
-        return sight.state().slots().stream()
+    private static Optional<Place> placeOf(PoolController.Snapshot snapshot, SlotToken token) {
+        return snapshot.state().slots().stream()
                 .filter(slot -> slot.state() instanceof SlotState.Taken taken
                         && taken.token().equals(token))
-                .map(slot -> place(sight, slot))
+                .map(slot -> place(snapshot, slot))
                 .findFirst();
     }
 
-    private static Waiting waiting(PoolController.Sight sight, UserId user) {
-        int place = sight.state().place(user).orElse(1);
-        if (!sight.isListed()) return new Waiting(place, "the cloud provider has not listed the pool's machines yet");
-        boolean isComing = sight.state().slots().stream()
+    private static Waiting waiting(PoolController.Snapshot snapshot, UserId user) {
+        int place = snapshot.state().queuePosition(user).orElse(1);
+        if (!snapshot.isListed())
+            return new Waiting(place, "the cloud provider has not listed the pool's machines yet");
+        boolean isComing = snapshot.state().slots().stream()
                 .anyMatch(slot -> slot.state() instanceof SlotState.Launching
                         || slot.state() instanceof SlotState.Booting booting && booting.isOurs());
-        String why = isComing
+        String reason = isComing
                 ? "a machine is starting"
-                : sight.state().plan().hindrance().orElse("looking for an available machine");
-        return new Waiting(place, why);
+                : snapshot.state().plan().hindrance().orElse("looking for an available machine");
+        return new Waiting(place, reason);
     }
 
     @Override
-    public void giveBack(String name, UserId user) throws IOException {
+    public void releaseMachine(String name, UserId user) throws IOException {
         AdoptedMachines inherited = pool(name).inherited();
         Optional<Place> older = inherited.of(user);
-        if (older.isPresent()) inherited.end(older.get(), user + " released the machine");
+        if (older.isPresent()) inherited.terminate(older.get(), user + " released the machine");
         PoolController manager = pool(name).manager();
-        manager.tell(new PoolEvent.Done(user));
-        // one that never was ready holds nobody's work
-        for (Slot slot : manager.sight().state().slots())
+        manager.postEvent(new PoolEvent.Released(user));
+        // A machine that never became ready holds no user data, so it can be terminated immediately.
+        for (Slot slot : manager.snapshot().state().slots())
             if (slot.state() instanceof SlotState.Booting booting
                     && booting.bound().filter(user::equals).isPresent()
-                    && !slot.notes().ready()) manager.tell(new PoolEvent.Retire(slot.number(), true));
+                    && !slot.notes().ready()) manager.postEvent(new PoolEvent.Retire(slot.number(), true));
     }
 
     @Override
     public void used(String name, UserId user) {
         Managed pool = pools.get(name);
         if (pool == null) return;
-        for (Slot slot : pool.manager().sight().state().slots())
+        for (Slot slot : pool.manager().snapshot().state().slots())
             if (slot.state() instanceof SlotState.Assigned assigned
                     && assigned.user().equals(user)) pool.uses().saw(assigned.token(), time.instant());
-        pool.inherited().of(user).ifPresent(place -> pool.inherited().used(place));
+        pool.inherited().of(user).ifPresent(place -> pool.inherited().recordUse(place));
     }
 
     @Override
@@ -297,9 +324,9 @@ public final class ManagedPools implements Pools, AutoCloseable {
 
     /// Waits for the new rules to take effect, so that the response shows the new numbers.
     private void applyNow(PoolRules settings) throws IOException, InterruptedException {
-        PoolRules rules = choice(settings).applyTo(settings);
+        PoolRules rules = overrideOf(settings).applyTo(settings);
         try {
-            pool(settings.name()).manager().rule(rules).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            pool(settings.name()).manager().applyRules(rules).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | CancellationException | TimeoutException busy) {
             log.warn(
                     "could not apply an administrator's change to the pool"
@@ -316,17 +343,17 @@ public final class ManagedPools implements Pools, AutoCloseable {
                 .filter(place -> place.number() == slot)
                 .findFirst();
         if (inherited.isPresent()) {
-            if (now) pool.inherited().end(inherited.get(), "an administrator retired the machine");
+            if (now) pool.inherited().terminate(inherited.get(), "an administrator retired the machine");
             return;
         }
-        if (pool.manager().sight().state().slots().stream().noneMatch(it -> it.number() == slot))
+        if (pool.manager().snapshot().state().slots().stream().noneMatch(it -> it.number() == slot))
             throw new IllegalArgumentException("pool " + name + " has no slot " + slot);
-        pool.manager().tell(new PoolEvent.Retire(slot, now));
+        pool.manager().postEvent(new PoolEvent.Retire(slot, now));
     }
 
     @Override
     public void close() {
-        heart.ifPresent(Thread::interrupt);
+        ticker.ifPresent(Thread::interrupt);
         for (Managed pool : pools.values()) pool.manager().close();
     }
 }

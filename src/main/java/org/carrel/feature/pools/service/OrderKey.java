@@ -5,20 +5,20 @@ import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
 import org.bouncycastle.crypto.params.Ed25519PublicKeyParameters;
 import org.bouncycastle.crypto.signers.Ed25519Signer;
 
-/// What managers sign their orders with, and agents inside machines know them by. Only the public half ever reaches a
-/// machine, so nothing on it is secret: not its image, not its user data.
+/// The key pair with which pool managers sign their commands to the agents on pool machines. Machines receive only the
+/// public key, so their images and user data contain no secrets.
 public final class OrderKey {
     public static final int SEED_BYTES = 32;
 
     private final Ed25519PrivateKeyParameters secret;
 
-    /// @param seed 32 bytes, the same for all managers of a pool
+    /// @param seed 32 bytes, which must be the same for all managers of a pool
     public OrderKey(byte[] seed) {
         this.secret = new Ed25519PrivateKeyParameters(seed, 0);
     }
 
-    /// 43 characters, for the machines
-    public String open() {
+    /// Returns the public key for the machines, encoded as 43 characters.
+    public String publicKey() {
         return encode(secret.generatePublicKey().getEncoded());
     }
 
@@ -29,16 +29,17 @@ public final class OrderKey {
         return encode(signer.generateSignature());
     }
 
-    /// @param open as `open` gave it
-    /// @return whether it is the signature of that message by that key; false too for what isn't one
-    public static boolean isSigned(String open, byte[] message, String signature) {
+    /// Returns whether the signature is valid for the message. Returns false if the key or the signature is
+    /// malformed.
+    /// @param publicKey the encoded public key
+    public static boolean verify(String publicKey, byte[] message, String signature) {
         try {
             Ed25519Signer signer = new Ed25519Signer();
             signer.init(
-                    false, new Ed25519PublicKeyParameters(Base64.getUrlDecoder().decode(open), 0));
+                    false, new Ed25519PublicKeyParameters(Base64.getUrlDecoder().decode(publicKey), 0));
             signer.update(message, 0, message.length);
             return signer.verifySignature(Base64.getUrlDecoder().decode(signature));
-        } catch (IllegalArgumentException | IndexOutOfBoundsException notOne) {
+        } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
             return false;
         }
     }

@@ -20,6 +20,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.carrel.domain.user.UserId;
+import org.carrel.feature.pools.engine.MachineEngine;
+import org.carrel.feature.pools.engine.MachineEngine.Found;
 import org.carrel.feature.pools.model.PoolEffect;
 import org.carrel.feature.pools.model.PoolEffect.Run;
 import org.carrel.feature.pools.model.PoolEvent;
@@ -28,78 +31,78 @@ import org.carrel.feature.pools.model.PoolState;
 import org.carrel.feature.pools.model.Slot;
 import org.carrel.feature.pools.model.SlotState;
 import org.carrel.feature.pools.model.SlotToken;
-import org.carrel.domain.user.UserId;
-import org.carrel.feature.pools.engine.MachineEngine;
-import org.carrel.feature.pools.engine.MachineEngine.Found;
 import org.carrel.feature.usage.api.MachineRuns;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The shell around one pool's `PoolState`. Its own virtual thread takes one event after the other and decides; each
-/// effect is carried out on a thread of its own, and what comes of it is an event again. It keeps nothing on disk: when
-/// it begins, the engine's list and the agents inside the machines tell everything.
+/// Runs one pool's `PoolState` state machine. A dedicated virtual thread processes events in order. Each effect runs on
+/// its own thread and reports its result as a new event.
+///
+/// The controller stores nothing on disk. At startup, it rebuilds its state from the cloud provider's machine list and
+/// from the agents on the machines.
 final class PoolController implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PoolController.class);
-    /// More than all slots' answers at once. What finds no place is lost, and asked for again.
-    private static final int MAILBOX = 10_000;
-    /// to the engine and to machines, at once
-    private static final int CALLS = 32;
-    private static final Duration USE_NOTED = Duration.ofMinutes(1);
+    /// The queue's capacity, which exceeds one response from every slot. An event that does not fit is dropped, and
+    /// its request is repeated later.
+    private static final int MAILBOX_CAPACITY = 10_000;
+    /// The maximum number of concurrent calls to the cloud provider and to machines.
+    private static final int MAX_CONCURRENT_CALLS = 32;
+    private static final Duration USE_RECORD_INTERVAL = Duration.ofMinutes(1);
 
-    /// @param rules  as the settings say
-    /// @param type   of its machines, as the engine calls it
-    /// @param inside who answers for its machines
-    /// @param inherited beside the pool's own
-    /// @param runs   the ledger
+    /// @param rules the rules from the settings
+    /// @param type the cloud provider's instance type
+    /// @param agent executes commands for the pool's machines
+    /// @param inherited the machines of the legacy pool service
+    /// @param runs the usage ledger
     record Parts(
             PoolRules rules,
             String type,
             MachineEngine engine,
-            MachineAgent inside,
+            MachineAgent agent,
             AdoptedMachines inherited,
-            LastUses uses,
+            MachineActivity uses,
             MachineRuns runs,
             InstantSource time) {}
 
-    /// @param rules    in force
-    /// @param machines of the engine's last list
-    /// @param isListed there was one
-    record Sight(PoolRules rules, PoolState state, Map<SlotToken, Found> machines, boolean isListed) {}
+    /// @param rules the rules currently in effect
+    /// @param machines the machines in the cloud provider's latest list
+    /// @param isListed whether a list has been received
+    record Snapshot(PoolRules rules, PoolState state, Map<SlotToken, Found> machines, boolean isListed) {}
 
-    /// Somebody waits for what came of wanting a machine.
-    private record Asker(UserId user, CompletableFuture<Optional<SlotToken>> given) {}
+    /// A user's pending request for a machine.
+    private record PendingRequest(UserId user, CompletableFuture<Optional<SlotToken>> given) {}
 
     private final Parts parts;
-    private final BlockingQueue<Runnable> mailbox = new ArrayBlockingQueue<>(MAILBOX);
-    private final Semaphore calls = new Semaphore(CALLS);
+    private final BlockingQueue<Runnable> mailbox = new ArrayBlockingQueue<>(MAILBOX_CAPACITY);
+    private final Semaphore calls = new Semaphore(MAX_CONCURRENT_CALLS);
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final AtomicInteger underWay = new AtomicInteger();
-    private final List<Asker> askers = new ArrayList<>();
+    private final AtomicInteger pendingTasks = new AtomicInteger();
+    private final List<PendingRequest> pendingRequests = new ArrayList<>();
     private boolean isListing;
-    private boolean isBeginning;
-    private volatile Sight sight;
-    private volatile Optional<String> trouble = Optional.empty();
+    private boolean isRestarting;
+    private volatile Snapshot snapshot;
+    private volatile Optional<String> listFailure = Optional.empty();
 
     PoolController(Parts parts, Collection<Run> month) {
         this.parts = parts;
         Instant now = parts.time().instant();
-        PoolState state = PoolState.beginning(parts.rules(), now.getEpochSecond(), month);
-        this.sight = new Sight(parts.rules(), state, Map.of(), false);
+        PoolState state = PoolState.initial(parts.rules(), now.getEpochSecond(), month);
+        this.snapshot = new Snapshot(parts.rules(), state, Map.of(), false);
         threads.submit(this::run);
     }
 
-    Sight sight() {
-        return sight;
+    Snapshot snapshot() {
+        return snapshot;
     }
 
-    /// Why the engine's last list isn't a new one, for the administrator.
-    Optional<String> trouble() {
-        return trouble;
+    /// Returns the reason why the last attempt to list the machines failed, if it did.
+    Optional<String> listFailure() {
+        return listFailure;
     }
 
-    /// Whether something was told or asked that has had no effect yet.
+    /// Returns whether any event or call is still being processed.
     boolean isBusy() {
-        return underWay.get() > 0;
+        return pendingTasks.get() > 0;
     }
 
     private void run() {
@@ -111,7 +114,7 @@ final class PoolController implements AutoCloseable {
                 } catch (RuntimeException broken) {
                     log.error("unexpected error in the pool manager pool={}", name(), broken);
                 } finally {
-                    underWay.decrementAndGet();
+                    pendingTasks.decrementAndGet();
                 }
             }
         } catch (InterruptedException closed) {
@@ -123,98 +126,100 @@ final class PoolController implements AutoCloseable {
         return parts.rules().name();
     }
 
-    // ---- from other threads
+    // ---- called from other threads
 
     private void post(Runnable task) {
-        underWay.incrementAndGet();
+        pendingTasks.incrementAndGet();
         if (mailbox.offer(task)) return;
-        underWay.decrementAndGet();
+        pendingTasks.decrementAndGet();
         log.warn("pool manager is overloaded pool={}", name());
     }
 
-    void tell(PoolEvent event) {
+    void postEvent(PoolEvent event) {
         post(() -> on(event));
     }
 
-    /// To be called every few seconds: nothing happens by itself.
-    void beat() {
+    /// Advances the pool. The controller has no timer, so this method must be called every few seconds.
+    void tick() {
         post(() -> {
             list();
             if (parts.inherited().isDue())
-                call(() -> tried(() -> parts.inherited().look()));
+                call(() -> runOrLog(() -> parts.inherited().refresh()));
             on(new PoolEvent.Tick());
-            account();
+            reportToLedger();
         });
     }
 
-    /// @return done when they are in force
-    CompletableFuture<Boolean> rule(PoolRules rules) {
+    /// @return a future that completes when the rules are in effect
+    CompletableFuture<Boolean> applyRules(PoolRules rules) {
         CompletableFuture<Boolean> inForce = new CompletableFuture<>();
         post(() -> {
-            if (!rules.equals(sight.rules())) {
-                sight = new Sight(rules, sight.state(), sight.machines(), sight.isListed());
-                on(new PoolEvent.Ruled(rules));
+            if (!rules.equals(snapshot.rules())) {
+                snapshot = new Snapshot(rules, snapshot.state(), snapshot.machines(), snapshot.isListed());
+                on(new PoolEvent.RulesChanged(rules));
             }
             inForce.complete(true);
         });
         return inForce;
     }
 
-    /// @return done with the token when the user's machine was given, or launched for this user and the engine has
-    ///         said which it is; with nothing as soon as it is certain that it will take more than moments
-    CompletableFuture<Optional<SlotToken>> want(UserId user) {
+    /// Requests a machine for the user.
+    /// @return a future that completes with the token once a machine is assigned, or was launched for the user and
+    ///     is listed by the cloud provider; it completes with empty as soon as a longer wait is certain
+    CompletableFuture<Optional<SlotToken>> requestMachine(UserId user) {
         CompletableFuture<Optional<SlotToken>> given = new CompletableFuture<>();
         post(() -> {
-            askers.add(new Asker(user, given));
-            on(new PoolEvent.Wanted(user));
+            pendingRequests.add(new PendingRequest(user, given));
+            on(new PoolEvent.Requested(user));
         });
         return given;
     }
 
-    // ---- on the manager's own thread
+    // ---- called on the controller's own thread
 
     private void on(PoolEvent event) {
-        Sight before = sight;
+        Snapshot before = snapshot;
         PoolState.Step step = before.state().on(event, parts.time().instant());
-        sight = new Sight(before.rules(), step.next(), before.machines(), before.isListed());
-        for (PoolEffect effect : step.effects()) carryOut(effect);
-        if (!states(before.state()).equals(states(step.next()))) account();
-        answer(step.effects());
-        step.next().outranked().ifPresent(this::beginAgain);
+        snapshot = new Snapshot(before.rules(), step.next(), before.machines(), before.isListed());
+        for (PoolEffect effect : step.effects()) execute(effect);
+        if (!states(before.state()).equals(states(step.next()))) reportToLedger();
+        completeRequests(step.effects());
+        step.next().outranked().ifPresent(this::restartWithEpoch);
     }
 
     private static List<SlotState> states(PoolState state) {
         return state.slots().stream().map(Slot::state).toList();
     }
 
-    /// For the ledger, which counts the hours in which machines boot, wait and are somebody's.
-    private void account() {
-        long hour = sight.rules().cost().hour();
+    /// Reports the slots to the ledger, which counts the hours that machines spend booting, waiting and assigned.
+    private void reportToLedger() {
+        long hour = snapshot.rules().cost().hour();
         parts.runs()
-                .saw(
+                .recordSlots(
                         name(),
-                        sight.state().slots(),
+                        snapshot.state().slots(),
                         parts.type(),
                         hour,
                         parts.time().instant());
     }
 
-    /// Agents inside follow a later manager. Whoever has the same epoch works beside it.
-    private void beginAgain(long epoch) {
-        if (isBeginning) return;
-        isBeginning = true;
+    /// Restarts with a newer manager's epoch. Agents obey only the latest epoch, and managers with the same epoch
+    /// can work together.
+    private void restartWithEpoch(long epoch) {
+        if (isRestarting) return;
+        isRestarting = true;
         log.info(
                 "a newer pool manager has started for this pool; both" + " managers will keep running pool={} epoch={}",
                 name(),
                 epoch);
-        begin(() -> {
+        runAsync(() -> {
             List<Run> month = month();
             post(() -> {
-                isBeginning = false;
-                PoolState state = PoolState.beginning(sight.rules(), epoch, month);
-                sight = new Sight(sight.rules(), state, sight.machines(), false);
+                isRestarting = false;
+                PoolState state = PoolState.initial(snapshot.rules(), epoch, month);
+                snapshot = new Snapshot(snapshot.rules(), state, snapshot.machines(), false);
                 list();
-                for (Asker asker : List.copyOf(askers)) on(new PoolEvent.Wanted(asker.user()));
+                for (PendingRequest request : List.copyOf(pendingRequests)) on(new PoolEvent.Requested(request.user()));
             });
         });
     }
@@ -234,33 +239,35 @@ final class PoolController implements AutoCloseable {
         return List.of();
     }
 
-    private void answer(List<PoolEffect> effects) {
+    private void completeRequests(List<PoolEffect> effects) {
         for (PoolEffect effect : effects)
-            if (effect instanceof PoolEffect.Given(var user, var token, var _))
-                askers.removeIf(
-                        asker -> asker.user().equals(user) && asker.given().complete(Optional.of(token)));
-        for (Asker asker : askers)
-            launchedFor(asker.user()).ifPresent(token -> asker.given().complete(Optional.of(token)));
-        askers.removeIf(asker -> asker.given().isDone()
-                || !mayComeSoon(asker.user()) && asker.given().complete(Optional.empty()));
+            if (effect instanceof PoolEffect.GrantAccess(var user, var token, var _))
+                pendingRequests.removeIf(request ->
+                        request.user().equals(user) && request.given().complete(Optional.of(token)));
+        for (PendingRequest request : pendingRequests)
+            launchedFor(request.user()).ifPresent(token -> request.given().complete(Optional.of(token)));
+        pendingRequests.removeIf(request -> request.given().isDone()
+                || !mayComeSoon(request.user()) && request.given().complete(Optional.empty()));
     }
 
-    /// Without an agent inside it is this user's from its launch on, and nobody else's ever.
+    /// Returns the booting machine that was launched for the user. A machine without an agent belongs to one user
+    /// for its whole life.
     private Optional<SlotToken> launchedFor(UserId user) {
-        if (sight.rules().binding() != PoolRules.Binding.AT_LAUNCH) return Optional.empty();
-        return sight.state().slots().stream()
+        if (snapshot.rules().binding() != PoolRules.Binding.AT_LAUNCH) return Optional.empty();
+        return snapshot.state().slots().stream()
                 .map(Slot::state)
                 .filter(state -> state instanceof SlotState.Booting booting
                         && booting.bound().filter(user::equals).isPresent())
                 .map(state -> ((SlotState.Booting) state).token())
-                .filter(sight.machines()::containsKey)
+                .filter(snapshot.machines()::containsKey)
                 .findFirst();
     }
 
-    /// Its machine is being claimed or launched, or may be one of those that this manager hasn't heard yet.
+    /// Returns whether the user's machine is being claimed or launched, or might be one that has not responded to
+    /// this manager yet.
     private boolean mayComeSoon(UserId user) {
-        return !sight.isListed()
-                || sight.state().slots().stream().anyMatch(slot -> switch (slot.state()) {
+        return !snapshot.isListed()
+                || snapshot.state().slots().stream().anyMatch(slot -> switch (slot.state()) {
                     case SlotState.Offered offered -> offered.to().equals(user);
                     case SlotState.Launching launching ->
                         launching.bound().filter(user::equals).isPresent();
@@ -278,38 +285,38 @@ final class PoolController implements AutoCloseable {
         call(() -> {
             try {
                 List<Found> found = parts.engine().list();
-                post(() -> listed(found, asked));
+                post(() -> onListed(found, asked));
             } catch (IOException | RuntimeException failed) {
                 post(() -> {
                     isListing = false;
-                    trouble(Optional.of(String.valueOf(failed.getMessage())));
+                    listFailure(Optional.of(String.valueOf(failed.getMessage())));
                 });
             }
         });
     }
 
-    /// Said when it begins, changes and ends.
-    private void trouble(Optional<String> now) {
-        if (now.equals(trouble)) return;
-        trouble = now;
+    /// Records the result of listing the machines, and logs when a failure starts, changes or ends.
+    private void listFailure(Optional<String> now) {
+        if (now.equals(listFailure)) return;
+        listFailure = now;
         if (now.isPresent()) log.warn("could not list the pool's machines pool={} cause=\"{}\"", name(), now.get());
         else log.info("the pool's machines can be listed again pool={}", name());
     }
 
-    private void listed(List<Found> found, Instant asked) {
+    private void onListed(List<Found> found, Instant asked) {
         isListing = false;
-        trouble(Optional.empty());
+        listFailure(Optional.empty());
         Map<SlotToken, Found> machines = new HashMap<>();
         for (Found machine : found) machines.put(machine.machine().token(), machine);
-        parts.uses().forgetBut(known(machines.keySet()));
-        sight = new Sight(sight.rules(), sight.state(), Map.copyOf(machines), sight.isListed());
+        parts.uses().retainOnly(known(machines.keySet()));
+        snapshot = new Snapshot(snapshot.rules(), snapshot.state(), Map.copyOf(machines), snapshot.isListed());
         on(new PoolEvent.Listed(found.stream().map(Found::machine).toList(), asked));
-        if (!sight.isListed()) {
-            // those who came before the first list hear now what becomes of them
-            sight = new Sight(sight.rules(), sight.state(), sight.machines(), true);
+        if (!snapshot.isListed()) {
+            // Resolve the requests that arrived before the first list.
+            snapshot = new Snapshot(snapshot.rules(), snapshot.state(), snapshot.machines(), true);
             on(new PoolEvent.Tick());
         }
-        machines.forEach(this::noteUse);
+        machines.forEach(this::recordUse);
     }
 
     private Set<SlotToken> known(Set<SlotToken> own) {
@@ -319,39 +326,39 @@ final class PoolController implements AutoCloseable {
         return all;
     }
 
-    /// So that whoever manages the pool next knows it too.
-    private void noteUse(SlotToken token, Found machine) {
+    /// Stores the time of last use at the cloud provider, so that the pool's next manager also knows it.
+    private void recordUse(SlotToken token, Found machine) {
         if (machine.agent().isPresent()) return;
         Optional<Instant> seen = parts.uses().last(token);
-        boolean isNews = seen.filter(at -> machine.used()
-                        .filter(noted -> !noted.plus(USE_NOTED).isBefore(at))
+        boolean hasNewActivity = seen.filter(at -> machine.used()
+                        .filter(noted -> !noted.plus(USE_RECORD_INTERVAL).isBefore(at))
                         .isEmpty())
                 .isPresent();
-        if (isNews) call(() -> tried(() -> parts.engine().used(token, seen.orElseThrow())));
+        if (hasNewActivity) call(() -> runOrLog(() -> parts.engine().used(token, seen.orElseThrow())));
     }
 
-    private void carryOut(PoolEffect effect) {
+    private void execute(PoolEffect effect) {
         MachineEngine engine = parts.engine();
         switch (effect) {
             case PoolEffect.Launch(var token, var bound, var decided) ->
                 call(() -> {
-                    tell(engine.launch(token, bound, decided));
-                    // somebody waits to hear which it is
+                    postEvent(engine.launch(token, bound, decided));
+                    // List the machines now, because a user is waiting for this machine's details.
                     if (bound.isPresent()) post(this::list);
                 });
-            case PoolEffect.Start(var token) -> call(() -> engine.start(token).ifPresent(this::tell));
-            case PoolEffect.Terminate(var token, var why) -> {
-                log.info("machine terminated pool={} slot={} token={} why=\"{}\"", name(), token.slot(), token, why);
-                call(() -> tried(() -> engine.terminate(token)));
+            case PoolEffect.Start(var token) -> call(() -> engine.start(token).ifPresent(this::postEvent));
+            case PoolEffect.Terminate(var token, var reason) -> {
+                log.info("machine terminated pool={} slot={} token={} why=\"{}\"", name(), token.slot(), token, reason);
+                call(() -> runOrLog(() -> engine.terminate(token)));
             }
             case PoolEffect.Tag(var token, var notes) ->
-                call(() -> tried(() -> engine.note(token, notes, parts.time().instant())));
-            case PoolEffect.Tell(var token, var epoch, var order) -> {
-                Found machine = sight.machines().get(token);
-                if (machine == null) tell(new PoolEvent.Silent(token));
-                else call(() -> tell(parts.inside().tell(machine, epoch, order)));
+                call(() -> runOrLog(() -> engine.tag(token, notes, parts.time().instant())));
+            case PoolEffect.SendOrder(var token, var epoch, var order) -> {
+                Found machine = snapshot.machines().get(token);
+                if (machine == null) postEvent(new PoolEvent.TimedOut(token));
+                else call(() -> postEvent(parts.agent().send(machine, epoch, order)));
             }
-            case PoolEffect.Given(var user, var token, var waited) ->
+            case PoolEffect.GrantAccess(var user, var token, var waited) ->
                 log.info(
                         "machine assigned pool={} slot={} user={} waited_ms={} token={}",
                         name(),
@@ -359,9 +366,10 @@ final class PoolController implements AutoCloseable {
                         user,
                         waited.toMillis(),
                         token);
-            case PoolEffect.Waited wait -> parts.runs().came(name(), wait, parts.type());
-            case PoolEffect.Enter(var run) -> {
-                parts.runs().enter(run, parts.type(), sight.rules().cost().hour());
+            case PoolEffect.RecordWait wait -> parts.runs().recordWait(name(), wait, parts.type());
+            case PoolEffect.RecordRun(var run) -> {
+                parts.runs()
+                        .recordRun(run, parts.type(), snapshot.rules().cost().hour());
             }
         }
     }
@@ -370,8 +378,8 @@ final class PoolController implements AutoCloseable {
         void run() throws IOException;
     }
 
-    /// What isn't answered is asked for again by the next steps.
-    private void tried(Call call) {
+    /// Runs a call and only logs a failure, because a later step repeats the call.
+    private void runOrLog(Call call) {
         try {
             call.run();
         } catch (IOException failed) {
@@ -382,17 +390,17 @@ final class PoolController implements AutoCloseable {
         }
     }
 
-    private void begin(Runnable task) {
+    private void runAsync(Runnable task) {
         try {
             threads.submit(task);
         } catch (RejectedExecutionException closed) {
-            // the manager stops; whoever comes next finds everything
+            // The controller is stopping. The next manager rebuilds the state from the cloud provider.
         }
     }
 
     private void call(Runnable call) {
-        underWay.incrementAndGet();
-        begin(() -> {
+        pendingTasks.incrementAndGet();
+        runAsync(() -> {
             try {
                 calls.acquire();
                 try {
@@ -405,7 +413,7 @@ final class PoolController implements AutoCloseable {
             } catch (RuntimeException broken) {
                 log.error("pool request failed unexpectedly pool={}", name(), broken);
             } finally {
-                underWay.decrementAndGet();
+                pendingTasks.decrementAndGet();
             }
         });
     }
@@ -414,7 +422,7 @@ final class PoolController implements AutoCloseable {
     public void close() {
         threads.shutdownNow();
         threads.close();
-        askers.forEach(asker -> asker.given().cancel(false));
+        pendingRequests.forEach(request -> request.given().cancel(false));
         parts.engine().close();
     }
 }

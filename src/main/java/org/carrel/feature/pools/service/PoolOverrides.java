@@ -3,10 +3,10 @@ package org.carrel.feature.pools.service;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
-import org.carrel.feature.pools.model.PoolOverride;
-import org.carrel.feature.pools.model.PoolRules;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
+import org.carrel.feature.pools.model.PoolOverride;
+import org.carrel.feature.pools.model.PoolRules;
 
 /// The administrators' changes to pools in the replicated store, by the pool's name. Only gateways can write them, so
 /// a node that only runs sessions cannot rent machines.

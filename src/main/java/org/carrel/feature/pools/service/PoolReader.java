@@ -19,26 +19,27 @@ import org.carrel.config.CalendarReader;
 import org.carrel.domain.app.ExpectedUsers;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.feature.pools.model.EngineGuarantees;
+import org.carrel.feature.pools.model.MachineTemplate;
 import org.carrel.feature.pools.model.PoolRules;
 import org.carrel.feature.pools.model.PoolRules.Binding;
-import org.carrel.feature.pools.model.Rental;
 import org.carrel.feature.pools.model.SlotToken;
 
-/// Reads `pools:`, a section for each pool of rented machines.
+/// Reads the `pools:` section, which has one entry for each pool of cloud instances.
 public final class PoolReader {
-    static final int POOLS_MOST = 20;
-    private static final int MACHINES = 10;
-    private static final int RSTUDIO = 8787;
-    private static final int USER_DATA_MOST = 16 << 10;
-    /// Less would take machines from people who think.
-    public static final Duration IDLE_LEAST = Duration.ofMinutes(5);
-    /// EC2's own: names and ids, of letters, digits and a few signs
-    public static final Pattern WORD = Pattern.compile("[A-Za-z0-9][A-Za-z0-9 ._/()@-]{0,254}");
+    static final int MAX_POOLS = 20;
+    private static final int DEFAULT_MAX_MACHINES = 10;
+    private static final int RSTUDIO_PORT = 8787;
+    private static final int MAX_USER_DATA_BYTES = 16 << 10;
+    /// The minimum idle timeout. A shorter timeout would stop the machines of users who are only pausing to think.
+    public static final Duration MIN_IDLE_TIMEOUT = Duration.ofMinutes(5);
+    /// Matches EC2 names and IDs, which consist of letters, digits and a few punctuation characters.
+    public static final Pattern EC2_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9 ._/()@-]{0,254}");
 
     private static final Pattern MONEY = Pattern.compile("\\d{1,7}(\\.\\d{1,6})?");
-    private static final Pattern POOL = Pattern.compile("[a-z][a-z0-9-]{0,30}");
+    private static final Pattern POOL_NAME = Pattern.compile("[a-z][a-z0-9-]{0,30}");
 
-    /// Starts the agent inside at every boot; cloud-init runs it at the first.
+    /// The default user data, which cloud-init runs at first boot. It installs a systemd unit that starts the
+    /// Carrel agent at every boot.
     public static final String USER_DATA = """
             #!/bin/sh
             cat >/etc/systemd/system/carrel-inside.service <<'END'
@@ -58,15 +59,15 @@ public final class PoolReader {
 
     private PoolReader() {}
 
-    /// @param base directory that relative paths begin at
+    /// @param base the directory against which relative paths are resolved
     public static List<PoolSettings> read(SectionReader top, Path base) {
         List<PoolSettings> read = new ArrayList<>();
         SectionReader pools = top.sectionOrEmpty("pools");
-        if (pools.keys().size() > POOLS_MOST) top.error("pools", "can have at most " + POOLS_MOST + " pools");
+        if (pools.keys().size() > MAX_POOLS) top.error("pools", "can have at most " + MAX_POOLS + " pools");
         else
             for (String name : List.copyOf(pools.keys())) {
                 Optional<SectionReader> section = pools.section(name);
-                if (!POOL.matcher(name).matches())
+                if (!POOL_NAME.matcher(name).matches())
                     pools.error(
                             name,
                             "is not a valid pool name; use 1 to 31 characters (a-z, 0-9 and -), starting with a letter");
@@ -79,9 +80,9 @@ public final class PoolReader {
         section.value("engine", PoolReader::engine);
         Optional<Integer> agent =
                 section.has("agent") ? Optional.of(section.number("agent", 1, 65535, 1)) : Optional.empty();
-        int max = section.number("max", 1, SlotToken.SLOTS_MOST, MACHINES);
-        int minFree = section.number("min-free", 0, SlotToken.SLOTS_MOST, 0);
-        int stopped = section.number("stopped", 0, SlotToken.SLOTS_MOST, 0);
+        int max = section.number("max", 1, SlotToken.MAX_SLOTS, DEFAULT_MAX_MACHINES);
+        int minFree = section.number("min-free", 0, SlotToken.MAX_SLOTS, 0);
+        int stopped = section.number("stopped", 0, SlotToken.MAX_SLOTS, 0);
         for (String key : List.of("min-free", "stopped"))
             if (agent.isEmpty() && (key.equals("stopped") ? stopped : minFree) > 0)
                 section.error(
@@ -94,30 +95,30 @@ public final class PoolReader {
             if (!section.has(key))
                 section.error(key, "is missing; a pool requires both `image` and `type` to launch machines");
         String userData = userData(section, base, agent.isPresent());
-        Rental rental = new Rental(
+        MachineTemplate rental = new MachineTemplate(
                 name,
-                word(section, "purpose").orElse(name),
-                word(section, "region").orElse(""),
-                word(section, "image").orElse("?"),
-                word(section, "type").orElse("?"),
-                word(section, "key").orElse(""),
-                section.list("security-groups", PoolReader::word).orElse(List.of()),
-                word(section, "profile").orElse(""),
-                word(section, "subnet").orElse(""),
+                ec2Name(section, "purpose").orElse(name),
+                ec2Name(section, "region").orElse(""),
+                ec2Name(section, "image").orElse("?"),
+                ec2Name(section, "type").orElse("?"),
+                ec2Name(section, "key").orElse(""),
+                section.list("security-groups", PoolReader::ec2Name).orElse(List.of()),
+                ec2Name(section, "profile").orElse(""),
+                ec2Name(section, "subnet").orElse(""),
                 userData,
                 "",
                 tags(section),
                 section.flag("spot"),
-                section.number("web", 1, 65535, RSTUDIO),
+                section.number("web", 1, 65535, RSTUDIO_PORT),
                 agent,
                 section.flag("inherit"),
                 section.value("endpoint", PoolReader::endpoint));
         PoolRules.Cost cost = cost(section.sectionOrEmpty("cost"));
         IdlePolicy idle = idle(section);
         List<ExpectedUsers> calendar = CalendarReader.read(section);
-        EngineGuarantees engine = EngineGuarantees.EC2.behind(section.duration(
-                "lag", EngineGuarantees.LEAST_LAG, EngineGuarantees.MOST_LAG, EngineGuarantees.EC2.lag()));
-        section.done();
+        EngineGuarantees engine = EngineGuarantees.EC2.withLag(section.duration(
+                "lag", EngineGuarantees.MIN_LAG, EngineGuarantees.MAX_LAG, EngineGuarantees.EC2.lag()));
+        section.rejectUnknownKeys();
         try {
             return Optional.of(new PoolSettings(
                     new PoolRules(
@@ -132,7 +133,7 @@ public final class PoolReader {
                             idle,
                             engine),
                     rental));
-        } catch (IllegalArgumentException alreadySaid) {
+        } catch (IllegalArgumentException alreadyReported) {
             return Optional.empty();
         }
     }
@@ -142,12 +143,12 @@ public final class PoolReader {
         throw new InvalidValueException("must be ec2", text);
     }
 
-    private static Optional<String> word(SectionReader section, String key) {
-        return section.value(key, PoolReader::word);
+    private static Optional<String> ec2Name(SectionReader section, String key) {
+        return section.value(key, PoolReader::ec2Name);
     }
 
-    private static String word(String text) {
-        if (WORD.matcher(text).matches()) return text;
+    private static String ec2Name(String text) {
+        if (EC2_NAME.matcher(text).matches()) return text;
         throw new InvalidValueException("must be a valid EC2 name or ID", text);
     }
 
@@ -157,13 +158,13 @@ public final class PoolReader {
     }
 
     private static Map<String, String> tags(SectionReader section) {
-        Map<String, String> tags = section.texts("tags");
+        Map<String, String> tags = section.stringMap("tags");
         if (tags.size() > 40) section.error("tags", "can have at most 40 tags");
         tags.forEach((key, value) -> {
             if (key.length() > 128 || value.length() > 256 || key.startsWith("aws:") || key.startsWith("carrel:"))
                 section.error(
                         "tags",
-                        "contains the invalid tag \"" + SettingsTree.shown(key)
+                        "contains the invalid tag \"" + SettingsTree.forDisplay(key)
                                 + "\"; tag names can have up to 128 characters and cannot start with"
                                 + " `aws:` or `carrel:`. Tag values can have up to 256 characters");
         });
@@ -172,22 +173,22 @@ public final class PoolReader {
 
     private static String userData(SectionReader section, Path base, boolean hasAgent) {
         String agent = section.flag("spot") ? USER_DATA.replace("--port {agent}", "--port {agent} --spot") : USER_DATA;
-        String usual = hasAgent ? agent : "";
+        String defaultScript = hasAgent ? agent : "";
         String text = section.value("user-data", file -> {
                     Path path = section.fileAt(base, file);
                     if (Files.notExists(path))
                         throw new IllegalArgumentException("refers to a file that does not exist: " + file);
                     try {
-                        if (Files.size(path) > USER_DATA_MOST)
+                        if (Files.size(path) > MAX_USER_DATA_BYTES)
                             throw new IllegalArgumentException("refers to a file that is larger than 16K: " + path);
-                        return TextFile.read(path, USER_DATA_MOST);
-                    } catch (TextFile.UnfitException unfit) {
+                        return TextFile.read(path, MAX_USER_DATA_BYTES);
+                    } catch (TextFile.InvalidTextException unfit) {
                         throw new IllegalArgumentException("cannot be read: " + unfit.getMessage());
                     } catch (IOException unread) {
                         throw new IllegalArgumentException("cannot be read: " + unread);
                     }
                 })
-                .orElse(usual);
+                .orElse(defaultScript);
         if (hasAgent && !(text.contains("{token}") && text.contains("{key}")))
             section.error(
                     "user-data",
@@ -196,14 +197,14 @@ public final class PoolReader {
         return text;
     }
 
-    /// Money in any currency, in millionths.
+    /// Reads the `cost` section. Amounts are stored in millionths of an unspecified currency.
     private static PoolRules.Cost cost(SectionReader section) {
         long hour = section.value("hour", PoolReader::money).orElse(0L);
         Optional<Long> month = section.value("month", PoolReader::money);
         if (month.isPresent() && hour == 0)
             section.error(
                     "month", "requires cost.hour (the hourly price of one machine) to calculate the monthly cost");
-        section.done();
+        section.rejectUnknownKeys();
         return new PoolRules.Cost(hour, month);
     }
 
@@ -215,8 +216,8 @@ public final class PoolReader {
     private static IdlePolicy idle(SectionReader section) {
         if (!section.has("idle") && !section.has("max-life")) return IdlePolicy.DEFAULT;
         Optional<Duration> idle = section.durationOrNever("idle", IdlePolicy.DEFAULT.after());
-        if (idle.filter(time -> time.compareTo(IDLE_LEAST) < 0).isPresent())
-            section.error("idle", "must be at least " + Quantities.words(IDLE_LEAST) + ", or `never`");
+        if (idle.filter(time -> time.compareTo(MIN_IDLE_TIMEOUT) < 0).isPresent())
+            section.error("idle", "must be at least " + Quantities.format(MIN_IDLE_TIMEOUT) + ", or `never`");
         Optional<Duration> life = section.durationOrNever("max-life", Optional.empty());
         return new IdlePolicy(idle, IdlePolicy.DEFAULT.warning(), life);
     }

@@ -1,12 +1,12 @@
 package org.carrel.feature.pools.service;
 
+import org.carrel.feature.pools.model.MachineTemplate;
 import org.carrel.feature.pools.model.PoolRules;
-import org.carrel.feature.pools.model.Rental;
 
-/// A pool of rented machines, as the settings describe it. Its rental has no order key yet.
-/// @param demo its machines only stand for some: see `DemoMachines`
-public record PoolSettings(PoolRules rules, Rental rental, boolean demo) {
-    PoolSettings(PoolRules rules, Rental rental) {
+/// The settings of a pool of cloud instances. The order key in `rental` is not set yet.
+/// @param demo whether the machines are only simulated; see `DemoMachines`
+public record PoolSettings(PoolRules rules, MachineTemplate rental, boolean demo) {
+    PoolSettings(PoolRules rules, MachineTemplate rental) {
         this(rules, rental, false);
     }
 

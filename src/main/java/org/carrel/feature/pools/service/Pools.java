@@ -7,22 +7,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.PoolPlan;
 import org.carrel.feature.pools.model.PoolRules;
 import org.carrel.feature.pools.model.SlotState;
-import org.carrel.domain.user.UserId;
 
-/// The pools of rented machines, for pages, commands and the older pool service's clients. Whoever manages a pool
-/// answers; other nodes ask there, so that each gives the same answers. Calls may block for some seconds, and throw
-/// `IOException` when whoever manages the pool doesn't answer.
+/// The operations on pools of cloud instances, used by pages, commands and the legacy pool service's clients. Calls are
+/// forwarded to a node that manages the pool, so every node returns the same results. A call may block for several
+/// seconds, and throws `IOException` if the manager does not respond.
 public interface Pools {
-    /// @param purpose  by which the older pool service's clients ask for it
-    /// @param minFree  as chosen; the rules say 0 while it is drained
-    /// @param slots    by number; those that never held a machine are in it too
-    /// @param spent    this month, in millionths, as `PoolRules.Cost`
-    /// @param draining nobody gets a machine of it any more, and each goes when it is unused
-    /// @param isListed false: its manager has just begun, and its slots say nothing until the engine has
-    ///                 told of its machines
+    /// @param purpose the name by which the legacy pool service's clients request the pool
+    /// @param minFree the configured number of free machines; the value in `rules` is 0 while the pool is draining
+    /// @param slots all slots in numerical order, including those that have never had a machine
+    /// @param spent this month's cost in millionths, as in `PoolRules.Cost`
+    /// @param draining whether the pool assigns no more machines and terminates each one when it is idle
+    /// @param isListed false if the manager has just started and `slots` does not reflect the cloud provider's
+    ///     machines yet
     record Pool(
             PoolRules rules,
             String purpose,
@@ -37,18 +37,18 @@ public interface Pools {
         }
     }
 
-    /// @param pools  by name, of all managers that answer
-    /// @param silent nodes that manage others, and don't
-    record Heard(List<Pool> pools, List<NodeName> silent) {
-        public Heard {
+    /// @param pools the pools of all managers that responded, sorted by name
+    /// @param unreachable the nodes that manage other pools but did not respond
+    record Listing(List<Pool> pools, List<NodeName> unreachable) {
+        public Listing {
             pools = List.copyOf(pools);
-            silent = List.copyOf(silent);
+            unreachable = List.copyOf(unreachable);
         }
 
-        /// Why there may be more machines than these.
-        public Optional<String> gap() {
-            if (!silent.isEmpty())
-                return Optional.of("a node that manages pools is not responding: " + silent.getFirst());
+        /// Returns the reason why the list of machines may be incomplete, if any.
+        public Optional<String> incompleteReason() {
+            if (!unreachable.isEmpty())
+                return Optional.of("a node that manages pools is not responding: " + unreachable.getFirst());
             return pools.stream()
                     .filter(pool -> !pool.isListed())
                     .findFirst()
@@ -58,7 +58,7 @@ public interface Pools {
     }
 
     record Place(int number, SlotState state, Optional<Rented> machine) {
-        /// Whose it is, as far as this is known; or who gets it in a moment.
+        /// Returns the user to whom the machine is assigned or about to be assigned, if known.
         public Optional<UserId> user() {
             return switch (state) {
                 case SlotState.Assigned assigned -> Optional.of(assigned.user());
@@ -69,12 +69,12 @@ public interface Pools {
         }
     }
 
-    /// A machine, as its engine knows it.
-    /// @param id   by which its engine and older clients call it, such as `i-0abc`
-    /// @param type such as `t3.large`
-    /// @param web  where its web server answers, for gateways only
-    /// @param key  by whose name administrators get in with ssh
-    /// @param tags written on it, without those that are Carrel's own
+    /// A machine, as the cloud provider describes it.
+    /// @param id the instance ID, such as `i-0abc`, which legacy clients also use
+    /// @param type the instance type, such as `t3.large`
+    /// @param web the URL of the machine's web server, for use by gateways only
+    /// @param key the name of the SSH key pair for administrators
+    /// @param tags the machine's tags, except for Carrel's own
     record Rented(
             String id, String type, Instant began, Optional<URI> web, Optional<String> key, Map<String, String> tags) {
         public Rented {
@@ -82,38 +82,42 @@ public interface Pools {
         }
     }
 
-    /// What came of wanting a machine.
+    /// The result of a request for a machine.
     sealed interface Wanted {
-        /// The user's, until given back or unused for long. One that was launched for this user may still boot.
+        /// The machine is assigned to the user until it is released or idle. A machine that was launched for
+        /// the user may still be booting.
         record Given(Place place) implements Wanted {}
 
-        /// @param place in the line, counted from 1
-        /// @param why   for the user: one is starting, all are in use
+        /// @param place the position in the queue, starting at 1
+        /// @param why an explanation for the user, for example that a machine is starting or that all machines
+        ///     are in use
         record Waiting(int place, String why) implements Wanted {}
     }
 
-    /// @throws IOException when nobody answers
-    Heard all() throws IOException, InterruptedException;
+    /// @throws IOException if no pool manager responds
+    Listing all() throws IOException, InterruptedException;
 
-    /// The same user has one machine of a pool, however often it is wanted. Who waits repeats this every half minute at
-    /// least, or loses the place in the line.
-    /// @throws IllegalArgumentException when there is no such pool
-    Wanted want(String pool, UserId user) throws IOException, InterruptedException;
+    /// Requests a machine. A user gets at most one machine from a pool, however often this method is called. A
+    /// waiting user must repeat the call at least every 30 seconds to stay in the queue.
+    /// @throws IllegalArgumentException if the pool does not exist
+    Wanted requestMachine(String pool, UserId user) throws IOException, InterruptedException;
 
-    /// The user doesn't want one any more, waiting or not.
-    void giveBack(String pool, UserId user) throws IOException, InterruptedException;
+    /// Releases the user's machine, or cancels the user's queued request.
+    void releaseMachine(String pool, UserId user) throws IOException, InterruptedException;
 
-    /// A gateway carried something of this user's to the machine just now. From any thread; never blocks, never fails.
+    /// Records that a gateway has just forwarded the user's traffic to the machine. This method is thread-safe, and
+    /// never blocks or fails.
     void used(String pool, UserId user);
 
-    /// Kept over restarts, until the settings name other numbers. What is empty stays as it was chosen.
-    /// @throws IllegalArgumentException when the rules refuse these numbers; the message is for the administrator
+    /// Overrides the pool's size. The override survives restarts, and lasts until the numbers in the settings
+    /// change. An empty argument keeps the current value.
+    /// @throws IllegalArgumentException with a message for the administrator, if the numbers are invalid
     void resize(String pool, Optional<Integer> minFree, Optional<Integer> max) throws IOException, InterruptedException;
 
-    /// @param draining false takes it back
+    /// @param draining true to start draining the pool, or false to stop
     void drain(String pool, boolean draining) throws IOException, InterruptedException;
 
-    /// Ends the machine of this place when it is unused, and nobody gets it until then.
-    /// @param now also when somebody is at work there; what isn't saved is lost
+    /// Terminates the slot's machine once it is idle. The machine is not assigned to a new user in the meantime.
+    /// @param now whether to terminate the machine even if it is in use, which loses unsaved work
     void retire(String pool, int slot, boolean now) throws IOException, InterruptedException;
 }

@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.cluster.rpc.RemoteNode;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.pools.service.PoolWords.Ask;
-import org.carrel.feature.pools.service.PoolWords.Told;
-import org.carrel.feature.pools.service.PoolWords.What;
+import org.carrel.feature.pools.service.PoolMessages.Operation;
+import org.carrel.feature.pools.service.PoolMessages.Request;
+import org.carrel.feature.pools.service.PoolMessages.Response;
 import org.jspecify.annotations.Nullable;
 
-/// Pools that another node manages.
+/// A client for the pools that another node manages.
 public final class RemotePools implements Pools {
-    /// A machine may have to be found again first.
-    private static final Duration PATIENCE = Duration.ofSeconds(25);
-    /// Who asks for all pools waits for each node that manages some.
-    private static final Duration LOOK = Duration.ofSeconds(5);
+    /// This timeout is long because the other node may have to rediscover a machine first.
+    private static final Duration TIMEOUT = Duration.ofSeconds(25);
+    /// This timeout is short because listing all pools waits for every node that manages a pool.
+    private static final Duration LIST_TIMEOUT = Duration.ofSeconds(5);
 
     private final RemoteNode node;
 
@@ -24,40 +24,43 @@ public final class RemotePools implements Pools {
         this.node = node;
     }
 
-    private Told ask(Ask ask) throws IOException, InterruptedException {
-        return PoolWords.read(node.call(PoolCalls.POOLS, ask, ask.what() == What.ALL ? LOOK : PATIENCE));
+    private Response send(Request request) throws IOException, InterruptedException {
+        return PoolMessages.read(
+                node.call(PoolCalls.POOLS, request, request.what() == Operation.ALL ? LIST_TIMEOUT : TIMEOUT));
     }
 
-    private <T> T some(@Nullable T told) throws IOException {
-        if (told == null) throw new IOException("the node's response is missing the requested data");
-        return told;
-    }
-
-    @Override
-    public Heard all() throws IOException, InterruptedException {
-        return new Heard(
-                some(ask(new Ask(What.ALL, null, null, null, null, false)).pools()), List.of());
+    private <T> T requirePresent(@Nullable T value) throws IOException {
+        if (value == null) throw new IOException("the node's response is missing the requested data");
+        return value;
     }
 
     @Override
-    public Wanted want(String pool, UserId user) throws IOException, InterruptedException {
-        return some(ask(Ask.of(What.WANT, pool, user)).wanted());
+    public Listing all() throws IOException, InterruptedException {
+        return new Listing(
+                requirePresent(send(new Request(Operation.ALL, null, null, null, null, false))
+                        .pools()),
+                List.of());
     }
 
     @Override
-    public void giveBack(String pool, UserId user) throws IOException, InterruptedException {
-        ask(Ask.of(What.GIVE_BACK, pool, user));
+    public Wanted requestMachine(String pool, UserId user) throws IOException, InterruptedException {
+        return requirePresent(send(Request.of(Operation.WANT, pool, user)).wanted());
     }
 
-    /// In its own time: what is lost is told again by the next use.
+    @Override
+    public void releaseMachine(String pool, UserId user) throws IOException, InterruptedException {
+        send(Request.of(Operation.GIVE_BACK, pool, user));
+    }
+
+    /// Reports the activity asynchronously. A lost report is harmless, because the next activity is reported again.
     @Override
     public void used(String pool, UserId user) {
         Thread.ofVirtual().name("used").start(() -> {
             try {
-                ask(Ask.of(What.USED, pool, user));
-            } catch (IOException | IllegalArgumentException unheard) {
-                // said by whoever asks for something
-            } catch (InterruptedException nobodyDoes) {
+                send(Request.of(Operation.USED, pool, user));
+            } catch (IOException | IllegalArgumentException ignored) {
+                // Ignored, because the next synchronous request reports the failure.
+            } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
             }
         });
@@ -66,16 +69,16 @@ public final class RemotePools implements Pools {
     @Override
     public void resize(String pool, Optional<Integer> minFree, Optional<Integer> max)
             throws IOException, InterruptedException {
-        ask(new Ask(What.RESIZE, pool, null, minFree.orElse(null), max.orElse(null), false));
+        send(new Request(Operation.RESIZE, pool, null, minFree.orElse(null), max.orElse(null), false));
     }
 
     @Override
     public void drain(String pool, boolean draining) throws IOException, InterruptedException {
-        ask(new Ask(What.DRAIN, pool, null, null, null, draining));
+        send(new Request(Operation.DRAIN, pool, null, null, null, draining));
     }
 
     @Override
     public void retire(String pool, int slot, boolean now) throws IOException, InterruptedException {
-        ask(new Ask(What.RETIRE, pool, null, null, slot, now));
+        send(new Request(Operation.RETIRE, pool, null, null, slot, now));
     }
 }

@@ -1,50 +1,50 @@
 package org.carrel.feature.pools.simulator;
 
-/// One thing that happens to a simulated pool from outside. Times in microseconds since the beginning.
+/// An external event in a simulated pool. Times are in microseconds since the start.
 sealed interface PoolInput {
     long at();
 
-    /// A user wants a machine and works on it.
-    /// @param stay      for so long
-    /// @param givesBack says so at the end, instead of just going away
+    /// A user requests an instance and works on it.
+    /// @param stay how long the user works
+    /// @param givesBack whether the user releases the instance afterwards, instead of just leaving
     record Comes(long at, int user, long stay, boolean givesBack) implements PoolInput {}
 
-    /// A manager dies and begins again after `down`, knowing nothing.
+    /// A pool manager crashes, and restarts without any state after `down`.
     record Crash(long at, int manager, long down) implements PoolInput {}
 
     record Pause(long at, int manager, long time) implements PoolInput {}
 
-    /// For a while the engine does this.
-    record Mood(long at, Kind kind, long time) implements PoolInput {}
+    /// The engine has a temporary fault.
+    record EngineFault(long at, Kind kind, long time) implements PoolInput {}
 
     enum Kind {
-        /// refuses half of the calls
+        /// The engine rejects half of the calls.
         THROTTLES,
-        /// has no machines to give
+        /// The engine has no capacity.
         SOLD_OUT,
-        /// does what it is asked, and half of the answers are lost
+        /// The engine executes calls, but half of the responses are lost.
         ANSWERS_LOST,
-        /// takes up to a minute and a half for a call
+        /// Calls take up to 90 seconds.
         SLOW,
-        /// what is launched now never boots
+        /// New instances never finish booting.
         BAD_IMAGE
     }
 
-    /// An administrator gives the pool other numbers.
+    /// An administrator resizes the pool.
     record Resizes(long at, int minFree, int max) implements PoolInput {}
 
-    /// For a while an administrator lets nobody have a machine.
+    /// An administrator drains the pool for a while.
     record Drains(long at, long time) implements PoolInput {}
 
-    /// An administrator wants the machine of this slot to go when it is unused.
+    /// An administrator marks the slot's instance for termination once it is unused.
     record Retires(long at, int slot) implements PoolInput {}
 
-    /// The settings name another image from now on.
+    /// The configured machine image changes.
     record NewImage(long at) implements PoolInput {}
 
-    /// One of the machines is no more.
+    /// An instance is terminated unexpectedly.
     record Vanish(long at, int which) implements PoolInput {}
 
-    /// One of the machines runs on, and nothing in it answers.
+    /// An instance keeps running but stops responding.
     record Hang(long at, int which) implements PoolInput {}
 }

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.carrel.base.simulation.Violation;
+import org.carrel.base.simulation.InvariantViolation;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.MachineOrder;
 import org.carrel.feature.pools.model.Ownership;
@@ -16,52 +16,55 @@ import org.carrel.feature.pools.model.RentedMachine;
 import org.carrel.feature.pools.model.SlotState.Ready;
 import org.carrel.feature.pools.model.SlotToken;
 
-/// What must hold in a pool, whatever its managers believe: counted at the engine and at its users.
+/// Checks a simulated pool's invariants against the state of the engine and the users, not the pool managers' beliefs.
+/// "Eventually" means after a long time without faults.
 ///
-/// | rule | |
+/// | Rule | Invariant |
 /// |---|---|
-/// | P6 | there are never more machines than the pool may have |
-/// | given | a machine is given to one user, ever |
-/// | P9 | no machine is ended under its user |
-/// | P10 | in a long calm so many are free as are wanted, or all are in use |
-/// | leak | in a long calm each machine is of use: free because it is wanted, or somebody's |
-/// | rest | in a long calm nobody waits, unless all are in use |
-/// | P13 | an agent inside a machine follows no earlier epoch than it has heard (`CloudMachine`) |
-/// | P14 | the ledger has each run of each machine, to the second |
-/// | P17 | no forecast makes fewer free than are always wanted, and none is let go that is |
-/// | ceiling | nothing is launched when the month has cost what it may |
-/// | image | in a long calm no free machine has an old image, unless there is no room for another |
+/// | P6 | The number of instances never exceeds the pool's maximum. |
+/// | given | An instance is only ever assigned to one user. |
+/// | P9 | No instance is terminated while it is in use. |
+/// | P10 | Eventually the minimum number of instances is free, unless the pool is full. |
+/// | leak | Eventually every instance is either in use or needed as a free instance. |
+/// | rest | Eventually no user is waiting, unless the pool is full. |
+/// | P13 | An instance's agent rejects outdated epochs (checked in `SimulatedCloudMachine`). |
+/// | P14 | The ledger records every run, accurate to one second. |
+/// | P17 | No plan keeps fewer instances free than the minimum, and no needed instance is released. |
+/// | ceiling | No instance is launched above the monthly spending limit. |
+/// | image | Eventually no free instance has an outdated image, unless the pool is full. |
 final class PoolInvariants {
-    private static final long PATIENCE = 10 * PoolScenario.MINUTE;
+    private static final long GRACE_PERIOD = 10 * PoolScenario.MINUTE;
 
-    private final PoolWorld world;
+    private final PoolSimulation world;
     private final Map<String, Long> since = new HashMap<>();
     private final Map<SlotToken, UserId> given = new HashMap<>();
 
-    PoolInvariants(PoolWorld world) {
+    PoolInvariants(PoolSimulation world) {
         this.world = world;
     }
 
     private static void fail(String rule, String what) {
-        throw new Violation(rule, what);
+        throw new InvariantViolation(rule, what);
     }
 
     void launched() {
-        long there = world.cloud.machines.stream().filter(CloudMachine::isThere).count();
-        if (there > world.greatest())
-            fail("P6", there + " machines exist, but the pool has only " + world.greatest() + " slots");
+        long existing = world.cloud.machines.stream()
+                .filter(SimulatedCloudMachine::exists)
+                .count();
+        if (existing > world.peakSlots())
+            fail("P6", existing + " machines exist, but the pool has only " + world.peakSlots() + " slots");
         Optional<Long> ceiling = world.rules().cost().ceiling();
-        if (ceiling.filter(most -> spent() > most).isPresent())
+        if (ceiling.filter(limit -> spent() > limit).isPresent())
             fail(
                     "ceiling",
                     "a machine was launched although the cost so far (" + spent()
                             + ") exceeds the monthly spending limit (" + ceiling + ")");
     }
 
-    /// in millionths, whatever the ledger says
+    /// Returns the actual cost so far, in millionths of the currency unit, without using the ledger.
     private long spent() {
         Duration ran = Duration.ZERO;
-        for (CloudMachine machine : world.cloud.machines) {
+        for (SimulatedCloudMachine machine : world.cloud.machines) {
             for (RentedMachine run : machine.runs())
                 ran = ran.plus(Duration.between(run.began(), run.until().orElseThrow()));
             if (machine.isOn())
@@ -76,7 +79,7 @@ final class PoolInvariants {
             fail("given", token + " was assigned to two users: " + before + " and " + user);
     }
 
-    void ending(CloudMachine machine) {
+    void ending(SimulatedCloudMachine machine) {
         boolean isIdle = world.scenario
                         .rules()
                         .idle()
@@ -86,22 +89,22 @@ final class PoolInvariants {
                 <= 0;
         if (!machine.works() || isIdle) return;
         world.users
-                .at(machine)
+                .userOf(machine)
                 .ifPresent(user -> fail("P9", machine.token + " was shut down while " + user + " was using it"));
     }
 
-    void decided(SimulatedManager manager, PoolEvent event, PoolState before, PoolState.Step step) {
+    void decided(SimulatedPoolProcess manager, PoolEvent event, PoolState before, PoolState.Step step) {
         if (step.effects().isEmpty()) return;
         PoolState next = step.next();
-        int least = manager.rules().minFree();
-        if (next.plan().coming() + next.plan().free() > 0 && next.plan().warm() < least)
+        int minFree = manager.rules().minFree();
+        if (next.plan().coming() + next.plan().free() > 0 && next.plan().warm() < minFree)
             fail(
                     "P17",
                     "pool manager " + manager.number + " planned to keep fewer machines ready than the minimum: "
                             + next.plan().sentence());
-        if (event instanceof PoolEvent.Retire) return; // an administrator may
-        boolean letsGo = step.effects().stream()
-                .anyMatch(effect -> effect instanceof PoolEffect.Tell(var token, var _, var order)
+        if (event instanceof PoolEvent.Retire) return; // An administrator may retire any instance.
+        boolean releases = step.effects().stream()
+                .anyMatch(effect -> effect instanceof PoolEffect.SendOrder(var token, var _, var order)
                         && order instanceof MachineOrder.Retire
                         && token.slot() <= manager.rules().max()
                         && before.slots().stream()
@@ -110,7 +113,7 @@ final class PoolInvariants {
         long free = next.slots().stream()
                 .filter(slot -> slot.state() instanceof Ready)
                 .count();
-        if (letsGo && free < next.plan().warm())
+        if (releases && free < next.plan().warm())
             fail(
                     "P17",
                     "pool manager " + manager.number + " released a machine, leaving only " + free
@@ -118,62 +121,63 @@ final class PoolInvariants {
                             + next.plan().sentence());
     }
 
-    /// In the calm; what is wrong for a moment is a change under way.
-    void watch() {
+    /// Checks the eventual invariants after the faults have stopped. Brief violations are tolerated, because a
+    /// change may be in progress.
+    void checkPeriodically() {
         if (world.scenario.byTags()) return;
-        Map<String, String> wrong = wrong();
-        since.keySet().retainAll(wrong.keySet());
-        wrong.forEach((rule, what) -> {
-            long begun = since.computeIfAbsent(rule, _ -> world.agenda.now());
-            if (world.agenda.now() - begun > PATIENCE)
-                fail(rule, what + " (the problem started " + begun / 1_000_000 + " seconds into the simulation)");
+        Map<String, String> violations = findViolations();
+        since.keySet().retainAll(violations.keySet());
+        violations.forEach((rule, what) -> {
+            long firstSeen = since.computeIfAbsent(rule, _ -> world.scheduler.now());
+            if (world.scheduler.now() - firstSeen > GRACE_PERIOD)
+                fail(rule, what + " (the problem started " + firstSeen / 1_000_000 + " seconds into the simulation)");
         });
     }
 
-    private Map<String, String> wrong() {
-        Map<String, String> wrong = new HashMap<>();
+    private Map<String, String> findViolations() {
+        Map<String, String> violations = new HashMap<>();
         int free = 0;
-        int there = 0;
+        int existing = 0;
         int old = 0;
-        for (CloudMachine machine : world.cloud.machines) {
-            if (!machine.isThere()) continue;
-            there++;
+        for (SimulatedCloudMachine machine : world.cloud.machines) {
+            if (!machine.exists()) continue;
+            existing++;
             if (!machine.isOn()) continue;
-            if (machine.whose() instanceof Ownership.Free) free++;
-            if (machine.whose() instanceof Ownership.Free && machine.isOutdated()) old++;
-            useless(machine).ifPresent(why -> wrong.put("leak", why));
+            if (machine.ownership() instanceof Ownership.Free) free++;
+            if (machine.ownership() instanceof Ownership.Free && machine.isOutdated()) old++;
+            leakReason(machine).ifPresent(reason -> violations.put("leak", reason));
         }
-        int least = world.rules().minFree();
-        if (free > least) wrong.put("leak", free + " machines are free, but only " + least + " are needed");
-        // a stopped one takes a slot and can be had
-        boolean isFull = there >= world.rules().max();
+        int minFree = world.rules().minFree();
+        if (free > minFree) violations.put("leak", free + " machines are free, but only " + minFree + " are needed");
+        // A stopped instance occupies a slot and can still be assigned.
+        boolean isFull = existing >= world.rules().max();
         boolean isHindered = world.managers
                 .getFirst()
                 .state()
                 .plan()
                 .hindrance()
-                .filter(why -> why.contains("never got ready") || why.contains("this month has cost"))
+                .filter(reason -> reason.contains("never got ready") || reason.contains("this month has cost"))
                 .isPresent();
-        if (isFull || isHindered) return wrong;
-        if (old > 0) wrong.put("image", old + " free machines still run an outdated machine image");
-        if (free < least) wrong.put("P10", free + " machines are free, but the minimum is " + least);
-        for (PoolUsers.Person person : world.users.people.values())
-            if (person.waits()) wrong.put("rest", person.id + " is still waiting for a machine");
-        return wrong;
+        if (isFull || isHindered) return violations;
+        if (old > 0) violations.put("image", old + " free machines still run an outdated machine image");
+        if (free < minFree) violations.put("P10", free + " machines are free, but the minimum is " + minFree);
+        for (SimulatedPoolUsers.Person person : world.users.people.values())
+            if (person.isWaiting()) violations.put("rest", person.id + " is still waiting for a machine");
+        return violations;
     }
 
-    private Optional<String> useless(CloudMachine machine) {
+    private Optional<String> leakReason(SimulatedCloudMachine machine) {
         if (machine.hangs()) return Optional.of(machine.token + " is running but not responding");
-        if (machine.whose() instanceof Ownership.Held(var user)
-                && world.users.at(machine).isEmpty()
+        if (machine.ownership() instanceof Ownership.Held(var user)
+                && world.users.userOf(machine).isEmpty()
                 && machine.use().sinceInput().compareTo(Duration.ofMinutes(6)) > 0)
             return Optional.of(machine.token + " is still reserved for " + user + ", who has left");
         return Optional.empty();
     }
 
-    void ledger() {
+    void checkLedger() {
         if (world.scenario.forgets()) return;
-        for (CloudMachine machine : world.cloud.machines)
+        for (SimulatedCloudMachine machine : world.cloud.machines)
             for (RentedMachine run : machine.runs()) {
                 Optional<Run> entered = Optional.ofNullable(world.ledger.get(run.token() + " " + run.began()));
                 boolean isLate = run.until().orElseThrow().plusSeconds(60).isAfter(world.cloud.time());

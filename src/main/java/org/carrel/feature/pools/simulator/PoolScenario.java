@@ -6,33 +6,33 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.carrel.domain.app.ExpectedUsers;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.feature.pools.model.EngineGuarantees;
-import org.carrel.domain.app.ExpectedUsers;
 import org.carrel.feature.pools.model.PoolRules;
 import org.carrel.feature.pools.model.PoolRules.Binding;
 
-/// All that is given to a simulated pool from outside; with the program it determines every step.
-/// @param managers at work at once until it is calm; then the first is alone
-/// @param twins    all managers have the same epoch: whatever gives them out is broken
-/// @param byTags   machines are given away by the engine's tags: what the program doesn't do
-/// @param forgets  the engine lists ended machines for a short time only
-/// @param calm     from then on nothing goes wrong any more
+/// All inputs of a pool simulation. The same scenario always produces the same steps.
+/// @param managers the number of concurrent pool managers; only the first remains after the faults stop
+/// @param sameEpoch whether all managers have the same epoch, which simulates faulty epoch assignment
+/// @param byTags whether instances are assigned through the engine's tags, which Carrel itself does not do
+/// @param forgets whether the engine lists terminated instances only briefly
+/// @param faultsEnd the time at which the faults stop
 record PoolScenario(
         long seed,
         PoolRules rules,
         int managers,
-        boolean twins,
+        boolean sameEpoch,
         boolean byTags,
         boolean forgets,
         List<PoolInput> inputs,
-        long calm,
+        long faultsEnd,
         long length) {
     static final long SECOND = 1_000_000;
     static final long MINUTE = 60 * SECOND;
-    /// of one machine, in millionths
+    /// The hourly price of an instance, in millionths of the currency unit.
     private static final long HOUR_COST = 1_000_000;
-    private static final long CALM = 25 * MINUTE;
+    private static final long FAULTS_END = 25 * MINUTE;
     private static final long LENGTH = 50 * MINUTE;
 
     PoolScenario {
@@ -40,10 +40,10 @@ record PoolScenario(
     }
 
     PoolScenario with(List<PoolInput> fewer) {
-        return new PoolScenario(seed, rules, managers, twins, byTags, forgets, fewer, calm, length);
+        return new PoolScenario(seed, rules, managers, sameEpoch, byTags, forgets, fewer, faultsEnd, length);
     }
 
-    /// Each seed picks some kinds of trouble and leaves others out, as `Scenarios` does.
+    /// Generates a scenario. As in `ScenarioGenerator`, each seed enables only some kinds of fault.
     static PoolScenario of(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         boolean warm = random.nextInt(4) > 0;
@@ -52,16 +52,17 @@ record PoolScenario(
         int stopped = warm && random.nextInt(3) == 0 ? 1 + random.nextInt(2) : 0;
         List<PoolInput> inputs = new ArrayList<>();
         int users = 3 + random.nextInt(10);
-        long rush = random.nextLong(CALM);
+        long rush = random.nextLong(FAULTS_END);
         for (int user = 0; user < users; user++) {
-            long at =
-                    random.nextInt(3) == 0 ? Math.min(CALM, rush + random.nextLong(5 * SECOND)) : random.nextLong(CALM);
+            long at = random.nextInt(3) == 0
+                    ? Math.min(FAULTS_END, rush + random.nextLong(5 * SECOND))
+                    : random.nextLong(FAULTS_END);
             inputs.add(new PoolInput.Comes(at, user, random.nextLong(MINUTE, 12 * MINUTE), random.nextBoolean()));
         }
         int managers = 1 + (random.nextInt(4) > 0 ? 1 : 0);
         int kinds = random.nextInt(1 << 9);
         for (int i = random.nextInt(12); i > 0; i--)
-            trouble(random, kinds, managers).ifPresent(inputs::add);
+            randomFault(random, kinds, managers).ifPresent(inputs::add);
         inputs.sort(Comparator.comparingLong(PoolInput::at));
         PoolScenario plain = new PoolScenario(
                 seed,
@@ -71,16 +72,17 @@ record PoolScenario(
                 false,
                 random.nextInt(3) == 0,
                 inputs,
-                CALM,
+                FAULTS_END,
                 LENGTH);
-        return seed % 4 == 2 ? plain.administered() : plain;
+        return seed % 4 == 2 ? plain.withAdminActions() : plain;
     }
 
-    /// Somebody plans and changes the pool, too. By dice of its own, so that all else is as it would be without.
-    private PoolScenario administered() {
+    /// Adds administrator actions and scheduled demand. A separate random generator keeps the rest of the scenario
+    /// unchanged.
+    private PoolScenario withAdminActions() {
         SplittableRandom random = new SplittableRandom(seed * 31);
         List<PoolInput> more = new ArrayList<>(inputs);
-        for (int i = random.nextInt(5); i > 0; i--) more.add(choice(random));
+        for (int i = random.nextInt(5); i > 0; i--) more.add(randomAdminAction(random));
         more.sort(Comparator.comparingLong(PoolInput::at));
         List<ExpectedUsers> calendar = new ArrayList<>();
         if (random.nextBoolean()) calendar.add(expected(random));
@@ -97,11 +99,11 @@ record PoolScenario(
                 new PoolRules.Cost(HOUR_COST, ceiling),
                 rules.idle(),
                 rules.engine());
-        return new PoolScenario(seed, planned, managers, twins, byTags, forgets, more, calm, length);
+        return new PoolScenario(seed, planned, managers, sameEpoch, byTags, forgets, more, faultsEnd, length);
     }
 
-    private PoolInput choice(SplittableRandom random) {
-        long at = random.nextLong(CALM);
+    private PoolInput randomAdminAction(SplittableRandom random) {
+        long at = random.nextLong(FAULTS_END);
         return switch (random.nextInt(4)) {
             case 0 -> {
                 int max = 1 + random.nextInt(7);
@@ -114,25 +116,26 @@ record PoolScenario(
         };
     }
 
-    /// It is over when the calm begins.
+    /// Generates scheduled demand that ends before the faults stop.
     private static ExpectedUsers expected(SplittableRandom random) {
         long from = random.nextLong(5 * MINUTE, 20 * MINUTE);
-        long until = random.nextLong(from + MINUTE, CALM);
-        return new ExpectedUsers("a class", PoolWorld.time(from), PoolWorld.time(until), 1 + random.nextInt(6));
+        long until = random.nextLong(from + MINUTE, FAULTS_END);
+        return new ExpectedUsers(
+                "a class", PoolSimulation.time(from), PoolSimulation.time(until), 1 + random.nextInt(6));
     }
 
-    /// Two managers, two users, a warm machine for each, and nothing that goes wrong.
+    /// Creates a scenario without faults that has two managers, two users and two warm instances.
     static PoolScenario ofTwoUsers(long seed, boolean byTags) {
         long later = new SplittableRandom(seed).nextLong(20 * SECOND);
         List<PoolInput> inputs = List.of(
                 new PoolInput.Comes(10 * MINUTE, 1, 10 * MINUTE, true),
                 new PoolInput.Comes(10 * MINUTE + later, 2, 10 * MINUTE, true));
         PoolRules rules = rules(4, 2, 0, Binding.BY_CLAIM);
-        return new PoolScenario(seed, rules, 2, true, byTags, false, inputs, CALM, LENGTH);
+        return new PoolScenario(seed, rules, 2, true, byTags, false, inputs, FAULTS_END, LENGTH);
     }
 
-    private static Optional<PoolInput> trouble(SplittableRandom random, int kinds, int managers) {
-        long at = random.nextLong(CALM);
+    private static Optional<PoolInput> randomFault(SplittableRandom random, int kinds, int managers) {
+        long at = random.nextLong(FAULTS_END);
         int kind = random.nextInt(9);
         if ((kinds & 1 << kind) == 0) return Optional.empty();
         int manager = random.nextInt(managers);
@@ -143,12 +146,12 @@ record PoolScenario(
                     case 2 -> new PoolInput.Vanish(at, random.nextInt(6));
                     case 3 -> new PoolInput.Hang(at, random.nextInt(6));
                     default ->
-                        new PoolInput.Mood(
+                        new PoolInput.EngineFault(
                                 at, PoolInput.Kind.values()[kind - 4], random.nextLong(10 * SECOND, 5 * MINUTE));
                 });
     }
 
-    /// Everything passes faster than in real pools, except boots.
+    /// Creates pool rules whose timeouts are shorter than in real pools. Only boot times are realistic.
     static PoolRules rules(int max, int minFree, int stopped, Binding binding) {
         PoolRules.Pace pace = new PoolRules.Pace(
                 Duration.ofMinutes(4), 60, Duration.ofMinutes(2), Duration.ofMinutes(1), Duration.ofMinutes(3));

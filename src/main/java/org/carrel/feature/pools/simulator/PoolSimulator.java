@@ -7,13 +7,13 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.carrel.base.simulation.Violation;
+import org.carrel.base.simulation.InvariantViolation;
 import org.carrel.tools.simulator.Simulator;
 
-/// Runs pools of machines of an outside engine, and makes a failing scenario as small as it can.
+/// Runs pool simulations, and shrinks a failing scenario to as few inputs as possible.
 public final class PoolSimulator {
-    /// @param time  microseconds that passed in them
-    /// @param found the first in which something didn't hold
+    /// @param time the total simulated time, in microseconds
+    /// @param found the first violation
     private record Sum(long pools, long events, long time, Optional<Simulator.Finding> found) {
         static final Sum NONE = new Sum(0, 0, 0, Optional.empty());
 
@@ -23,18 +23,18 @@ public final class PoolSimulator {
     }
 
     private static final int TRACE_LINES = 60;
-    /// Every so many scenarios one is run again.
-    private static final int AGAIN = 50;
+    /// One in this many scenarios is run twice to check determinism.
+    private static final int RERUN_INTERVAL = 50;
 
     private PoolSimulator() {}
 
-    /// `main(first seed, number of seeds)`: says what the first broken scenario broke, and exits with 1 when there is
-    /// one.
+    /// Takes the first seed and the number of seeds as arguments. If a scenario fails, prints the violation and
+    /// exits with status 1.
     static void main(String[] args) {
         long first = Long.parseLong(args[0]);
         long seeds = Long.parseLong(args[1]);
         for (long seed = first; seed < first + seeds; seed++) {
-            Optional<String> broken = brokenBy(seed);
+            Optional<String> broken = findViolation(seed);
             if (broken.isEmpty()) continue;
             System.out.println("pool seed " + seed + ": " + broken.get());
             System.exit(1);
@@ -42,17 +42,17 @@ public final class PoolSimulator {
         System.out.println(seeds + " pools simulated, no violations found");
     }
 
-    /// What the scenario of this seed breaks.
-    public static Optional<String> brokenBy(long seed) {
-        return run(new PoolWorld(PoolScenario.of(seed))).map(Violation::sentence);
+    /// Returns the violation that this seed's scenario causes, if any.
+    public static Optional<String> findViolation(long seed) {
+        return run(new PoolSimulation(PoolScenario.of(seed))).map(InvariantViolation::sentence);
     }
 
-    /// Runs so many seeds and says what came out.
-    /// @return the first thing that was found
+    /// Runs a range of seeds and prints a summary.
+    /// @return the first violation
     public static Optional<Simulator.Finding> run(long first, int seeds, PrintStream out) {
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         Sum sum = run(LongStream.range(first, first + seeds).mapToObj(PoolScenario::of));
-        double seconds = (System.nanoTime() - began) / 1e9;
+        double seconds = (System.nanoTime() - startNanos) / 1e9;
         out.printf(
                 Locale.ROOT,
                 "%d pools (seeds %d to %d), %.1f simulated hours, %d steps in %.1f s, violations: %d%n",
@@ -67,8 +67,9 @@ public final class PoolSimulator {
         return sum.found();
     }
 
-    /// Runs the smallest story there is of two managers, with so many seeds: two users come within 20 s.
-    /// @param byTags machines are given away by the engine's tags, as the older service did
+    /// Runs the minimal two-manager scenario, in which two users arrive within 20 seconds, with the given number of
+    /// seeds.
+    /// @param byTags whether instances are assigned through the engine's tags, as in the legacy pool service
     static Optional<Simulator.Finding> twoUsers(int seeds, boolean byTags) {
         return run(LongStream.rangeClosed(1, seeds).mapToObj(seed -> PoolScenario.ofTwoUsers(seed, byTags)))
                 .found();
@@ -79,42 +80,42 @@ public final class PoolSimulator {
     }
 
     private static Sum run(PoolScenario scenario) {
-        PoolWorld world = new PoolWorld(scenario);
-        Optional<Violation> violation = run(world);
-        if (violation.isEmpty() && scenario.seed() % AGAIN == 0) {
-            PoolWorld again = new PoolWorld(scenario);
+        PoolSimulation world = new PoolSimulation(scenario);
+        Optional<InvariantViolation> violation = run(world);
+        if (violation.isEmpty() && scenario.seed() % RERUN_INTERVAL == 0) {
+            PoolSimulation again = new PoolSimulation(scenario);
             violation = run(again);
             if (violation.isEmpty() && again.fingerprint() != world.fingerprint())
-                violation = Optional.of(
-                        new Violation("P11", "two simulation runs with the same inputs produced different results"));
+                violation = Optional.of(new InvariantViolation(
+                        "P11", "two simulation runs with the same inputs produced different results"));
         }
-        return new Sum(1, world.events(), world.agenda.now(), violation.map(broken -> finding(scenario, broken)));
+        return new Sum(1, world.events(), world.scheduler.now(), violation.map(broken -> shrink(scenario, broken)));
     }
 
-    private static Optional<Violation> run(PoolWorld world) {
+    private static Optional<InvariantViolation> run(PoolSimulation world) {
         try {
             world.run();
             return Optional.empty();
-        } catch (Violation violation) {
+        } catch (InvariantViolation violation) {
             return Optional.of(violation);
         } catch (RuntimeException broken) {
-            return Optional.of(new Violation("bug", broken + " at " + broken.getStackTrace()[0]));
+            return Optional.of(new InvariantViolation("bug", broken + " at " + broken.getStackTrace()[0]));
         }
     }
 
-    /// Takes out one input after the other, as long as the same rule is broken.
-    private static Simulator.Finding finding(PoolScenario scenario, Violation violation) {
+    /// Shrinks the scenario by removing each input that is not needed to violate the same rule.
+    private static Simulator.Finding shrink(PoolScenario scenario, InvariantViolation violation) {
         PoolScenario small = scenario;
         for (PoolInput input : scenario.inputs()) {
             List<PoolInput> fewer = new ArrayList<>(small.inputs());
             fewer.remove(input);
             PoolScenario candidate = small.with(fewer);
-            if (run(new PoolWorld(candidate))
+            if (run(new PoolSimulation(candidate))
                     .filter(found -> found.rule().equals(violation.rule()))
                     .isPresent()) small = candidate;
         }
         List<String> trace = new ArrayList<>();
-        Optional<Violation> last = run(new PoolWorld(small, trace::add));
+        Optional<InvariantViolation> last = run(new PoolSimulation(small, trace::add));
         return new Simulator.Finding(
                 scenario.seed(),
                 last.orElse(violation).sentence(),

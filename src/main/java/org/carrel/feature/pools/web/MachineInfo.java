@@ -1,6 +1,6 @@
 package org.carrel.feature.pools.web;
 
-/// A rented machine that the asker has by an app.
-/// @param app its id
-/// @param url where a browser reaches the machine
+/// A cloud instance that is assigned to the caller for an app.
+/// @param app the app's ID
+/// @param url the URL at which a browser reaches the instance
 public record MachineInfo(String app, String url) {}

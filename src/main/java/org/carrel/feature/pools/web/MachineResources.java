@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
-import org.carrel.base.audit.Audit.What;
+import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
 import org.carrel.base.json.Items;
 import org.carrel.config.catalog.AppCatalog;
@@ -17,21 +17,21 @@ import org.carrel.domain.route.MachinePath;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.service.Pools;
 import org.carrel.feature.pools.service.Pools.Wanted;
-import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.LineInfo;
 import org.carrel.web.rest.ApiCall;
+import org.carrel.web.rest.ApiRefusal;
 import org.carrel.web.rest.EventStreams;
 import org.carrel.web.rest.QueueFeed;
-import org.carrel.web.rest.Refusal;
 import org.carrel.web.rest.Route;
 import org.carrel.web.rest.Route.Shape;
 
-/// The asker's own machines of pools, by the apps that give them, and places in line for one. Only a page begins to
-/// want a machine: see `MachinePages`.
+/// Provides the REST endpoints with which users list, wait for and release their cloud machines. Machines are
+/// identified by app. The initial request for a machine always comes from a page; see `MachinePages`.
 public final class MachineResources {
-    private static final String ONE = ApiWords.MACHINES + "/{app}";
-    /// Well within the time for which a pool keeps a place.
-    private static final Duration AGAIN = Duration.ofSeconds(3);
+    private static final String MACHINE_PATH = ApiProtocol.MACHINES + "/{app}";
+    /// The polling interval, which is much shorter than the time for which a pool keeps a user's queue position.
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
 
     private final Pools pools;
     private final AppCatalog appCatalog;
@@ -47,19 +47,19 @@ public final class MachineResources {
 
     public List<Route> routes() {
         return List.of(
-                Route.get(ApiWords.MACHINES, "listMachines", "List the cloud machines that are assigned to you")
-                        .to(AccessRule.USE)
+                Route.get(ApiProtocol.MACHINES, "listMachines", "List the cloud machines that are assigned to you")
+                        .requires(AccessRule.USE)
                         .answers(
                                 200,
                                 new Shape.ListOf(MachineInfo.class),
                                 "the response lists your machines; you can have at most one machine for each app")
                         .fails(503, "the node that manages the machine pool is not responding")
-                        .by(this::list),
+                        .handledBy(this::list),
                 Route.get(
-                                ONE + "/events",
+                                MACHINE_PATH + "/events",
                                 "followMachine",
                                 "Wait in line for a cloud machine; you keep your place while this event stream is open")
-                        .to(AccessRule.USE)
+                        .requires(AccessRule.USE)
                         .answers(
                                 200,
                                 new Shape.Stream(),
@@ -67,21 +67,24 @@ public final class MachineResources {
                                         + " followed by an 'over' event when the wait ends")
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .fails(429, "too many event streams are open")
-                        .by(this::follow),
-                Route.delete(ONE, "giveMachineBack", "Release your cloud machine, or stop waiting for a machine")
-                        .to(AccessRule.USE)
+                        .handledBy(this::follow),
+                Route.delete(
+                                MACHINE_PATH,
+                                "giveMachineBack",
+                                "Release your cloud machine, or stop waiting for a machine")
+                        .requires(AccessRule.USE)
                         .answers(
                                 204,
                                 new Shape.Nothing(),
                                 "your cloud machine will be terminated, and any unsaved work on it will be lost")
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .fails(503, "the node that manages the machine pool is not responding")
-                        .by(this::giveBack));
+                        .handledBy(this::release));
     }
 
     private Answer list(ApiCall apiCall) throws InterruptedException {
         List<MachineApp> apps = appCatalog.machines().stream()
-                .filter(app -> app.audience().includes(apiCall.asker()))
+                .filter(app -> app.audience().includes(apiCall.caller()))
                 .toList();
         if (apps.isEmpty()) return ApiCall.json(200, new Items<>(List.<MachineInfo>of()));
         try {
@@ -90,15 +93,15 @@ public final class MachineResources {
                     200,
                     new Items<>(apps.stream()
                             .flatMap(app -> addresses(
-                                            all, app.pool(), apiCall.asker().person())
+                                            all, app.pool(), apiCall.caller().person())
                                     .limit(1)
                                     .map(path -> new MachineInfo(
                                             app.id().value(),
                                             apiCall.head().scheme() + "://"
                                                     + apiCall.head().authority() + path + "/")))
                             .toList()));
-        } catch (IOException silent) {
-            throw silent(apiCall);
+        } catch (IOException unreachable) {
+            throw poolUnavailable(apiCall);
         }
     }
 
@@ -113,49 +116,51 @@ public final class MachineResources {
 
     private Answer follow(ApiCall apiCall) {
         MachineApp app = app(apiCall);
-        UserId user = apiCall.asker().person();
-        return eventStreams.open(apiCall, _ -> new QueueFeed(() -> ask(app, user), () -> {}));
+        UserId user = apiCall.caller().person();
+        return eventStreams.open(apiCall, _ -> new QueueFeed(() -> poll(app, user), () -> {}));
     }
 
-    /// Who stops asking loses the place by that.
-    private Optional<QueueFeed.Standing> ask(MachineApp app, UserId user) throws InterruptedException {
+    /// Polls the pool for the user's queue position. The user loses the position when polling stops.
+    private Optional<QueueFeed.QueueStatus> poll(MachineApp app, UserId user) throws InterruptedException {
         try {
-            return pools.want(app.pool(), user) instanceof Wanted.Waiting(var place, var why)
-                    ? Optional.of(new QueueFeed.Standing(new LineInfo(MachineApp.KIND, why, place, null), AGAIN))
+            return pools.requestMachine(app.pool(), user) instanceof Wanted.Waiting(var place, var reason)
+                    ? Optional.of(new QueueFeed.QueueStatus(
+                            new LineInfo(MachineApp.KIND, reason, place, null), POLL_INTERVAL))
                     : Optional.empty();
-        } catch (IOException silent) {
-            String why = "the server that manages the cloud machines is not responding right now";
-            return Optional.of(new QueueFeed.Standing(new LineInfo(MachineApp.KIND, why, null, null), AGAIN));
+        } catch (IOException unreachable) {
+            String reason = "the server that manages the cloud machines is not responding right now";
+            return Optional.of(
+                    new QueueFeed.QueueStatus(new LineInfo(MachineApp.KIND, reason, null, null), POLL_INTERVAL));
         } catch (IllegalArgumentException gone) {
-            return Optional.empty(); // the page says it
+            return Optional.empty(); // The page displays the error.
         }
     }
 
-    private Answer giveBack(ApiCall apiCall) throws InterruptedException {
+    private Answer release(ApiCall apiCall) throws InterruptedException {
         MachineApp app = app(apiCall);
-        UserId user = apiCall.asker().person();
+        UserId user = apiCall.caller().person();
         try {
-            pools.giveBack(app.pool(), user);
-        } catch (IOException silent) {
-            throw silent(apiCall);
+            pools.releaseMachine(app.pool(), user);
+        } catch (IOException unreachable) {
+            throw poolUnavailable(apiCall);
         } catch (IllegalArgumentException none) {
             throw apiCall.refuse(404, String.valueOf(none.getMessage()));
         }
-        audit.note(Entry.of(What.MACHINE_END, user, Entry.OK)
+        audit.note(Entry.of(EventType.MACHINE_END, user, Entry.OK)
                 .with("pool", app.pool())
                 .with("owner", user)
-                .asked(apiCall.head()));
+                .withRequest(apiCall.head()));
         return Answer.empty(204);
     }
 
     private MachineApp app(ApiCall apiCall) {
         return appCatalog
-                .machine(apiCall.name("app"), apiCall.asker())
+                .machine(apiCall.pathParameter("app"), apiCall.caller())
                 .orElseThrow(() -> apiCall.refuse(
-                        404, "app not found; see " + ApiWords.APPS + " for the apps that you can start"));
+                        404, "app not found; see " + ApiProtocol.APPS + " for the apps that you can start"));
     }
 
-    private static Refusal silent(ApiCall apiCall) {
+    private static ApiRefusal poolUnavailable(ApiCall apiCall) {
         return apiCall.refuse(
                 503, "the server that manages the cloud machines is not responding; try again in a moment");
     }

@@ -4,16 +4,16 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A pool of rented machines. Money is in the currency in which the settings name the price of an hour.
-/// @param minFree  wanted to wait for users at any time, unless it is drained
-/// @param max      machines there ever are at once
-/// @param free     that wait for users now
-/// @param assigned that are somebody's
-/// @param plan     a sentence: how many are to be warm, and why
-/// @param draining nobody gets a machine of it any more
-/// @param spent    this month (UTC), until now
-/// @param ceiling  of a month; absent: none
-/// @param slots    by number
+/// A pool of cloud instances. Amounts are in the currency of the configured hourly price.
+/// @param minFree the number of instances to keep ready for users, unless the pool is drained
+/// @param max the maximum number of instances
+/// @param free the number of instances that are ready and unassigned
+/// @param assigned the number of instances that are assigned to users
+/// @param plan a sentence that explains how many instances should be warm, and why
+/// @param draining whether the pool has stopped assigning instances
+/// @param spent the cost so far in this month (UTC)
+/// @param ceiling the monthly spending limit; absent if there is none
+/// @param slots the slots, sorted by number
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PoolInfo(
         String name,

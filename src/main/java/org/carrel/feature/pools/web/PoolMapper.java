@@ -3,29 +3,29 @@ package org.carrel.feature.pools.web;
 import java.time.Instant;
 import java.util.Optional;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.feature.pools.model.SlotState;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.pools.service.Pools.Heard;
+import org.carrel.feature.pools.model.SlotState;
+import org.carrel.feature.pools.service.Pools.Listing;
 import org.carrel.feature.pools.service.Pools.Place;
 import org.carrel.feature.pools.service.Pools.Pool;
 import org.carrel.feature.pools.service.Pools.Rented;
 
-/// What the REST interface says of a pool.
+/// Converts pools into their REST representation.
 final class PoolMapper {
-    private static final String NOT_OURS =
+    private static final String FOREIGN_MACHINE_MESSAGE =
             "this machine was launched by another pool manager or with different settings."
                     + " Check whether anyone is using the machine. If not, terminate the machine";
 
-    private static final String NOT_THERE =
+    private static final String BLOCKED_SLOT_MESSAGE =
             "this pool slot is blocked by an earlier launch request with different parameters. No"
                     + " machine is running for that request. The slot will be free again in a few minutes";
 
     private PoolMapper() {}
 
-    static PoolsInfo info(Heard heard) {
+    static PoolsInfo info(Listing responses) {
         return new PoolsInfo(
-                heard.pools().stream().map(PoolMapper::info).toList(),
-                heard.silent().stream().map(NodeName::value).toList());
+                responses.pools().stream().map(PoolMapper::info).toList(),
+                responses.unreachable().stream().map(NodeName::value).toList());
     }
 
     static PoolInfo info(Pool pool) {
@@ -41,57 +41,59 @@ final class PoolMapper {
                         .count(),
                 pool.plan().sentence(),
                 pool.draining(),
-                money(pool.spent()),
-                pool.rules().cost().ceiling().map(PoolMapper::money).orElse(null),
+                toCurrencyUnits(pool.spent()),
+                pool.rules().cost().ceiling().map(PoolMapper::toCurrencyUnits).orElse(null),
                 pool.slots().stream().map(PoolMapper::info).toList());
     }
 
-    private static double money(long millionths) {
+    private static double toCurrencyUnits(long millionths) {
         return millionths / 1e6;
     }
 
-    /// What a state has to tell beyond its word.
-    private record Told(Optional<Instant> since, Optional<UserId> user, Optional<String> why) {
-        static final Told NOTHING = new Told(Optional.empty(), Optional.empty(), Optional.empty());
+    /// The details of a slot's state, other than the name of the state.
+    private record StateDetails(Optional<Instant> since, Optional<UserId> user, Optional<String> reason) {
+        static final StateDetails NOTHING = new StateDetails(Optional.empty(), Optional.empty(), Optional.empty());
 
-        static Told of(Instant since, Optional<UserId> user) {
-            return new Told(Optional.of(since), user, Optional.empty());
+        static StateDetails of(Instant since, Optional<UserId> user) {
+            return new StateDetails(Optional.of(since), user, Optional.empty());
         }
     }
 
     private static SlotInfo info(Place place) {
-        Told told = told(place.state(), place.machine().isPresent());
+        StateDetails details = detailsOf(place.state(), place.machine().isPresent());
         return new SlotInfo(
                 place.number(),
                 place.state().word(),
-                told.since().orElse(null),
-                told.user().map(UserId::value).orElse(null),
-                told.why().orElse(null),
+                details.since().orElse(null),
+                details.user().map(UserId::value).orElse(null),
+                details.reason().orElse(null),
                 place.machine().map(Rented::id).orElse(null),
                 place.machine().map(Rented::type).orElse(null),
                 place.machine().map(Rented::began).orElse(null));
     }
 
-    private static Told told(SlotState state, boolean isListed) {
+    private static StateDetails detailsOf(SlotState state, boolean isListed) {
         return switch (state) {
-            case SlotState.Empty _, SlotState.Stopped _ -> Told.NOTHING;
-            case SlotState.Launching launching -> Told.of(launching.since(), launching.bound());
+            case SlotState.Empty _, SlotState.Stopped _ -> StateDetails.NOTHING;
+            case SlotState.Launching launching -> StateDetails.of(launching.since(), launching.bound());
             case SlotState.Booting booting ->
-                new Told(
+                new StateDetails(
                         Optional.of(booting.since()),
                         booting.bound(),
-                        booting.isOurs() ? Optional.empty() : Optional.of(isListed ? NOT_OURS : NOT_THERE));
-            case SlotState.Ready ready -> Told.of(ready.since(), Optional.empty());
-            case SlotState.Offered offered -> Told.of(offered.since(), Optional.of(offered.to()));
+                        booting.isOurs()
+                                ? Optional.empty()
+                                : Optional.of(isListed ? FOREIGN_MACHINE_MESSAGE : BLOCKED_SLOT_MESSAGE));
+            case SlotState.Ready ready -> StateDetails.of(ready.since(), Optional.empty());
+            case SlotState.Offered offered -> StateDetails.of(offered.since(), Optional.of(offered.to()));
             case SlotState.Assigned assigned ->
-                new Told(
+                new StateDetails(
                         Optional.of(assigned.since()),
                         Optional.of(assigned.user()),
                         Optional.of(assigned.verdict().reason()).filter(reason -> !reason.isEmpty()));
             case SlotState.Draining draining ->
-                new Told(Optional.of(draining.since()), draining.user(), Optional.of(draining.why()));
+                new StateDetails(Optional.of(draining.since()), draining.user(), Optional.of(draining.why()));
             case SlotState.Terminating terminating ->
-                new Told(Optional.empty(), Optional.empty(), Optional.of(terminating.why()));
+                new StateDetails(Optional.empty(), Optional.empty(), Optional.of(terminating.why()));
         };
     }
 }

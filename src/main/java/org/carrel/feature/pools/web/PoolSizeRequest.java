@@ -2,6 +2,6 @@ package org.carrel.feature.pools.web;
 
 import org.jspecify.annotations.Nullable;
 
-/// `POST /api/v1/pools/{name}/resize`. What is absent stays as it is.
+/// The body of `POST /api/v1/pools/{name}/resize`. Omitted fields keep their values.
 public record PoolSizeRequest(
         @Nullable Integer minFree, @Nullable Integer max) {}

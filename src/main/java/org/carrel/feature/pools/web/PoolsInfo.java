@@ -2,9 +2,9 @@ package org.carrel.feature.pools.web;
 
 import java.util.List;
 
-/// `GET /api/v1/pools`
-/// @param items  by name
-/// @param silent nodes that manage other pools and don't answer
+/// The response to `GET /api/v1/pools`.
+/// @param items the pools, sorted by name
+/// @param silent the nodes that manage other pools and did not respond
 public record PoolsInfo(List<PoolInfo> items, List<String> silent) {
     public PoolsInfo {
         items = List.copyOf(items);

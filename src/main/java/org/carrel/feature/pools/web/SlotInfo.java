@@ -4,15 +4,15 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// One place of a pool, and the machine in it.
-/// @param state   `empty`, `launching`, `booting`, `ready`, `assigned`, `draining`, `terminating`, `stopped`; the list
-///                may grow
-/// @param since   when it came to this state, where that is known
-/// @param user    whose it is, or for whom it is launched
-/// @param why     a sentence: why it goes, or what is known of its use
-/// @param machine its id, as the engine calls it
-/// @param type    of the machine, such as `t3.large`
-/// @param began   when the machine was launched
+/// A slot of a pool and the cloud instance that occupies it.
+/// @param state `empty`, `launching`, `booting`, `ready`, `assigned`, `draining`, `terminating` or `stopped`; more
+///     values may be added
+/// @param since when the slot entered this state, if known
+/// @param user the user to whom the instance is assigned or for whom it is being launched
+/// @param why a sentence that explains why the instance is being removed, or describes its usage
+/// @param machine the instance ID at the cloud provider
+/// @param type the instance type, such as `t3.large`
+/// @param began when the instance was launched
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record SlotInfo(
         int number,

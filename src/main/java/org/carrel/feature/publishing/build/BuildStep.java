@@ -5,42 +5,52 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.feature.publishing.model.Digest;
 
-/// What one job of a build does, and all that it is given.
-/// @param what      for messages: `installing here 1.0.1`
-/// @param script    of `resources/publish/`, which `program` runs with `words`
-/// @param packages  archives that make up its library
-/// @param bundle    whose files it works in
-/// @param only      of those: one file, or `.` for all
-/// @param isTrusted with the app's secrets; then its result must be nobody else's
+/// The command and the inputs of one job in a build.
+/// @param description a description for messages, such as "installing here 1.0.1"
+/// @param script the script in `resources/publish/` that `program` runs with `arguments`
+/// @param packages the archives that form the job's package library
+/// @param bundle the archive whose files the job works on
+/// @param only the single file of the bundle that the job gets, or `.` for all files
+/// @param hasSecrets whether the job gets the app's secrets, in which case its result must not be shared with other
+///     apps
 record BuildStep(
-        String what,
+        String description,
         String program,
         String script,
-        List<String> words,
+        List<String> arguments,
         Map<String, String> environment,
         List<Digest> packages,
         Optional<Digest> bundle,
         String only,
-        boolean isTrusted) {
+        boolean hasSecrets) {
 
-    static BuildStep of(String what, String program, String script, String... words) {
-        return new BuildStep(what, program, script, List.of(words), Map.of(), List.of(), Optional.empty(), "", false);
-    }
-
-    BuildStep with(Map<String, String> variables) {
-        return new BuildStep(what, program, script, words, variables, packages, bundle, only, isTrusted);
-    }
-
-    BuildStep seeing(List<Digest> archives) {
-        return new BuildStep(what, program, script, words, environment, archives, bundle, only, isTrusted);
-    }
-
-    BuildStep in(Digest archive, String files) {
+    static BuildStep of(String description, String program, String script, String... arguments) {
         return new BuildStep(
-                what, program, script, words, environment, packages, Optional.of(archive), files, isTrusted);
+                description, program, script, List.of(arguments), Map.of(), List.of(), Optional.empty(), "", false);
+    }
+
+    BuildStep withEnvironment(Map<String, String> variables) {
+        return new BuildStep(description, program, script, arguments, variables, packages, bundle, only, hasSecrets);
+    }
+
+    BuildStep withPackages(List<Digest> archives) {
+        return new BuildStep(description, program, script, arguments, environment, archives, bundle, only, hasSecrets);
+    }
+
+    BuildStep withBundle(Digest archive, String files) {
+        return new BuildStep(
+                description,
+                program,
+                script,
+                arguments,
+                environment,
+                packages,
+                Optional.of(archive),
+                files,
+                hasSecrets);
     }
 
     BuildStep withSecrets() {
-        return new BuildStep(what, program, script, words, environment, packages, bundle, only, true);
+        return new BuildStep(description, program, script, arguments, environment, packages, bundle, only, true);
     }
 }

@@ -10,71 +10,74 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.feature.publishing.service.PublishRefusal;
 
-/// The files of an unpacked bundle, or of what a job has made, by names that a stranger gives.
-record BundleFiles(Path top) {
-    /// of a manifest, a lock file or a list of requirements
-    private static final int TEXT_MOST = 8 << 20;
-    private static final int NAME_MOST = 1000;
-    private static final int BEGINNING_BYTES = 256 << 10;
+/// Reads files from an unpacked bundle or a job's output, using file names that come from untrusted input.
+record BundleFiles(Path root) {
+    /// The maximum size of a manifest, a lock file or a requirements file.
+    private static final int MAX_TEXT_BYTES = 8 << 20;
+    private static final int MAX_NAME_LENGTH = 1000;
+    private static final int HEAD_BYTES = 256 << 10;
 
-    /// Whether it is a file, and of the bundle.
+    /// Returns whether the name refers to a regular file inside the bundle.
     boolean has(String name) {
-        if (name.length() > NAME_MOST || name.startsWith("/") || name.chars().anyMatch(Character::isISOControl))
-            return false;
-        return !List.of(name.split("/")).contains("..") && Files.isRegularFile(top.resolve(name));
+        if (name.length() > MAX_NAME_LENGTH
+                || name.startsWith("/")
+                || name.chars().anyMatch(Character::isISOControl)) return false;
+        return !List.of(name.split("/")).contains("..") && Files.isRegularFile(root.resolve(name));
     }
 
     Optional<byte[]> bytes(String name) throws IOException, PublishRefusal {
-        return bytes(name, TEXT_MOST);
+        return bytes(name, MAX_TEXT_BYTES);
     }
 
-    Optional<byte[]> bytes(String name, int most) throws IOException, PublishRefusal {
+    Optional<byte[]> bytes(String name, int maxBytes) throws IOException, PublishRefusal {
         if (!has(name)) return Optional.empty();
-        if (Files.size(top.resolve(name)) > most)
-            throw new PublishRefusal(413, name + " is larger than the limit of " + (most >> 20) + " MiB");
-        return Optional.of(Files.readAllBytes(top.resolve(name)));
+        if (Files.size(root.resolve(name)) > maxBytes)
+            throw new PublishRefusal(413, name + " is larger than the limit of " + (maxBytes >> 20) + " MiB");
+        return Optional.of(Files.readAllBytes(root.resolve(name)));
     }
 
-    /// Empty if the file does not exist.
-    String beginningOf(String name) throws IOException {
+    /// Returns the start of a text file, or an empty string if the file does not exist.
+    String readHead(String name) throws IOException {
         if (!has(name)) return "";
-        try (var in = Files.newInputStream(top.resolve(name))) {
-            return text(in.readNBytes(BEGINNING_BYTES));
+        try (var in = Files.newInputStream(root.resolve(name))) {
+            return text(in.readNBytes(HEAD_BYTES));
         }
     }
 
-    /// As editors and shells of Windows write it too.
+    /// Decodes UTF-8 text. Byte order marks and UTF-16, which Windows editors and shells write, are also accepted.
     static String text(byte[] bytes) {
         boolean isWide = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
         return new String(bytes, isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).replaceFirst("^\uFEFF", "");
     }
 
-    /// The file that an app begins with; of Python's apps perhaps `module:object`.
-    /// @param named by the manifest; may be empty
-    /// @return empty for a kind that has none
-    String entry(PublishedKind mode, String named) throws IOException, PublishRefusal {
-        if (mode.usualEntries().isEmpty()) return "";
-        String name = named.replaceFirst("^\\./", "");
-        boolean isModule = mode.beginsWithModule() && name.length() <= NAME_MOST && name.matches("(?U)\\w[\\w./:-]*");
+    /// Returns the app's main file, or `module:object` for some Python apps. Returns an empty string if the kind
+    /// has no entry point.
+    /// @param declared the entry point in the manifest, which may be empty
+    String entry(PublishedKind mode, String declared) throws IOException, PublishRefusal {
+        if (mode.defaultEntries().isEmpty()) return "";
+        String name = declared.replaceFirst("^\\./", "");
+        boolean isModule =
+                mode.hasModuleEntry() && name.length() <= MAX_NAME_LENGTH && name.matches("(?U)\\w[\\w./:-]*");
         if (has(name) || isModule) return name;
         if (!name.isEmpty())
             throw new PublishRefusal(
                     400,
                     "manifest.json specifies " + name + " as the main file, but the bundle does not contain"
                             + " that file; add the file and publish again");
-        List<String> there;
-        try (Stream<Path> all = Files.list(top)) {
-            there = all.map(it -> String.valueOf(it.getFileName()))
+        List<String> existing;
+        try (Stream<Path> all = Files.list(root)) {
+            existing = all.map(it -> String.valueOf(it.getFileName()))
                     .filter(this::has)
                     .sorted()
                     .toList();
         }
-        return mode.usualEntries().stream()
-                .map(usual -> Pattern.compile("(?i)" + usual.replace(".", "\\.").replace("*", "[^._].*")))
-                .flatMap(usual -> there.stream().filter(usual.asMatchPredicate()))
+        return mode.defaultEntries().stream()
+                .map(pattern ->
+                        Pattern.compile("(?i)" + pattern.replace(".", "\\.").replace("*", "[^._].*")))
+                .flatMap(pattern -> existing.stream().filter(pattern.asMatchPredicate()))
                 .findFirst()
                 .orElseThrow(() -> new PublishRefusal(
                         400,
-                        "the bundle has no main file; add one of these: " + String.join(", ", mode.usualEntries())));
+                        "the bundle has no main file; add one of these: " + String.join(", ", mode.defaultEntries())));
     }
 }

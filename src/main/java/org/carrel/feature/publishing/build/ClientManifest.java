@@ -11,20 +11,20 @@ import org.carrel.base.json.Json;
 import org.carrel.feature.publishing.model.Requirements;
 import org.carrel.feature.publishing.service.PublishRefusal;
 
-/// A bundle's `manifest.json`, as the clients of Posit Connect write it. Most fields may be missing or null, and new
-/// ones come.
-/// @param tools        that it needs
-/// @param entry        its main file as it names it; may be empty
-/// @param requirements the name of Python's list of packages
-/// @param packages     of R, by name
+/// A bundle's `manifest.json`, as Posit Connect clients write it. Most fields may be missing or null, and unknown
+/// fields are ignored.
+/// @param tools the required tools and their versions
+/// @param entry the declared main file, which may be empty
+/// @param requirements the name of the Python requirements file
+/// @param packages the R packages, by name
 record ClientManifest(
-        PublishedKind mode, Map<Tool, VersionWish> tools, String entry, String requirements, JsonNode packages) {
+        PublishedKind mode, Map<Tool, VersionRequirement> tools, String entry, String requirements, JsonNode packages) {
     static final String NAME = "manifest.json";
 
     static ClientManifest read(byte[] bytes) throws PublishRefusal {
         JsonNode all = json(NAME, bytes);
         PublishedKind mode = PublishedKind.of(text(all.at("/metadata/appmode")));
-        Map<Tool, VersionWish> tools = new EnumMap<>(Tool.class);
+        Map<Tool, VersionRequirement> tools = new EnumMap<>(Tool.class);
         List<String> engines = new ArrayList<>();
         all.at("/quarto/engines").forEach(engine -> engines.add(text(engine)));
         if (!all.has("quarto")) {
@@ -34,17 +34,20 @@ record ClientManifest(
         if (mode == PublishedKind.QUARTO_SHINY && engines.equals(List.of("jupyter")))
             mode = PublishedKind.QUARTO_PYTHON_SHINY;
         boolean isQuarto = mode.needs(Tool.QUARTO);
-        if (isQuarto) tools.put(Tool.QUARTO, VersionWish.ANY);
+        if (isQuarto) tools.put(Tool.QUARTO, VersionRequirement.ANY);
         if (mode.needs(Tool.R)
                 || isQuarto
                         && (engines.contains("knitr") || !all.path("packages").isEmpty()))
-            tools.put(Tool.R, VersionWish.of(text(all.path("platform")), text(all.at("/environment/r/requires"))));
-        // by reticulate; rsconnect-python names its own Python also for documents without any code
+            tools.put(
+                    Tool.R, VersionRequirement.of(text(all.path("platform")), text(all.at("/environment/r/requires"))));
+        // R can call Python through reticulate. The field alone is not conclusive, because rsconnect-python sets it
+        // even for documents without code.
         boolean callsPython = tools.containsKey(Tool.R) && all.path("python").isObject();
         if (mode.needs(Tool.PYTHON) || callsPython || isQuarto && engines.contains("jupyter"))
             tools.put(
                     Tool.PYTHON,
-                    VersionWish.of(text(all.at("/python/version")), text(all.at("/environment/python/requires"))));
+                    VersionRequirement.of(
+                            text(all.at("/python/version")), text(all.at("/environment/python/requires"))));
         String list = text(all.at("/python/package_manager/package_file"));
         return new ClientManifest(
                 mode,
@@ -58,7 +61,7 @@ record ClientManifest(
         return Stream.of(mode == PublishedKind.PAGES ? "primary_html" : "primary_rmd", "entrypoint")
                 .map(field -> text(metadata.path(field)))
                 .filter(name -> !name.isEmpty() && !name.equals("."))
-                // Positron's Publisher names the settings of a site
+                // Positron's Publisher declares a site's YAML configuration as the entry point.
                 .filter(name -> !name.matches(".*\\.ya?ml"))
                 .findFirst()
                 .orElse("");
@@ -69,12 +72,12 @@ record ClientManifest(
             JsonNode all = Json.readTree(bytes);
             if (all.isObject()) return all;
         } catch (IOException _) {
-            // said below
+            // The error is reported below.
         }
         throw new PublishRefusal(400, name + " is not a valid JSON object; regenerate the file and publish again");
     }
 
-    /// Empty for all that is no text.
+    /// Returns the trimmed string, or an empty string if the value is not a string.
     static String text(JsonNode value) {
         return value.isTextual() ? value.asText().strip() : "";
     }
@@ -82,7 +85,7 @@ record ClientManifest(
     Requirements summary() {
         return new Requirements(
                 mode.word(),
-                tools.getOrDefault(Tool.R, VersionWish.ANY).toString(),
-                tools.getOrDefault(Tool.PYTHON, VersionWish.ANY).toString());
+                tools.getOrDefault(Tool.R, VersionRequirement.ANY).toString(),
+                tools.getOrDefault(Tool.PYTHON, VersionRequirement.ANY).toString());
     }
 }

@@ -10,11 +10,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.carrel.config.catalog.FrameworkLauncher;
 import org.carrel.config.detection.DirectoryManifest;
 import org.carrel.config.detection.UnpublishableException;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.FrameworkHints;
-import org.carrel.config.catalog.FrameworkLauncher;
 import org.carrel.feature.publishing.service.PublishRefusal;
 
 /// Runs an app from a directory with the detection and the scripts of published apps. There is no build: the app uses
@@ -44,7 +44,7 @@ public final class DirectoryLauncher implements FrameworkLauncher {
         } catch (UnpublishableException unclear) {
             return new Unavailable(String.valueOf(unclear.getMessage()));
         } catch (PublishRefusal refusal) {
-            return new Unavailable(refusal.sentence());
+            return new Unavailable(refusal.reason());
         } catch (AccessDeniedException denied) {
             return new Unavailable(denied.getFile() + " is not readable by Carrel; run: chmod -R o+rX "
                     + InstallAdvice.quoted(directory));
@@ -80,12 +80,12 @@ public final class DirectoryLauncher implements FrameworkLauncher {
 
     private String searchPath(ClientManifest manifest, BundleFiles files)
             throws IOException, PublishRefusal, InterruptedException {
-        if (manifest.mode().isPages()) machine.require("perl");
+        if (manifest.mode().isStatic()) machine.require("perl");
         if (manifest.mode().needsPandoc()) machine.require("pandoc");
         List<String> path = new ArrayList<>();
         for (Tool tool : manifest.tools().keySet())
             path.add(String.valueOf(program(tool, manifest, files).getParent()));
-        // The R in /usr/bin must not bring the Python in /usr/bin to the front.
+        // Put the system directories last, so that selecting R in /usr/bin does not hide a selected Python elsewhere.
         path.sort(Comparator.comparing(MachineTools.PATH::contains));
         path.addAll(MachineTools.PATH);
         return path.stream().distinct().collect(Collectors.joining(":"));
@@ -96,13 +96,13 @@ public final class DirectoryLauncher implements FrameworkLauncher {
         // A virtual environment belongs to the app's author, so only sessions may run its Python.
         if (tool == Tool.PYTHON)
             for (String name : VIRTUAL_ENVIRONMENTS) {
-                Path python = files.top().resolve(name).resolve("bin/python3");
+                Path python = files.root().resolve(name).resolve("bin/python3");
                 if (Files.isExecutable(python)) return python;
             }
         List<String> required = manifest.mode().packages(tool);
         InstalledTool chosen = machine.choose(
                 tool,
-                VersionWish.ANY,
+                VersionRequirement.ANY,
                 Comparator.comparing((InstalledTool it) -> it.missing(required).size())
                         .thenComparing(PythonPreference.of(tool, manifest, files)));
         List<String> missing = chosen.missing(required);

@@ -16,7 +16,7 @@ record InstallAdvice(Set<String> debianPackages) {
     private static final String APT_TIMEOUT_SECONDS = "15";
     private static final List<String> PIP = List.of("pip");
 
-    /// Read once, when the first package is missing.
+    /// Holds the advice lazily, so that apt is queried only once, when a package is first missing.
     private static final class ThisMachine {
         static final InstallAdvice ADVICE = new InstallAdvice(askApt());
     }
@@ -53,7 +53,7 @@ record InstallAdvice(Set<String> debianPackages) {
         // pip refuses to change the system's Python (PEP 668).
         boolean lacksPip =
                 !tool.missing(PIP).isEmpty() && withoutDebianPackage(tool, PIP).isEmpty();
-        return (lacksPip ? aptCommand(tool, PIP) + " && " : "") + "cd " + quoted(app.top()) + " && "
+        return (lacksPip ? aptCommand(tool, PIP) + " && " : "") + "cd " + quoted(app.root()) + " && "
                 + quoted(tool.program()) + " -m venv --system-site-packages --without-pip .venv"
                 + " && .venv/bin/python3 -m pip install " + String.join(" ", packages)
                 + (app.has("requirements.txt") ? " -r requirements.txt" : "");

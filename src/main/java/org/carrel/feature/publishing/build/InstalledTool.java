@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// One version of a tool on this machine.
-/// @param program   its main one
-/// @param libraries where the machine's own packages for it lie, the first that counts first
-record InstalledTool(Tool tool, Path program, Dotted version, List<Path> libraries) {
+/// One installed version of a tool on this machine.
+/// @param program the tool's main executable
+/// @param libraries the directories of the system's packages for the tool, in order of precedence
+record InstalledTool(Tool tool, Path program, DottedVersion version, List<Path> libraries) {
     /// The packages that are not installed in any version.
     List<String> missing(List<String> packages) {
         Predicate<String> isInstalled =

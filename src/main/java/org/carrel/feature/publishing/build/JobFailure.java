@@ -2,10 +2,10 @@ package org.carrel.feature.publishing.build;
 
 import org.carrel.feature.publishing.service.PublishRefusal;
 
-/// A job has failed by itself, within all bounds: the build may go on in another way.
+/// Thrown when a build job fails without exceeding any limit. The build may continue with an alternative approach.
 final class JobFailure extends Exception {
-    JobFailure(String sentence) {
-        super(sentence);
+    JobFailure(String message) {
+        super(message);
     }
 
     PublishRefusal refusal() {

@@ -14,19 +14,20 @@ import org.carrel.feature.publishing.model.InstalledPackage;
 import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.model.Release;
 import org.carrel.feature.publishing.model.Requirements;
-import org.carrel.launch.Errands;
-import org.carrel.launch.Launcher;
+import org.carrel.feature.publishing.service.BuildContext;
 import org.carrel.feature.publishing.service.PublishRefusal;
-import org.carrel.feature.publishing.service.BuildSite;
 import org.carrel.feature.publishing.service.Toolchain;
+import org.carrel.launch.BackgroundWorkloads;
+import org.carrel.launch.Launcher;
 
-/// R and Python as this machine has them. Nothing is looked at before the first app is published or started.
+/// Builds and runs published apps with the R and Python installations on this machine. The installations are not
+/// examined until the first app is published or started.
 public final class LocalToolchain implements Toolchain {
-    /// with some dozens of connections
-    private static final long MEMORY_OF_PAGES = 32L << 20;
+    /// The memory reserved for the static file server, which is enough for a few dozen connections.
+    private static final long STATIC_SERVER_MEMORY = 32L << 20;
 
     private final Launcher launcher;
-    private final Errands errands;
+    private final BackgroundWorkloads errands;
     private final MachineTools machine;
     private final ToolDirectory directory;
     private final PublishingRules rules;
@@ -34,7 +35,7 @@ public final class LocalToolchain implements Toolchain {
 
     LocalToolchain(
             Launcher launcher,
-            Errands errands,
+            BackgroundWorkloads errands,
             MachineTools machine,
             Path published,
             PublishingRules rules,
@@ -47,15 +48,21 @@ public final class LocalToolchain implements Toolchain {
         this.time = time;
     }
 
-    /// To be opened before the agent, which would wonder at jobs that an earlier program has left.
-    /// @param notes     where is noted what is under way
-    /// @param run       below which sockets lie
-    /// @param published Carrel's own, where others get to what they know the name of
+    /// Opens the toolchain. Do this before starting the agent, which would not recognize build jobs left by an
+    /// earlier process.
+    /// @param jobDirectory the directory in which running jobs are recorded
+    /// @param run the directory for sockets
+    /// @param published a directory owned by Carrel, which other users can traverse but not list
     public static LocalToolchain open(
-            Launcher launcher, Path notes, Path run, Path published, PublishingRules rules, InstantSource time)
+            Launcher launcher, Path jobDirectory, Path run, Path published, PublishingRules rules, InstantSource time)
             throws IOException {
         return new LocalToolchain(
-                launcher, Errands.open(launcher, notes, run), MachineTools.ofThisMachine(), published, rules, time);
+                launcher,
+                BackgroundWorkloads.open(launcher, jobDirectory, run),
+                MachineTools.ofThisMachine(),
+                published,
+                rules,
+                time);
     }
 
     @Override
@@ -64,52 +71,52 @@ public final class LocalToolchain implements Toolchain {
     }
 
     @Override
-    public Optional<String> objection(Requirements requirements) throws InterruptedException {
+    public Optional<String> buildProblem(Requirements requirements) throws InterruptedException {
         try {
             PublishedKind mode = PublishedKind.of(requirements.mode());
-            Map<Tool, String> said = Map.of(Tool.R, requirements.r(), Tool.PYTHON, requirements.python());
+            Map<Tool, String> requested = Map.of(Tool.R, requirements.r(), Tool.PYTHON, requirements.python());
             for (Tool tool : Tool.values()) {
-                String wish = said.getOrDefault(tool, "");
-                if (mode.needs(tool) || !wish.isEmpty()) machine.choose(tool, VersionWish.parse(wish));
+                String wish = requested.getOrDefault(tool, "");
+                if (mode.needs(tool) || !wish.isEmpty()) machine.choose(tool, VersionRequirement.parse(wish));
             }
             if (mode.needsPandoc()) machine.require("pandoc");
             return Optional.empty();
         } catch (PublishRefusal lacking) {
-            return Optional.of(lacking.sentence());
+            return Optional.of(lacking.reason());
         }
     }
 
     @Override
-    public Release build(BuildSite site) throws PublishRefusal, IOException, InterruptedException {
-        BundleFiles files = new BundleFiles(site.files().tree(site.bundle()));
+    public Release build(BuildContext context) throws PublishRefusal, IOException, InterruptedException {
+        BundleFiles files = new BundleFiles(context.files().tree(context.bundle()));
         ClientManifest manifest =
                 ClientManifest.read(files.bytes(ClientManifest.NAME).orElse(new byte[0]));
         Map<Tool, InstalledTool> tools = new EnumMap<>(Tool.class);
-        Map<Tool, Dotted> versions = new EnumMap<>(Tool.class);
-        for (Map.Entry<Tool, VersionWish> wish : manifest.tools().entrySet()) {
+        Map<Tool, DottedVersion> versions = new EnumMap<>(Tool.class);
+        for (Map.Entry<Tool, VersionRequirement> wish : manifest.tools().entrySet()) {
             InstalledTool chosen =
                     machine.choose(wish.getKey(), wish.getValue(), PythonPreference.of(wish.getKey(), manifest, files));
             tools.put(chosen.tool(), chosen);
             versions.put(chosen.tool(), chosen.version());
-            site.log().say(using(chosen, wish.getValue().madeWith()));
+            context.log().info(using(chosen, wish.getValue().madeWith()));
         }
-        directory.furnish(versions, tools);
-        Workshop workshop = new Workshop(errands, launcher, directory, versions, site, rules, time);
-        return new ReleaseMaking(manifest, tools, MachineSystem.ofThisMachine(), workshop).run();
+        directory.install(versions, tools);
+        BuildJobRunner jobRunner = new BuildJobRunner(errands, launcher, directory, versions, context, rules, time);
+        return new ReleaseBuilder(manifest, tools, MachineSystem.ofThisMachine(), jobRunner).run();
     }
 
     private static String using(InstalledTool chosen, String madeWith) {
-        boolean isNear = madeWith.isEmpty() || chosen.version().shares(2, new Dotted(madeWith));
+        boolean isSameMinor = madeWith.isEmpty() || chosen.version().hasSamePrefix(2, new DottedVersion(madeWith));
         return "Using " + chosen.tool() + " " + chosen.version()
-                + (isNear
+                + (isSameMinor
                         ? "."
                         : ". The app was developed with " + madeWith
                                 + "; that version is not available, so the server uses another one.");
     }
 
-    /// Where there is none, what `command` names is there afterwards.
+    /// If there is no problem, this method also creates the scripts and links that `command` refers to.
     @Override
-    public Optional<String> obstacle(Release release, List<InstalledPackage> packages) throws InterruptedException {
+    public Optional<String> runProblem(Release release, List<InstalledPackage> packages) throws InterruptedException {
         Optional<ReleaseRuntime> known = ReleaseRuntime.of(release);
         if (known.isEmpty())
             return Optional.of("this kind of app requires a newer version of Carrel; upgrade this node");
@@ -119,26 +126,29 @@ public final class LocalToolchain implements Toolchain {
             if (!runtime.system().isEmpty() && !runtime.system().equals(system))
                 return Optional.of(
                         "the app's packages were built for " + runtime.system() + ", but this node runs " + system);
-            if (runtime.mode().isPages()) machine.require("perl");
+            if (runtime.mode().isStatic()) machine.require("perl");
             else if (runtime.mode().needsPandoc()) machine.require("pandoc");
             Map<Tool, InstalledTool> tools = new EnumMap<>(Tool.class);
-            for (Map.Entry<Tool, Dotted> built : runtime.tools().entrySet()) {
-                Dotted version = built.getValue();
-                InstalledTool tool = machine.choose(built.getKey(), new VersionWish(version.text(), version.minor()));
-                requireOwn(packages, tool);
+            for (Map.Entry<Tool, DottedVersion> built : runtime.tools().entrySet()) {
+                DottedVersion version = built.getValue();
+                InstalledTool tool =
+                        machine.choose(built.getKey(), new VersionRequirement(version.text(), version.minor()));
+                requireSystemPackages(packages, tool);
                 tools.put(tool.tool(), tool);
             }
-            directory.furnish(runtime.tools(), tools);
+            directory.install(runtime.tools(), tools);
             return Optional.empty();
         } catch (PublishRefusal lacking) {
-            return Optional.of(lacking.sentence());
+            return Optional.of(lacking.reason());
         } catch (IOException broken) {
             return Optional.of("could not write the app's startup scripts: " + broken.getMessage());
         }
     }
 
-    /// In any version: an update of the machine must not end its apps.
-    private static void requireOwn(List<InstalledPackage> packages, InstalledTool tool) throws PublishRefusal {
+    /// Checks that the system packages that the release uses are installed. Any version is accepted, so that a
+    /// system update does not stop published apps.
+    private static void requireSystemPackages(List<InstalledPackage> packages, InstalledTool tool)
+            throws PublishRefusal {
         boolean isR = tool.tool() == Tool.R;
         List<String> lacking = tool.missing(packages.stream()
                 .filter(it -> it.archive().isEmpty() && it.name().startsWith(PythonPackages.PREFIX) != isR)
@@ -154,7 +164,7 @@ public final class LocalToolchain implements Toolchain {
 
     @Override
     public Command command(Release release, Path app, Path library) {
-        // `obstacle` keeps what isn't known from starting
+        // The fallback is never started, because `runProblem` rejects a release of an unknown kind.
         ReleaseRuntime runtime =
                 ReleaseRuntime.of(release).orElseGet(() -> new ReleaseRuntime(PublishedKind.PAGES, "", Map.of(), ""));
         Map<String, String> environment = new HashMap<>(directory.environment(runtime.tools(), library));
@@ -166,6 +176,6 @@ public final class LocalToolchain implements Toolchain {
                 new KindId("web"),
                 serving.command(directory.scripts()),
                 environment,
-                runtime.mode().isPages() ? OptionalLong.of(MEMORY_OF_PAGES) : OptionalLong.empty());
+                runtime.mode().isStatic() ? OptionalLong.of(STATIC_SERVER_MEMORY) : OptionalLong.empty());
     }
 }

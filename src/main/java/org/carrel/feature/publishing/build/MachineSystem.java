@@ -6,16 +6,16 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The operating system, as far as compiled packages depend on it.
-/// @param name     `debian 12 amd64`
-/// @param codename by which package managers know it: `bookworm`, `rhel9`; empty where it has none
+/// Identifies the operating system, to the extent that compiled packages depend on it.
+/// @param name the distribution, version and architecture, such as `debian 12 amd64`
+/// @param codename the name that package repositories use, such as `bookworm` or `rhel9`, or an empty string
 record MachineSystem(String name, String codename) {
     static MachineSystem ofThisMachine() throws IOException {
         Path file = Path.of("/etc/os-release");
         return of(Files.exists(file) ? Files.readString(file) : "", System.getProperty("os.arch"));
     }
 
-    /// @param release as os-release(5)
+    /// @param release the content of an os-release(5) file
     static MachineSystem of(String release, String architecture) {
         Map<String, String> fields = new HashMap<>();
         release.lines()
@@ -25,7 +25,7 @@ record MachineSystem(String name, String codename) {
         String id = fields.getOrDefault("ID", "linux");
         String version = fields.getOrDefault("VERSION_ID", "");
         String codename = fields.getOrDefault("VERSION_CODENAME", "");
-        // its minor versions run each other's programs
+        // RHEL's minor versions are binary compatible.
         if ((id + " " + fields.get("ID_LIKE")).contains("rhel")) {
             version = version.replaceFirst("\\..*", "");
             // Posit Package Manager names versions 7 and 8 after CentOS (r-lib/pkgcache, R/onload.R).

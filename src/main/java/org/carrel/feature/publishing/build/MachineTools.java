@@ -16,23 +16,23 @@ import org.carrel.feature.publishing.service.PublishRefusal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The versions of R, Python and Quarto that sessions find here: on their path, and in `/opt`. They are looked for at
-/// each question, so that a new one needs no restart; each program is asked about itself once.
+/// Finds the versions of R, Python and Quarto on the sessions' `PATH` and in `/opt`. The search runs on every call, so
+/// a new installation needs no restart. Each executable is queried for its version only once.
 final class MachineTools {
-    /// as sessions have it
+    /// The search path of sessions.
     static final List<String> PATH = List.of("/usr/local/bin", "/usr/bin", "/bin");
 
     static final Comparator<InstalledTool> NO_PREFERENCE = (_, _) -> 0;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Pattern VERSION = Pattern.compile("[0-9]+\\.[0-9]+[0-9a-z.]{0,16}");
     private static final Logger log = LoggerFactory.getLogger(MachineTools.class);
 
     private final List<Path> path;
     private final Path opt;
-    private final Map<Edition, InstalledTool> known = new ConcurrentHashMap<>();
+    private final Map<CacheKey, InstalledTool> known = new ConcurrentHashMap<>();
 
-    private record Edition(Path program, long modified) {}
+    private record CacheKey(Path program, long modified) {}
 
     MachineTools(List<Path> path, Path opt) {
         this.path = path;
@@ -44,44 +44,46 @@ final class MachineTools {
     }
 
     void require(String program) throws PublishRefusal {
-        if (path.stream().noneMatch(place -> Files.isExecutable(place.resolve(program))))
+        if (path.stream().noneMatch(directory -> Files.isExecutable(directory.resolve(program))))
             throw new PublishRefusal(
                     400, program + " is not installed; ask an administrator to run: apt-get install " + program);
     }
 
-    /// @throws PublishRefusal which says what there is
-    InstalledTool choose(Tool tool, VersionWish wish) throws PublishRefusal, InterruptedException {
+    /// @throws PublishRefusal if no version is suitable; the message lists the installed versions
+    InstalledTool choose(Tool tool, VersionRequirement wish) throws PublishRefusal, InterruptedException {
         return choose(tool, wish, NO_PREFERENCE);
     }
 
-    /// @param preference counts less than the publisher's minor version, and more than the rest of the version number
-    InstalledTool choose(Tool tool, VersionWish wish, Comparator<InstalledTool> preference)
+    /// @param preference ranks the installations; it matters less than matching the publisher's minor version, and
+    ///     more than the rest of the version number
+    InstalledTool choose(Tool tool, VersionRequirement wish, Comparator<InstalledTool> preference)
             throws PublishRefusal, InterruptedException {
         List<InstalledTool> all = all(tool);
-        List<Dotted> versions = all.stream().map(InstalledTool::version).toList();
+        List<DottedVersion> versions = all.stream().map(InstalledTool::version).toList();
         String wanted = wish.requires().isEmpty() ? wish.madeWith() : wish.requires();
-        Comparator<Dotted> order = Comparator.comparing((Dotted version) -> !wish.isSameMinorVersion(version))
+        Comparator<DottedVersion> order = Comparator.comparing(
+                        (DottedVersion version) -> !wish.isSameMinorVersion(version))
                 .thenComparing(version -> all.get(versions.indexOf(version)), preference);
-        List<Dotted> ranked =
+        List<DottedVersion> ranked =
                 versions.stream().distinct().filter(wish::allows).sorted(order).toList();
         return wish.choose(ranked.stream()
                         .takeWhile(version -> order.compare(version, ranked.getFirst()) == 0)
                         .toList())
                 .map(chosen -> all.get(versions.indexOf(chosen)))
-                .orElseThrow(() -> new PublishRefusal(400, tool.lacking(wanted, versions)));
+                .orElseThrow(() -> new PublishRefusal(400, tool.missingVersionMessage(wanted, versions)));
     }
 
     private List<InstalledTool> all(Tool tool) throws InterruptedException {
         List<InstalledTool> all = new ArrayList<>();
-        for (Path place : places(tool)) {
-            Path program = place.resolve(tool.programs().getFirst());
+        for (Path directory : searchDirectories(tool)) {
+            Path program = directory.resolve(tool.programs().getFirst());
             if (!Files.isExecutable(program)) continue;
             try {
-                Edition edition =
-                        new Edition(program.toRealPath(), program.toFile().lastModified());
-                InstalledTool found = known.get(edition);
-                if (found == null) found = ask(tool, program);
-                known.put(edition, found);
+                CacheKey key =
+                        new CacheKey(program.toRealPath(), program.toFile().lastModified());
+                InstalledTool found = known.get(key);
+                if (found == null) found = inspect(tool, program);
+                known.put(key, found);
                 all.add(found);
             } catch (IOException broken) {
                 log.warn(
@@ -94,36 +96,37 @@ final class MachineTools {
         return all;
     }
 
-    private List<Path> places(Tool tool) {
+    private List<Path> searchDirectories(Tool tool) {
         File[] versions = opt.resolve(tool.directory()).toFile().listFiles();
-        Stream<Path> beside = Stream.of(versions == null ? new File[0] : versions)
-                .sorted(Comparator.comparing((File it) -> new Dotted(it.getName()))
+        Stream<Path> optDirectories = Stream.of(versions == null ? new File[0] : versions)
+                .sorted(Comparator.comparing((File it) -> new DottedVersion(it.getName()))
                         .reversed())
                 .map(it -> it.toPath().resolve("bin"));
-        return Stream.concat(path.stream(), beside).toList();
+        return Stream.concat(path.stream(), optDirectories).toList();
     }
 
-    /// It is the machine's own program, and reads nothing of a publisher's.
-    private static InstalledTool ask(Tool tool, Path program) throws IOException, InterruptedException {
+    /// Runs a tool to get its version and libraries. No isolation is needed, because it is a system program and
+    /// reads no publisher's files.
+    private static InstalledTool inspect(Tool tool, Path program) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(
-                        Stream.concat(Stream.of(program.toString()), tool.question().stream())
+                        Stream.concat(Stream.of(program.toString()), tool.versionArguments().stream())
                                 .toList())
                 .directory(new File("/"))
                 .redirectInput(new File("/dev/null"))
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
         builder.environment().clear();
-        // sessions don't see the packages in this user's home
+        // Hide the packages in Carrel's own home directory, because sessions cannot see them.
         builder.environment().putAll(Map.of("PATH", String.join(":", PATH), "HOME", "/nonexistent"));
         Process process = builder.start();
         try {
-            if (!process.waitFor(PATIENCE)) throw new IOException("no response within " + PATIENCE.toSeconds() + " s");
+            if (!process.waitFor(TIMEOUT)) throw new IOException("no response within " + TIMEOUT.toSeconds() + " s");
             List<String> lines = process.inputReader().lines().toList();
             if (lines.isEmpty() || !VERSION.matcher(lines.getFirst()).matches())
                 throw new IOException("the program did not report its version");
             return new InstalledTool(
                     tool,
                     program,
-                    new Dotted(lines.getFirst()),
+                    new DottedVersion(lines.getFirst()),
                     lines.stream().skip(1).map(Path::of).toList());
         } finally {
             process.destroyForcibly();

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.carrel.feature.publishing.service.PublishRefusal;
 import org.jspecify.annotations.Nullable;
 
-/// The kinds of apps that clients send, and what each is made and run with. `docs/guide/publishing-packages.md` has the
-/// same table.
+/// The kinds of published apps, with the tools that build and run each kind. `docs/guide/publishing-packages.md`
+/// contains the same table.
 enum PublishedKind {
     SHINY("shiny", Tool.R, "shiny", Rendering.NONE, Serving.SHINY, ""),
     PLUMBER("api", Tool.R, "plumber", Rendering.NONE, Serving.r("plumber"), "entrypoint.R plumber.R"),
@@ -46,16 +46,16 @@ enum PublishedKind {
     VOILA("jupyter-voila", Tool.PYTHON, "voila ipykernel", Rendering.NONE, Serving.python("voila"), "*.ipynb"),
     NOTEBOOK("jupyter-static", Tool.PYTHON, "nbconvert ipykernel", Rendering.NOTEBOOK, Serving.PAGES, "*.ipynb");
 
-    private static final int SHOWN_MOST = 40;
+    private static final int MAX_SHOWN_LENGTH = 40;
 
     private final String word;
     private final Optional<Tool> language;
     private final List<String> packages;
     private final Rendering rendering;
     private final Serving serving;
-    private final List<String> usualEntries;
+    private final List<String> defaultEntries;
 
-    /// What is done once, by the build.
+    /// How a document is rendered once during the build.
     enum Rendering {
         NONE,
         RMARKDOWN,
@@ -70,13 +70,14 @@ enum PublishedKind {
         }
     }
 
-    /// What a session runs: `words` with `script` as the second; with none it is Carrel's own kind `shiny`.
-    record Serving(String script, List<String> words) {
+    /// The command that a session runs, which is `arguments` with `script` inserted after the program. An empty
+    /// command means that the app runs as Carrel's own kind `shiny`.
+    record Serving(String script, List<String> arguments) {
         static final Serving SHINY = new Serving("", List.of());
         static final Serving PAGES = new Serving("pages.pl", List.of("perl", "{socket}"));
 
         List<String> command(Path scripts) {
-            List<String> command = new ArrayList<>(words);
+            List<String> command = new ArrayList<>(arguments);
             command.add(1, scripts.resolve(script).toString());
             return command;
         }
@@ -94,8 +95,8 @@ enum PublishedKind {
         this(word, Tool.PYTHON, packages, Rendering.NONE, serving, "app.py main.py *.py");
     }
 
-    PublishedKind(String word, String packages, Rendering rendering, Serving serving, String usualEntries) {
-        this(word, null, packages, rendering, serving, usualEntries);
+    PublishedKind(String word, String packages, Rendering rendering, Serving serving, String defaultEntries) {
+        this(word, null, packages, rendering, serving, defaultEntries);
     }
 
     PublishedKind(
@@ -104,16 +105,16 @@ enum PublishedKind {
             String packages,
             Rendering rendering,
             Serving serving,
-            String usualEntries) {
+            String defaultEntries) {
         this.word = word;
         this.language = Optional.ofNullable(language);
-        this.packages = words(packages);
+        this.packages = split(packages);
         this.rendering = rendering;
         this.serving = serving;
-        this.usualEntries = words(usualEntries);
+        this.defaultEntries = split(defaultEntries);
     }
 
-    private static List<String> words(String text) {
+    private static List<String> split(String text) {
         return text.isEmpty() ? List.of() : List.of(text.split(" "));
     }
 
@@ -122,7 +123,8 @@ enum PublishedKind {
     }
 
     static PublishedKind of(String word) throws PublishRefusal {
-        String shown = word.substring(0, Math.min(word.length(), SHOWN_MOST)).replaceAll("\\p{Cc}", "?");
+        String shown =
+                word.substring(0, Math.min(word.length(), MAX_SHOWN_LENGTH)).replaceAll("\\p{Cc}", "?");
         return find(word)
                 .orElseThrow(() -> new PublishRefusal(
                         400,
@@ -133,12 +135,12 @@ enum PublishedKind {
                                 + Stream.of(values()).map(PublishedKind::word).collect(Collectors.joining(", "))));
     }
 
-    /// `appmode` in a manifest
+    /// Returns the value of `appmode` in a manifest.
     String word() {
         return word;
     }
 
-    /// Whatever its manifest says.
+    /// Returns whether this kind always needs the tool, regardless of the manifest.
     boolean needs(Tool tool) {
         return tool == Tool.QUARTO
                 ? this == QUARTO || this == QUARTO_SHINY || this == QUARTO_PYTHON_SHINY
@@ -154,7 +156,7 @@ enum PublishedKind {
         return this == RMD || this == RMD_SHINY;
     }
 
-    /// Which it can't do without, whether or not the bundle names them.
+    /// Returns the packages that this kind requires, whether or not the bundle lists them.
     List<String> packages(Tool tool) {
         if (tool == Tool.QUARTO) return List.of();
         if (this == QUARTO) return tool == Tool.R ? List.of("rmarkdown") : List.of("nbclient", "ipykernel", "pyyaml");
@@ -169,19 +171,20 @@ enum PublishedKind {
         return serving;
     }
 
-    /// Its sessions need neither R nor Python, and run nothing of its publisher's.
-    boolean isPages() {
+    /// Returns whether sessions serve only static files, so that they need neither R nor Python and run none of the
+    /// publisher's code.
+    boolean isStatic() {
         return serving.equals(Serving.PAGES);
     }
 
-    /// Whether it begins with an object in a module of Python's, rather than with a file.
-    boolean beginsWithModule() {
-        return usualEntries.contains("app.py");
+    /// Returns whether the entry point can be an object in a Python module instead of a file.
+    boolean hasModuleEntry() {
+        return defaultEntries.contains("app.py");
     }
 
-    /// Names of its main file where the manifest names none, the likeliest first, in any case; `*` stands for any
-    /// beginning.
-    List<String> usualEntries() {
-        return usualEntries;
+    /// Returns the case-insensitive patterns for the main file if the manifest names none, most likely first. A `*`
+    /// matches any prefix.
+    List<String> defaultEntries() {
+        return defaultEntries;
     }
 }

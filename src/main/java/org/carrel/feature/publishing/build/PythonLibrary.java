@@ -8,10 +8,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The packages that the machine has for one Python.
-/// @param names as `normal` writes them
+/// The system packages of one Python installation.
+/// @param names the normalized package names
 record PythonLibrary(SortedSet<String> names) {
-    /// `Flask-2.2.2.dist-info`, and Debian's `cryptography.egg-info`
+    /// Matches directory names such as `Flask-2.2.2.dist-info` and Debian's `cryptography.egg-info`.
     private static final Pattern INFO = Pattern.compile("(.+?)(-[0-9].*)?\\.(dist|egg)-info");
 
     static PythonLibrary of(InstalledTool python) {
@@ -19,16 +19,16 @@ record PythonLibrary(SortedSet<String> names) {
                 .flatMap(library -> Stream.ofNullable(library.toFile().list()).flatMap(Stream::of))
                 .map(INFO::matcher)
                 .filter(Matcher::matches)
-                .map(info -> normal(info.group(1)))
+                .map(info -> normalize(info.group(1)))
                 .collect(Collectors.toCollection(TreeSet::new)));
     }
 
     boolean has(String name) {
-        return names.contains(normal(name));
+        return names.contains(normalize(name));
     }
 
-    /// PEP 503
-    private static String normal(String name) {
+    /// Normalizes a package name as PEP 503 specifies.
+    private static String normalize(String name) {
         return name.toLowerCase(Locale.ROOT).replaceAll("[-_.]+", "-");
     }
 }

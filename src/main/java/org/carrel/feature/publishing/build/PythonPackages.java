@@ -12,16 +12,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.feature.publishing.model.Digest;
 import org.carrel.feature.publishing.model.InstalledPackage;
-import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.service.ArchiveStore;
+import org.carrel.feature.publishing.service.PublishRefusal;
 
-/// Gets an app's Python packages: one archive of all that the machine lacks, which apps with the same list share.
-/// @param builtFor system, and minor version of Python
-/// @param index    as `PublishingRules.pypi`
-record PythonPackages(PythonLibrary library, Workshop workshop, String builtFor, Optional<String> index) {
-    /// before the name of each of the machine's packages in a release's list; no R package has a colon
+/// Installs the Python packages that an app needs and the machine lacks. The result is one archive, which apps with the
+/// same requirements share.
+/// @param builtFor the operating system and Python's minor version
+/// @param index the package index from `PublishingRules.pypi`
+record PythonPackages(PythonLibrary library, BuildJobRunner jobRunner, String builtFor, Optional<String> index) {
+    /// The prefix of system Python packages in a release's package list. R package names cannot contain a colon.
     static final String PREFIX = "python:";
-    /// in a release's library, as `install.py` names it; no R package begins so
+    /// The directory that `install.py` creates in a release's library. R package names cannot start with an
+    /// underscore.
     static final String DIRECTORY = "_python";
 
     /// Inside `DIRECTORY`: the files that wheels install outside of `site-packages`.
@@ -34,66 +36,70 @@ record PythonPackages(PythonLibrary library, Workshop workshop, String builtFor,
 
     private static final String FROM_MACHINE = ".machine";
     private static final Pattern NAMED = Pattern.compile("([\\w.-]{1,100}) (\\S{1,100})");
-    /// A name with versions and markers, or an address on the web: pip's "Requirements File Format".
+    /// Matches a requirement that needs no local file: a name with versions and markers, or a web URL. Source:
+    /// pip's "Requirements File Format".
     private static final Pattern NEEDS_NO_FILE = Pattern.compile("(?x) | --hash[=\\ ][\\w:\\ =\\\\-]*"
             + " | ((-i|-f|--index-url|--extra-index-url|--find-links)[=\\ ]+ | [\\w.\\[\\],-]+\\ *@\\ *)?"
             + "     (git\\+)?https?://\\S+"
             + " | (?!\\S*\\.(whl|zip|tar|tgz|gz|bz2|xz)\\b) \\w[^/@$]*");
 
-    /// @param file of requirements; it may be missing
-    /// @param also in any version, where the file doesn't name them
-    List<InstalledPackage> provide(Digest bundle, String file, List<String> also)
+    /// @param file the name of the requirements file, which may not exist
+    /// @param extraPackages further required packages, in any version unless the file specifies one
+    List<InstalledPackage> provide(Digest bundle, String file, List<String> extraPackages)
             throws IOException, PublishRefusal, InterruptedException {
-        BundleFiles files = new BundleFiles(workshop.files().tree(bundle));
-        if (!files.has(PYPROJECT)) return install(bundle, file, also);
+        BundleFiles files = new BundleFiles(jobRunner.files().tree(bundle));
+        if (!files.has(PYPROJECT)) return install(bundle, file, extraPackages);
         if (files.has(file) && !file.equals(PYPROJECT)) {
-            workshop.log().say("Reading the dependencies from " + file + ", not from " + PYPROJECT + ".");
-            return install(bundle, file, also);
+            jobRunner.log().info("Reading the dependencies from " + file + ", not from " + PYPROJECT + ".");
+            return install(bundle, file, extraPackages);
         }
-        workshop.log().say("Reading the dependencies from " + PYPROJECT + ".");
+        jobRunner.log().info("Reading the dependencies from " + PYPROJECT + ".");
         try {
             BuildStep step = BuildStep.of("reading " + PYPROJECT, "python3", "read_pyproject.py");
-            return install(workshop.run(step.in(bundle, PYPROJECT)), "requirements.txt", also);
+            return install(jobRunner.run(step.withBundle(bundle, PYPROJECT)), "requirements.txt", extraPackages);
         } catch (JobFailure failed) {
             throw failed.refusal();
         }
     }
 
-    private List<InstalledPackage> install(Digest bundle, String file, List<String> also)
+    private List<InstalledPackage> install(Digest bundle, String file, List<String> extraPackages)
             throws IOException, PublishRefusal, InterruptedException {
-        Optional<byte[]> bytes = new BundleFiles(workshop.files().tree(bundle)).bytes(file);
+        Optional<byte[]> bytes = new BundleFiles(jobRunner.files().tree(bundle)).bytes(file);
         List<String> lines = lines(bytes.map(BundleFiles::text).orElse(""));
-        if (lines.isEmpty() && also.stream().allMatch(library::has))
-            return also.stream().map(name -> ofMachine(name, "")).toList();
+        if (lines.isEmpty() && extraPackages.stream().allMatch(library::has))
+            return extraPackages.stream().map(name -> systemPackage(name, "")).toList();
         boolean isShared = isSelfContained(lines);
         String text = String.join(
                 "\n",
                 FORMAT,
                 builtFor,
                 index.orElse(""),
-                also.toString(),
+                extraPackages.toString(),
                 isShared ? "" : bundle.value(),
-                // its name too: pip works beside it, and would take a `pip.py` for itself
+                // The file's name is part of the key, because pip runs in the same directory and a file named `pip.py`
+                // would replace pip itself.
                 file,
                 HexFormat.of().formatHex(bytes.orElse(new byte[0])));
         Digest key = ArchiveStore.digest(text);
-        if (isOfAnotherMachine(key)) key = ArchiveStore.digest(text + "\n" + library.names());
-        Optional<Digest> cached = workshop.files().cached(key);
-        workshop.log()
-                .say(cached.isPresent() ? "Using the cached Python packages." : "Installing the Python packages.");
+        if (needsMissingSystemPackages(key)) key = ArchiveStore.digest(text + "\n" + library.names());
+        Optional<Digest> cached = jobRunner.files().cached(key);
+        jobRunner
+                .log()
+                .info(cached.isPresent() ? "Using the cached Python packages." : "Installing the Python packages.");
         if (cached.isPresent()) return listed(key, cached.get());
         BuildStep step = BuildStep.of(
-                        "installing the Python packages", "python3", "install.py", also.toArray(String[]::new))
-                .with(Map.of(
+                        "installing the Python packages", "python3", "install.py", extraPackages.toArray(String[]::new))
+                .withEnvironment(Map.of(
                         "CARREL_REQUIREMENTS", bytes.isPresent() ? "./" + file : "", "CARREL_INDEX", index.orElse("")));
-        if (bytes.isPresent()) step = step.in(bundle, isShared ? file : ".");
+        if (bytes.isPresent()) step = step.withBundle(bundle, isShared ? file : ".");
         try {
-            Digest archive = workshop.run(step);
-            workshop.files().cache(key, archive);
+            Digest archive = jobRunner.run(step);
+            jobRunner.files().cache(key, archive);
             return listed(key, archive);
         } catch (JobFailure failed) {
-            List<String> names =
-                    Stream.concat(names(lines), also.stream()).distinct().toList();
+            List<String> names = Stream.concat(names(lines), extraPackages.stream())
+                    .distinct()
+                    .toList();
             List<String> missing =
                     names.stream().filter(name -> !library.has(name)).toList();
             if (!missing.isEmpty()) {
@@ -102,17 +108,18 @@ record PythonPackages(PythonLibrary library, Workshop workshop, String builtFor,
                         .filter(name -> name.matches("\\w[\\w.-]*"))
                         .toList();
                 if (!shown.isEmpty())
-                    workshop.log().say("Not installed on the server: " + String.join(", ", shown) + ".");
+                    jobRunner.log().info("Not installed on the server: " + String.join(", ", shown) + ".");
                 throw failed.refusal();
             }
-            workshop.log()
-                    .say(failed.refusal().sentence() + ".\nAll required packages are already installed on the"
+            jobRunner
+                    .log()
+                    .info(failed.refusal().reason() + ".\nAll required packages are already installed on the"
                             + " server, so the installed versions are used instead.");
-            return names.stream().map(name -> ofMachine(name, "")).toList();
+            return names.stream().map(name -> systemPackage(name, "")).toList();
         }
     }
 
-    /// A line that names no package of an index stays as it is.
+    /// Extracts the package names. A line that does not name a package from an index is returned unchanged.
     private static Stream<String> names(List<String> lines) {
         return lines.stream()
                 .filter(line -> !line.startsWith("--hash"))
@@ -120,7 +127,7 @@ record PythonPackages(PythonLibrary library, Workshop workshop, String builtFor,
                 .map(line -> line.replaceFirst("^([\\w.-]+) *[\\[<>=!~;][^@]*$", "$1"));
     }
 
-    /// Without comments and empty ones.
+    /// Returns the lines of a requirements file, without comments and blank lines.
     static List<String> lines(String requirements) {
         return requirements
                 .lines()
@@ -129,28 +136,28 @@ record PythonPackages(PythonLibrary library, Workshop workshop, String builtFor,
                 .toList();
     }
 
-    /// Whether pip needs no other file of the bundle. In doubt it does.
+    /// Returns whether pip needs no other file of the bundle. Returns false if that is uncertain.
     static boolean isSelfContained(List<String> lines) {
         return lines.stream().allMatch(NEEDS_NO_FILE.asMatchPredicate());
     }
 
-    /// Whether what is cached leans on packages that this machine lacks.
-    private boolean isOfAnotherMachine(Digest key) throws IOException, PublishRefusal {
-        Optional<Digest> cached = workshop.files().cached(key);
+    /// Returns whether the cached archive depends on system packages that this machine lacks.
+    private boolean needsMissingSystemPackages(Digest key) throws IOException, PublishRefusal {
+        Optional<Digest> cached = jobRunner.files().cached(key);
         return cached.isPresent()
-                && !fromMachine(cached.get()).keySet().stream().allMatch(library::has);
+                && !systemPackagesOf(cached.get()).keySet().stream().allMatch(library::has);
     }
 
     private List<InstalledPackage> listed(Digest key, Digest archive) throws IOException, PublishRefusal {
         List<InstalledPackage> all = new ArrayList<>();
         all.add(new InstalledPackage(DIRECTORY, "", key, Optional.of(archive)));
-        fromMachine(archive).forEach((name, version) -> all.add(ofMachine(name, version)));
+        systemPackagesOf(archive).forEach((name, version) -> all.add(systemPackage(name, version)));
         return all;
     }
 
-    private Map<String, String> fromMachine(Digest archive) throws IOException, PublishRefusal {
+    private Map<String, String> systemPackagesOf(Digest archive) throws IOException, PublishRefusal {
         Map<String, String> versions = new TreeMap<>();
-        new BundleFiles(workshop.files().tree(archive))
+        new BundleFiles(jobRunner.files().tree(archive))
                 .bytes(FROM_MACHINE)
                 .map(BundleFiles::text)
                 .orElse("")
@@ -161,7 +168,7 @@ record PythonPackages(PythonLibrary library, Workshop workshop, String builtFor,
         return versions;
     }
 
-    private static InstalledPackage ofMachine(String name, String version) {
+    private static InstalledPackage systemPackage(String name, String version) {
         return new InstalledPackage(PREFIX + name, version, ArchiveStore.digest(PREFIX + name), Optional.empty());
     }
 }

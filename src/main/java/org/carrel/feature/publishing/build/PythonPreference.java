@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.feature.publishing.service.PublishRefusal;
 
-/// Ranks the Pythons of a node for one app. The files are only skimmed: a word that is no package is missing from
-/// every Python, so it does not change the order.
+/// Ranks a node's Python installations for one app. The app's files are only scanned roughly. A word that is mistaken
+/// for a package is missing from every installation, so it does not affect the order.
 final class PythonPreference {
     private static final int MAX_NAMES = 1000;
     private static final Pattern REQUIRES_PYTHON = Pattern.compile("(?m)^requires-python *= *[\"']([^\"']{1,50})");
@@ -17,20 +17,21 @@ final class PythonPreference {
 
     private PythonPreference() {}
 
-    /// The best comes first: it meets `requires-python`, has the framework, and has most of the other packages.
+    /// Returns a comparator that puts the best installation first. The criteria, in order, are meeting
+    /// `requires-python`, having the framework, and having the other packages.
     static Comparator<InstalledTool> of(Tool tool, ClientManifest manifest, BundleFiles files)
             throws IOException, PublishRefusal {
         if (tool != Tool.PYTHON) return MachineTools.NO_PREFERENCE;
-        String project = files.beginningOf(PythonPackages.PYPROJECT);
+        String project = files.readHead(PythonPackages.PYPROJECT);
         String entry = files.entry(manifest.mode(), manifest.entry());
-        String source = files.beginningOf(files.has(entry) ? entry : entry.split(":")[0].replace('.', '/') + ".py");
+        String source = files.readHead(files.has(entry) ? entry : entry.split(":")[0].replace('.', '/') + ".py");
         List<String> mentioned = Stream.concat(
                         find(IMPORT, source),
-                        find(DEPENDENCY, files.beginningOf(manifest.requirements()) + "\n" + project))
+                        find(DEPENDENCY, files.readHead(manifest.requirements()) + "\n" + project))
                 .distinct()
                 .limit(MAX_NAMES)
                 .toList();
-        VersionWish wish = new VersionWish(
+        VersionRequirement wish = new VersionRequirement(
                 "", find(REQUIRES_PYTHON, project).findFirst().orElse("").replace(" ", ""));
         return Comparator.comparing((InstalledTool python) -> !wish.allows(python.version()))
                 .thenComparing(

@@ -11,10 +11,10 @@ import java.util.stream.Stream;
 import org.carrel.feature.publishing.model.Digest;
 import org.carrel.feature.publishing.service.PublishRefusal;
 
-/// Packages of R from this machine, the cache, and the jobs `look.R` and `install.R`.
-record RJobs(RLibrary library, Workshop workshop) implements RSupply {
-    /// bytes; all of CRAN takes about five million
-    private static final int OFFERS_MOST = 64 << 20;
+/// Provides R packages from this machine, from the cache, or by running the build jobs `search.R` and `install.R`.
+record RJobs(RLibrary library, BuildJobRunner jobRunner) implements RPackageSource {
+    /// The maximum size of the list of available packages. The list for all of CRAN is about 5 MB.
+    private static final int MAX_INDEX_BYTES = 64 << 20;
 
     @Override
     public String installAdvice(List<String> packages) {
@@ -22,28 +22,32 @@ record RJobs(RLibrary library, Workshop workshop) implements RSupply {
     }
 
     @Override
-    public Optional<RPackage> ofMachine(String name) {
+    public Optional<RPackage> findInstalled(String name) {
         return library.find(name);
     }
 
     @Override
     public Optional<Digest> cached(Digest key) throws IOException {
-        return workshop.files().cached(key);
+        return jobRunner.files().cached(key);
     }
 
     @Override
-    public ROffers look(RPackage.Repositories repositories, List<RPackage> wanted)
+    public RAvailablePackages search(RPackage.Repositories repositories, List<RPackage> wanted)
             throws IOException, PublishRefusal, InterruptedException {
         BuildStep step = BuildStep.of("searching the package repositories", "Rscript", "look.R")
-                .with(Map.of(
+                .withEnvironment(Map.of(
                         "CARREL_REPOSITORIES", String.join(" ", repositories.addresses()),
                         "CARREL_WANTED", names(wanted.stream()),
                         "CARREL_UNDESCRIBED",
-                                names(wanted.stream().filter(it -> it.needs().isEmpty()))));
+                                names(wanted.stream()
+                                        .filter(it -> it.dependencies().isEmpty()))));
         try {
-            BundleFiles found = new BundleFiles(workshop.files().tree(workshop.run(step)));
-            return new ROffers(
-                    found.bytes("OFFERS", OFFERS_MOST).map(BundleFiles::text).orElse(""), repositories);
+            BundleFiles found = new BundleFiles(jobRunner.files().tree(jobRunner.run(step)));
+            return new RAvailablePackages(
+                    found.bytes("OFFERS", MAX_INDEX_BYTES)
+                            .map(BundleFiles::text)
+                            .orElse(""),
+                    repositories);
         } catch (JobFailure failed) {
             throw failed.refusal();
         }
@@ -54,29 +58,29 @@ record RJobs(RLibrary library, Workshop workshop) implements RSupply {
     }
 
     @Override
-    public Digest install(ROffers.Offer offer, List<Digest> seen, Digest key)
+    public Digest install(RAvailablePackages.Offer offer, List<Digest> dependencies, Digest key)
             throws IOException, JobFailure, PublishRefusal, InterruptedException {
-        RPackage it = offer.it();
+        RPackage it = offer.rPackage();
         if (!RRepositories.isAddress(offer.address()))
             throw new PublishRefusal(
                     400,
                     "the package repository has no valid download URL for " + it
                             + "; contact the repository's maintainer");
-        Digest archive = workshop.run(BuildStep.of("installing " + it, "Rscript", "install.R")
-                .seeing(seen)
-                .with(Map.of(
+        Digest archive = jobRunner.run(BuildStep.of("installing " + it, "Rscript", "install.R")
+                .withPackages(dependencies)
+                .withEnvironment(Map.of(
                         "CARREL_PACKAGE", it.name(),
                         "CARREL_ADDRESS", offer.address(),
                         "CARREL_INSIDE", it.from() instanceof RPackage.GitHub(var _, var inside) ? inside : "")));
-        // anything beside it would stand in the place of other packages, in the jobs that see it
-        try (Stream<Path> made = Files.list(workshop.files().tree(archive))) {
+        // Reject any other directory, because it could replace another package in the jobs that use this archive.
+        try (Stream<Path> made = Files.list(jobRunner.files().tree(archive))) {
             if (!made.map(top -> String.valueOf(top.getFileName())).toList().equals(List.of(it.name())))
                 throw new PublishRefusal(
                         400,
                         "the package " + it + " installed files in the R library outside its own"
                                 + " directory; report this to the package's author");
         }
-        workshop.files().cache(key, archive);
+        jobRunner.files().cache(key, archive);
         return archive;
     }
 }

@@ -2,12 +2,12 @@ package org.carrel.feature.publishing.build;
 
 import java.util.Optional;
 
-/// The packages that the machine has for one R.
+/// The system packages of one R installation.
 record RLibrary(InstalledTool r) {
     Optional<RPackage> find(String name) {
         return r.libraries().stream()
-                .flatMap(library -> Dcf.description(library.resolve(name)).stream())
-                .flatMap(description -> RPackage.described(description, new RPackage.Machine()).stream())
+                .flatMap(library -> DcfParser.description(library.resolve(name)).stream())
+                .flatMap(description -> RPackage.fromDescription(description, new RPackage.Machine()).stream())
                 .findFirst();
     }
 }

@@ -15,25 +15,26 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.carrel.feature.publishing.build.RPackage.Dependencies;
 import org.carrel.feature.publishing.service.PublishRefusal;
-import org.carrel.feature.publishing.build.RPackage.Needs;
 
-/// The R packages that a bundle names, at most `PACKAGES_MOST`: those of its manifest, which clients make from the
-/// lock file and the app's code; else those of `renv.lock`; else those of `packrat/packrat.lock`.
-/// @param usual where those come from that it needs and doesn't name
-record RLock(SortedMap<String, RPackage> packages, RPackage.Repositories usual) {
-    static final int PACKAGES_MOST = 1000;
+/// The R packages that a bundle declares, at most `MAX_PACKAGES`. They are read from the manifest, `renv.lock` or
+/// `packrat/packrat.lock`, in that order of preference. Clients generate the manifest from the lock file and the app's
+/// code.
+/// @param defaultRepositories the repositories for dependencies that the bundle does not declare
+record RLock(SortedMap<String, RPackage> packages, RPackage.Repositories defaultRepositories) {
+    static final int MAX_PACKAGES = 1000;
 
     private static final String RENV = "renv.lock";
     private static final String BIOCONDUCTOR_RELEASE = "BioconductorRelease";
     private static final String PACKRAT = "packrat/packrat.lock";
-    private static final Set<String> ELSEWHERE = Set.of(
+    private static final Set<String> NON_REPOSITORY_SOURCES = Set.of(
             "", "unknown", "local", "source", "cellar", "url", "git", "git2r", "xgit", "github", "gitlab", "bitbucket");
     private static final Pattern GITHUB =
             Pattern.compile("https?://[\\w.:/-]+/repos/[\\w.-]+/[\\w.-]+/tarball/[0-9a-f]{40}");
 
-    /// A package as any of the three describes it.
-    private record Entry(Map<String, String> fields, Optional<Needs> needs) {
+    /// A package entry from a manifest or a lock file.
+    private record Entry(Map<String, String> fields, Optional<Dependencies> needs) {
         String get(String... names) {
             return Stream.of(names)
                     .map(name -> fields.getOrDefault(name, ""))
@@ -53,63 +54,64 @@ record RLock(SortedMap<String, RPackage> packages, RPackage.Repositories usual) 
 
     private static RLock ofManifest(JsonNode packages, RRepositories repositories) throws PublishRefusal {
         List<Entry> entries = new ArrayList<>();
-        Map<String, String> named = new LinkedHashMap<>();
+        Map<String, String> repositoryUrls = new LinkedHashMap<>();
         for (Map.Entry<String, JsonNode> one : packages.properties()) {
             Map<String, String> fields = fields(one.getValue().path("description"));
-            // a description that was made of a lock file has little more than the version
-            boolean isWhole =
+            // A description that was generated from a lock file contains little more than the version.
+            boolean isComplete =
                     Stream.of("Built", "License", "Depends", "Imports").anyMatch(fields::containsKey);
             fields.remove("Source");
             fields.putAll(fields(one.getValue()));
             fields.put("Package", one.getKey());
-            Entry entry = new Entry(fields, isWhole ? Optional.of(Needs.of(fields)) : Optional.empty());
+            Entry entry = new Entry(fields, isComplete ? Optional.of(Dependencies.of(fields)) : Optional.empty());
             if (RRepositories.isAddress(entry.get("Repository")))
-                named.put(entry.get("Repository"), entry.get("Repository"));
+                repositoryUrls.put(entry.get("Repository"), entry.get("Repository"));
             entries.add(entry);
         }
-        return of(ClientManifest.NAME, entries, named, repositories);
+        return of(ClientManifest.NAME, entries, repositoryUrls, repositories);
     }
 
     private static RLock ofRenv(JsonNode lock, RRepositories repositories) throws PublishRefusal {
-        Map<String, String> named = new LinkedHashMap<>();
+        Map<String, String> repositoryUrls = new LinkedHashMap<>();
         for (JsonNode one : lock.at("/R/Repositories"))
-            named.put(ClientManifest.text(one.path("Name")), ClientManifest.text(one.path("URL")));
+            repositoryUrls.put(ClientManifest.text(one.path("Name")), ClientManifest.text(one.path("URL")));
         List<Entry> entries = new ArrayList<>();
         for (JsonNode one : lock.path("Packages")) {
             Map<String, String> fields = fields(one);
             fields.put(BIOCONDUCTOR_RELEASE, ClientManifest.text(lock.at("/Bioconductor/Version")));
-            // from 1.1 on renv writes the whole DESCRIPTION
-            Optional<Needs> needs = fields.containsKey("License")
-                    ? Optional.of(Needs.of(fields))
-                    : Optional.ofNullable(fields.get("Requirements")).map(RLock::undivided);
+            // Since version 1.1, renv records the complete DESCRIPTION.
+            Optional<Dependencies> needs = fields.containsKey("License")
+                    ? Optional.of(Dependencies.of(fields))
+                    : Optional.ofNullable(fields.get("Requirements")).map(RLock::allLinked);
             entries.add(new Entry(fields, needs));
         }
-        // it names itself, and isn't needed to run anything
+        // The lock file lists renv itself, which is not needed to run the app.
         entries.removeIf(entry -> entry.get("Package").equals("renv"));
-        return of(RENV, entries, named, repositories);
+        return of(RENV, entries, repositoryUrls, repositories);
     }
 
     private static RLock ofPackrat(String lock, RRepositories repositories) throws PublishRefusal {
-        Map<String, String> named = new LinkedHashMap<>();
+        Map<String, String> repositoryUrls = new LinkedHashMap<>();
         List<Entry> entries = new ArrayList<>();
-        for (Map<String, String> fields : Dcf.read(lock)) {
+        for (Map<String, String> fields : DcfParser.read(lock)) {
             for (String one : fields.getOrDefault("Repos", "").split(",")) {
                 String[] parts = one.strip().split("=", 2);
-                if (parts.length == 2) named.put(parts[0], parts[1]);
+                if (parts.length == 2) repositoryUrls.put(parts[0], parts[1]);
             }
             fields.put("Repository", fields.getOrDefault("Source", ""));
             if (!fields.getOrDefault("Package", "packrat").equals("packrat"))
-                entries.add(new Entry(fields, Optional.of(undivided(fields.getOrDefault("Requires", "")))));
+                entries.add(new Entry(fields, Optional.of(allLinked(fields.getOrDefault("Requires", "")))));
         }
-        return of(PACKRAT, entries, named, repositories);
+        return of(PACKRAT, entries, repositoryUrls, repositories);
     }
 
-    /// Where a lock doesn't say which of them a package is compiled with, it may be any.
-    private static Needs undivided(String names) {
-        return Needs.of(Map.of("LinkingTo", names));
+    /// Treats all dependencies as `LinkingTo`, for a lock file that does not say which ones a package is compiled
+    /// against.
+    private static Dependencies allLinked(String names) {
+        return Dependencies.of(Map.of("LinkingTo", names));
     }
 
-    /// Lists of texts become one text with commas.
+    /// Returns an object's string fields. Arrays of strings are joined with commas.
     private static Map<String, String> fields(JsonNode object) {
         Map<String, String> fields = new HashMap<>();
         for (Map.Entry<String, JsonNode> field : object.properties()) {
@@ -121,27 +123,28 @@ record RLock(SortedMap<String, RPackage> packages, RPackage.Repositories usual) 
         return fields;
     }
 
-    /// @param named addresses of repositories
-    private static RLock of(String file, List<Entry> entries, Map<String, String> named, RRepositories repositories)
+    /// @param repositoryUrls the URLs of the repositories, by name
+    private static RLock of(
+            String file, List<Entry> entries, Map<String, String> repositoryUrls, RRepositories repositories)
             throws PublishRefusal {
-        if (entries.size() > PACKAGES_MOST)
+        if (entries.size() > MAX_PACKAGES)
             throw new PublishRefusal(
                     413,
-                    file + " lists more than " + PACKAGES_MOST
+                    file + " lists more than " + MAX_PACKAGES
                             + " packages; remove the packages that the app does not need");
         SortedMap<String, RPackage> packages = new TreeMap<>();
         for (Entry entry : entries) {
-            RPackage one = RPackage.described(entry.fields(), from(entry, named, repositories))
+            RPackage one = RPackage.fromDescription(entry.fields(), from(entry, repositoryUrls, repositories))
                     .orElseThrow(() -> new PublishRefusal(
                             400,
                             file + " has an invalid name or version for the package \"" + entry.get("Package")
                                     + "\"; regenerate the file"));
-            if (!Needs.isPartOfR(one.name())) packages.put(one.name(), one.needing(entry.needs()));
+            if (!Dependencies.isPartOfR(one.name())) packages.put(one.name(), one.withDependencies(entry.needs()));
         }
-        return new RLock(packages, repositories.of(named.values()));
+        return new RLock(packages, repositories.of(repositoryUrls.values()));
     }
 
-    private static RPackage.From from(Entry entry, Map<String, String> named, RRepositories repositories) {
+    private static RPackage.From from(Entry entry, Map<String, String> repositoryUrls, RRepositories repositories) {
         String source = entry.get("Source").toLowerCase(Locale.ROOT);
         String host = entry.get("RemoteHost").isEmpty() ? "api.github.com" : entry.get("RemoteHost");
         String commit = "%s/repos/%s/%s/tarball/%s"
@@ -153,15 +156,17 @@ record RLock(SortedMap<String, RPackage> packages, RPackage.Repositories usual) 
         String inside = entry.get("RemoteSubdir", "GithubSubdir");
         if (source.equals("github") && GITHUB.matcher(commit).matches() && inside.matches("([\\w-][\\w.-]*/?){0,8}+"))
             return new RPackage.GitHub(commit, inside);
-        String repository = named.getOrDefault(entry.get("Repository"), entry.get("Repository"));
+        String repository = repositoryUrls.getOrDefault(entry.get("Repository"), entry.get("Repository"));
         if (source.equals("bioconductor"))
             return repositories.withBioconductor(
-                    RRepositories.isAddress(repository) ? List.of(repository) : named.values(),
+                    RRepositories.isAddress(repository) ? List.of(repository) : repositoryUrls.values(),
                     entry.get(BIOCONDUCTOR_RELEASE, "git_branch"));
         if (RRepositories.isAddress(repository)) return repositories.of(List.of(repository));
-        // a public repository may have a stranger's package of that name; the administrator's hasn't
-        return ELSEWHERE.contains(source) && repositories.instead().isEmpty()
+        // A public repository may have an unrelated package with the same name, so fall back only to the
+        // administrator's repository.
+        return NON_REPOSITORY_SOURCES.contains(source)
+                        && repositories.override().isEmpty()
                 ? new RPackage.Elsewhere(source)
-                : repositories.of(named.values());
+                : repositories.of(repositoryUrls.values());
     }
 }

@@ -13,33 +13,34 @@ import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A package of R that an app wants, or that can be had.
-/// @param needs empty where they aren't known
-record RPackage(String name, Dotted version, From from, Optional<Needs> needs) {
-    /// "Writing R Extensions", 1.1.1
+/// An R package that an app requires or that is available.
+/// @param dependencies the package's dependencies, or empty if they are unknown
+record RPackage(String name, DottedVersion version, From from, Optional<Dependencies> dependencies) {
+    /// The syntax of package names and versions. Source: "Writing R Extensions", 1.1.1.
     static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9.]{0,99}");
     static final Pattern VERSION = Pattern.compile("[0-9]{1,15}([.-][0-9]{1,15}){0,7}");
 
-    /// Who decides what its code is. The text of each is part of keys in the cache.
+    /// The source of a package's code. The string form of each implementation is part of cache keys.
     sealed interface From {}
 
-    /// @param addresses the best first; none: those that the machine's R names
+    /// @param addresses the repository URLs in order of preference, or empty for those configured in the machine's
+    ///     R
     record Repositories(List<String> addresses) implements From {}
 
-    /// @param address of the commit's archive
-    /// @param inside  the package's directory in it
+    /// @param address the URL of the commit's archive
+    /// @param inside the package's directory within the archive
     record GitHub(String address, String inside) implements From {}
 
-    /// A place that nothing is fetched from: the publisher's disk, for example.
+    /// A source that Carrel cannot download from, such as the publisher's disk.
     record Elsewhere(String kind) implements From {}
 
     record Machine() implements From {}
 
-    /// Without R itself and the packages that are part of it.
-    /// @param all    by name, with the least version that will do
-    /// @param linked those of them whose headers it is compiled with
-    record Needs(SortedMap<String, Dotted> all, SortedSet<String> linked) {
-        static final Dotted ANY = new Dotted("0");
+    /// A package's dependencies, excluding R and its base packages.
+    /// @param all the minimum version of each dependency, by name
+    /// @param linked the dependencies whose headers the package is compiled against
+    record Dependencies(SortedMap<String, DottedVersion> all, SortedSet<String> linked) {
+        static final DottedVersion ANY = new DottedVersion("0");
 
         private static final Set<String> BASE = Set.of(
                 "R",
@@ -60,10 +61,10 @@ record RPackage(String name, Dotted version, From from, Optional<Needs> needs) {
         private static final Pattern ONE =
                 Pattern.compile("\\s*(" + NAME + ")\\s*(?:\\(\\s*>=?\\s*(" + VERSION + "))?");
 
-        static Needs of(Map<String, String> description) {
+        static Dependencies of(Map<String, String> description) {
             String linked = description.getOrDefault("LinkingTo", "");
             String loaded = description.getOrDefault("Depends", "") + "," + description.getOrDefault("Imports", "");
-            return new Needs(
+            return new Dependencies(
                     list(loaded + "," + linked), new TreeSet<>(list(linked).keySet()));
         }
 
@@ -71,30 +72,31 @@ record RPackage(String name, Dotted version, From from, Optional<Needs> needs) {
             return BASE.contains(name);
         }
 
-        private static SortedMap<String, Dotted> list(String text) {
-            SortedMap<String, Dotted> all = new TreeMap<>();
+        private static SortedMap<String, DottedVersion> list(String text) {
+            SortedMap<String, DottedVersion> all = new TreeMap<>();
             for (String entry : text.split(",")) {
                 Matcher one = ONE.matcher(entry);
                 if (one.lookingAt() && !isPartOfR(one.group(1)))
                     all.merge(
                             one.group(1),
-                            one.group(2) == null ? ANY : new Dotted(one.group(2)),
+                            one.group(2) == null ? ANY : new DottedVersion(one.group(2)),
                             BinaryOperator.maxBy(Comparator.naturalOrder()));
             }
             return all;
         }
     }
 
-    /// @param description its fields, as in a DESCRIPTION
-    static Optional<RPackage> described(Map<String, String> description, From from) {
+    /// @param description the fields of a DESCRIPTION file
+    static Optional<RPackage> fromDescription(Map<String, String> description, From from) {
         String name = description.getOrDefault("Package", "");
         String version = description.getOrDefault("Version", "");
         return NAME.matcher(name).matches() && VERSION.matcher(version).matches()
-                ? Optional.of(new RPackage(name, new Dotted(version), from, Optional.of(Needs.of(description))))
+                ? Optional.of(
+                        new RPackage(name, new DottedVersion(version), from, Optional.of(Dependencies.of(description))))
                 : Optional.empty();
     }
 
-    RPackage needing(Optional<Needs> other) {
+    RPackage withDependencies(Optional<Dependencies> other) {
         return new RPackage(name, version, from, other);
     }
 

@@ -8,29 +8,30 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Which addresses are asked for the packages of the repositories that a bundle names.
-/// @param instead  the administrator's, for all of them
-/// @param codename as in `MachineSystem`
-record RRepositories(Optional<String> instead, String codename) {
-    private static final int MOST = 10;
+/// Maps the R repositories that a bundle names to the URLs from which packages are downloaded.
+/// @param override the administrator's repository, which replaces all others
+/// @param codename the distribution's codename, as in `MachineSystem`
+record RRepositories(Optional<String> override, String codename) {
+    private static final int MAX_REPOSITORIES = 10;
     private static final Pattern ADDRESS = Pattern.compile("(https?|file)://[!-~]{1,500}");
-    /// of Posit Package Manager: a repository, perhaps the system that its binaries are for, and a snapshot
-    private static final Pattern MANAGED =
+    /// Matches a Posit Package Manager URL, which consists of a repository, an optional binary platform and a
+    /// snapshot.
+    private static final Pattern POSIT_REPOSITORY =
             Pattern.compile("(https?://.+?)(/__linux__/[^/]+)?/(latest|[0-9]{4}-[0-9]{2}-[0-9]{2}(\\+\\w+)?)");
 
     static boolean isAddress(String text) {
         return ADDRESS.matcher(text).matches();
     }
 
-    /// @param named what is no address is left out
+    /// @param named the bundle's repositories, of which invalid URLs are ignored
     RPackage.Repositories of(Collection<String> named) {
-        if (instead.filter(it -> it.contains("/__linux__/")).isPresent())
-            return new RPackage.Repositories(List.of(instead.get()));
-        return new RPackage.Repositories(instead.map(Stream::of)
+        if (override.filter(it -> it.contains("/__linux__/")).isPresent())
+            return new RPackage.Repositories(List.of(override.get()));
+        return new RPackage.Repositories(override.map(Stream::of)
                 .orElseGet(() -> named.stream().filter(RRepositories::isAddress))
                 .map(address -> address.replaceFirst("(/src/contrib)?/*$", ""))
                 .distinct()
-                .limit(MOST)
+                .limit(MAX_REPOSITORIES)
                 .flatMap(this::binariesFirst)
                 .toList());
     }
@@ -40,13 +41,14 @@ record RRepositories(Optional<String> instead, String codename) {
     RPackage.Repositories withBioconductor(Collection<String> named, String release) {
         String version = release.replace("RELEASE_", "").replace('_', '.');
         List<String> addresses = new ArrayList<>(of(named).addresses());
-        if (instead.isEmpty() && version.matches("[0-9]{1,2}\\.[0-9]{1,3}")) addresses.add("Bioconductor-" + version);
+        if (override.isEmpty() && version.matches("[0-9]{1,2}\\.[0-9]{1,3}")) addresses.add("Bioconductor-" + version);
         return new RPackage.Repositories(List.copyOf(addresses));
     }
 
-    /// For this machine's system, whichever the publisher has.
+    /// Expands a Posit Package Manager URL to the binary repository for this machine and the source repository. The
+    /// publisher's own platform is ignored.
     private Stream<String> binariesFirst(String address) {
-        Matcher managed = MANAGED.matcher(address);
+        Matcher managed = POSIT_REPOSITORY.matcher(address);
         if (!managed.matches()) return Stream.of(address);
         String sources = managed.group(1) + "/" + managed.group(3);
         return codename.isEmpty()

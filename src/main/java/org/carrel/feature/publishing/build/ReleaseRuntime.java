@@ -6,26 +6,28 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.feature.publishing.model.Release;
 
-/// What a release is started with: `Release.runtime`, read.
-/// @param entry  as `BundleFiles.entry`
-/// @param tools  that its sessions need, as it was built with them
-/// @param system that its packages are compiled for, as in `MachineSystem`; empty where it brings none
-record ReleaseRuntime(PublishedKind mode, String entry, Map<Tool, Dotted> tools, String system) {
-    /// One that says nothing is a Shiny app for the machine's R.
-    /// @return empty for a kind that only a newer Carrel knows
+/// The parsed form of `Release.runtime`, which describes how to start a release.
+/// @param entry the entry point, as returned by `BundleFiles.entry`
+/// @param tools the tools that sessions need, in the versions used for the build
+/// @param system the `MachineSystem` name that the packages were compiled for, or an empty string if the release has no
+///     packages of its own
+record ReleaseRuntime(PublishedKind mode, String entry, Map<Tool, DottedVersion> tools, String system) {
+    /// Parses a release's runtime properties. A release without properties is a Shiny app for the machine's R.
+    /// @return empty if only a newer version of Carrel supports the release's kind
     static Optional<ReleaseRuntime> of(Release release) {
-        Map<String, String> words = release.runtime();
-        Map<Tool, Dotted> tools = new EnumMap<>(Tool.class);
+        Map<String, String> properties = release.runtime();
+        Map<Tool, DottedVersion> tools = new EnumMap<>(Tool.class);
         for (Tool tool : Tool.values())
-            Optional.ofNullable(words.get(tool.word())).ifPresent(version -> tools.put(tool, new Dotted(version)));
-        return PublishedKind.find(words.getOrDefault("mode", PublishedKind.SHINY.word()))
+            Optional.ofNullable(properties.get(tool.word()))
+                    .ifPresent(version -> tools.put(tool, new DottedVersion(version)));
+        return PublishedKind.find(properties.getOrDefault("mode", PublishedKind.SHINY.word()))
                 .map(mode -> new ReleaseRuntime(
-                        mode, words.getOrDefault("entry", ""), tools, words.getOrDefault("system", "")));
+                        mode, properties.getOrDefault("entry", ""), tools, properties.getOrDefault("system", "")));
     }
 
-    Map<String, String> words() {
-        Map<String, String> words = new HashMap<>(Map.of("mode", mode.word(), "entry", entry, "system", system));
-        tools.forEach((tool, version) -> words.put(tool.word(), version.text()));
-        return words;
+    Map<String, String> toProperties() {
+        Map<String, String> properties = new HashMap<>(Map.of("mode", mode.word(), "entry", entry, "system", system));
+        tools.forEach((tool, version) -> properties.put(tool.word(), version.text()));
+        return properties;
     }
 }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/// What apps are run or rendered with, of which a machine may have several versions.
+/// A program that runs or renders apps. A machine may have several versions of each tool.
 enum Tool {
     R(
             "R",
@@ -23,43 +23,45 @@ enum Tool {
     private final String title;
     private final String debian;
     private final List<String> programs;
-    private final List<String> question;
+    private final List<String> versionArguments;
 
-    Tool(String title, String debian, List<String> programs, List<String> question) {
+    Tool(String title, String debian, List<String> programs, List<String> versionArguments) {
         this.title = title;
         this.debian = debian;
         this.programs = programs;
-        this.question = question;
+        this.versionArguments = versionArguments;
     }
 
-    /// in a release's runtime
+    /// Returns the tool's key in a release's runtime properties.
     String word() {
         return title.toLowerCase(Locale.ROOT);
     }
 
-    /// below `/opt`, where each version has a directory, as Posit's builds lie
+    /// Returns the directory under `/opt` that has one subdirectory per version, as in Posit's builds.
     String directory() {
         return this == R ? title : word();
     }
 
-    /// the main one first
+    /// Returns the tool's executables, with the main one first.
     List<String> programs() {
         return programs;
     }
 
-    /// Words for its main program, which then prints its version, and where its packages lie, a line each.
-    List<String> question() {
-        return question;
+    /// Returns the arguments that make the main executable print its version and its package directories, one per
+    /// line.
+    List<String> versionArguments() {
+        return versionArguments;
     }
 
-    /// @param there versions
-    String lacking(String wanted, List<Dotted> there) {
+    /// Returns the error message for an unavailable version.
+    /// @param installed the installed versions
+    String missingVersionMessage(String wanted, List<DottedVersion> installed) {
         String place = "/opt/" + directory() + "/VERSION";
-        if (there.isEmpty())
+        if (installed.isEmpty())
             return title + " is not installed; ask an administrator to "
                     + (debian.isEmpty() ? "install it in " + place : "run: apt-get install " + debian);
         return "the app requires " + title + " " + wanted + ", but this server only has "
-                + there.stream().map(Dotted::text).distinct().collect(Collectors.joining(", "))
+                + installed.stream().map(DottedVersion::text).distinct().collect(Collectors.joining(", "))
                 + ". Change the app to use an installed version, or ask an"
                 + " administrator to install the required version in " + place;
     }

@@ -18,19 +18,20 @@ import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.WriteFault;
 import org.carrel.feature.publishing.service.ArchiveStore;
 
-/// What jobs and sessions are started by, at paths that are known without a look at the disk and that all may read.
+/// Provides the scripts and programs that start build jobs and sessions. Their paths can be computed without disk
+/// access, and all users can read them.
 ///
-/// | name | what |
+/// | Path | Content |
 /// |---|---|
-/// | `scripts-<digest>/` | `resources/publish/`; those of another version of Carrel stay for its sessions |
-/// | `<tool>-<version>/` | links to the programs that stand for this version on this machine |
+/// | `scripts-<digest>/` | a copy of `resources/publish/`; other Carrel versions' copies are kept for their sessions |
+/// | `<tool>-<version>/` | links to the programs that provide this version on this machine |
 final class ToolDirectory {
     private static final String READABLE = "rwxr-xr-x";
-    private static final String PASSABLE = "rwx--x--x";
+    private static final String TRAVERSABLE = "rwx--x--x";
 
     private final Path published;
 
-    /// Read when the first app is published or started.
+    /// Loads the scripts lazily, when the first app is published or started.
     private static final class Scripts {
         static final List<String> FOR_BUILDS =
                 List.of("job.sh", "repository.R", "look.R", "install.R", "install.py", "read_pyproject.py");
@@ -77,15 +78,15 @@ final class ToolDirectory {
         return published.resolve("tools").resolve(Scripts.NAME);
     }
 
-    private Path programs(Tool tool, Dotted version) {
+    private Path programs(Tool tool, DottedVersion version) {
         return published.resolve("tools").resolve(tool.word() + "-" + version);
     }
 
-    /// Makes what is missing.
-    /// @param tools by the versions they stand for
-    synchronized void furnish(Map<Tool, Dotted> versions, Map<Tool, InstalledTool> tools) throws IOException {
-        make(published, PASSABLE);
-        make(published.resolve("tools"), PASSABLE);
+    /// Creates any missing scripts and links.
+    /// @param tools the installations that provide the requested `versions`
+    synchronized void install(Map<Tool, DottedVersion> versions, Map<Tool, InstalledTool> tools) throws IOException {
+        make(published, TRAVERSABLE);
+        make(published.resolve("tools"), TRAVERSABLE);
         make(scripts(), READABLE);
         for (Map.Entry<String, String> script : Scripts.TEXTS.entrySet()) {
             Path file = scripts().resolve(script.getKey());
@@ -101,19 +102,20 @@ final class ToolDirectory {
     }
 
     private static Path make(Path directory, String mode) throws IOException {
-        WriteFault.permit(Files.createDirectories(directory), mode);
+        WriteFault.ensurePermissions(Files.createDirectories(directory), mode);
         return directory;
     }
 
     private static void link(Path link, Path target) throws IOException {
         if (Files.isSymbolicLink(link) && Files.readSymbolicLink(link).equals(target)) return;
-        Path fresh = link.resolveSibling(link.getFileName() + AtomicFile.UNFINISHED);
+        Path fresh = link.resolveSibling(link.getFileName() + AtomicFile.TEMP_SUFFIX);
         Files.deleteIfExists(fresh);
         Files.move(Files.createSymbolicLink(fresh, target), link, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /// In which programs are these versions, and find the packages of this library before the machine's.
-    Map<String, String> environment(Map<Tool, Dotted> tools, Path library) {
+    /// Returns an environment that selects these tool versions, and that prefers this library's packages to the
+    /// machine's.
+    Map<String, String> environment(Map<Tool, DottedVersion> tools, Path library) {
         Map<String, String> environment = new HashMap<>();
         List<String> path = new ArrayList<>();
         tools.forEach((tool, version) -> path.add(programs(tool, version).toString()));
@@ -123,7 +125,7 @@ final class ToolDirectory {
             environment.put("R_LIBS", library.toString());
             environment.put("R_PROFILE_USER", scripts().resolve("profile.R").toString());
         }
-        Dotted python = tools.get(Tool.PYTHON);
+        DottedVersion python = tools.get(Tool.PYTHON);
         if (python != null) {
             String program = programs(Tool.PYTHON, python).resolve("python3").toString();
             environment.put(

@@ -1,4 +1,4 @@
 /// From a bundle to what runs: its manifest, its packages, and how each kind of app starts. Begin at `LocalToolchain`;
-/// `PublishedKind` is the table of kinds, `RPackages` decides where each package comes from, `Workshop` runs
-/// publishers' code. The scripts are in `resources/publish/`.
+/// `PublishedKind` is the table of kinds, `RPackageResolver` decides where each package comes from, `BuildJobRunner`
+/// runs publishers' code. The scripts are in `resources/publish/`.
 package org.carrel.feature.publishing.build;

@@ -13,8 +13,8 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.carrel.base.json.Json;
 import org.carrel.cli.CommandEnvironment;
-import org.carrel.cli.Exit;
-import org.carrel.cli.Failure;
+import org.carrel.cli.CommandException;
+import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.cli.ServerOptions;
 import org.carrel.config.detection.Bundle;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `carrel publish`
+/// Implements `carrel publish`, which uploads and deploys an app or a new version of an app.
 @Command(
         name = "publish",
         description = {
@@ -48,8 +48,8 @@ import picocli.CommandLine.Parameters;
             "  carrel publish tides --title \"Tides of the bay\" --env DB_PASSWORD"
         })
 public final class PublishCommand implements Callable<Integer> {
-    /// of what is left out, outside a dry run
-    private static final int NAMED_MOST = 8;
+    /// The maximum number of excluded files that the summary lists. A dry run lists all of them.
+    private static final int MAX_EXCLUSIONS_SHOWN = 8;
 
     private final CommandEnvironment environment;
 
@@ -81,7 +81,7 @@ public final class PublishCommand implements Callable<Integer> {
     @Option(
             names = "--kind",
             paramLabel = "KIND",
-            completionCandidates = BundleKind.Words.class,
+            completionCandidates = BundleKind.OptionNames.class,
             description = "Kind of app, one of: ${COMPLETION-CANDIDATES}. Needed"
                     + " only if the kind cannot be detected from the files.")
     Optional<String> kind = Optional.empty();
@@ -118,178 +118,185 @@ public final class PublishCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, Failure, InterruptedException {
+    public Integer call() throws IOException, CommandException, InterruptedException {
         if (name.isPresent() && app.isPresent())
-            throw new Failure(Exit.USAGE, "--name and --app cannot be used together.");
-        Map<String, String> values = values();
+            throw new CommandException(ExitCode.USAGE, "--name and --app cannot be used together.");
+        Map<String, String> values = readVariables();
         Bundle bundle = bundle();
         if (!dryRun) summarize(bundle.contents());
-        else if (!server.json) list(bundle.contents());
+        else if (!server.json) listFiles(bundle.contents());
         ApiClient client = server.publishingClient(environment);
         if (client.isLocal())
-            throw new Failure(
-                    Exit.NOT_SIGNED_IN,
+            throw new CommandException(
+                    ExitCode.NOT_SIGNED_IN,
                     "Publishing requires a token, because every app must"
                             + " be owned by a user.\nTo get a token, run: "
-                            + server.asked(environment).get());
-        Optional<PublishedInfo> known = known(client);
-        if (dryRun) foretell(bundle.contents(), known, client);
-        else publish(bundle, values, known, client);
-        return Exit.OK.code();
+                            + server.errorContext(environment).tokenCommand());
+        Optional<PublishedInfo> existing = findExistingApp(client);
+        if (dryRun) reportDryRun(bundle.contents(), existing, client);
+        else publish(bundle, values, existing, client);
+        return ExitCode.OK.code();
     }
 
-    /// Never from the command line, which every user of the machine can read.
-    private Map<String, String> values() throws Failure {
+    /// Reads the values of the `--env` variables from the environment. Values are never accepted on the command
+    /// line, because every user of the machine can read it.
+    private Map<String, String> readVariables() throws CommandException {
         Map<String, String> values = new TreeMap<>();
         for (String variable : variables) {
             if (!variable.matches("[A-Za-z_][A-Za-z0-9_]*"))
-                throw new Failure(
-                        Exit.USAGE,
+                throw new CommandException(
+                        ExitCode.USAGE,
                         "--env accepts only a variable name, not a value, because other users of this"
                                 + " computer can see your command line. Export the variable, then use --env NAME.");
             String value = environment.environment().get(variable);
             if (value == null)
-                throw new Failure(
-                        Exit.USAGE,
+                throw new CommandException(
+                        ExitCode.USAGE,
                         variable + " is not set in your environment. Export the variable, or remove its --env option.");
             values.put(variable, value);
         }
         return values;
     }
 
-    private Bundle bundle() throws IOException, Failure {
+    private Bundle bundle() throws IOException, CommandException {
         try {
             return Bundle.of(directory, new Bundle.Hints(kind, entrypoint, followsLinks));
-        } catch (UnpublishableException why) {
-            throw new Failure(Exit.USAGE, Formatting.clean(String.valueOf(why.getMessage())));
+        } catch (UnpublishableException cause) {
+            throw new CommandException(ExitCode.USAGE, Formatting.clean(String.valueOf(cause.getMessage())));
         }
     }
 
-    private String name() throws Failure {
+    private String name() throws CommandException {
         return name.or(() -> Optional.ofNullable(
                                 directory.toAbsolutePath().normalize().getFileName())
                         .map(Path::toString))
                 .filter(it -> !it.isBlank())
-                .orElseThrow(() -> new Failure(Exit.USAGE, "The app needs a name. Specify one with --name."));
+                .orElseThrow(
+                        () -> new CommandException(ExitCode.USAGE, "The app needs a name. Specify one with --name."));
     }
 
-    private Optional<PublishedInfo> known(ApiClient client) throws IOException, Failure {
+    private Optional<PublishedInfo> findExistingApp(ApiClient client) throws IOException, CommandException {
         if (app.isPresent()) return Optional.of(PublishedCommand.find(client, app.get()));
-        List<ConnectCalls.Content> named = new ConnectCalls(client).named(name());
+        List<ConnectApiClient.Content> named = new ConnectApiClient(client).findByName(name());
         if (named.size() > 1)
-            throw new Failure(
-                    Exit.USAGE,
+            throw new CommandException(
+                    ExitCode.USAGE,
                     "You own " + named.size() + " apps named \"" + Formatting.clean(name())
                             + "\". Choose one with --app. To list your apps, run: carrel published");
         if (named.isEmpty()) return Optional.empty();
         return Optional.of(PublishedCommand.find(client, named.getFirst().guid()));
     }
 
-    private void publish(Bundle bundle, Map<String, String> values, Optional<PublishedInfo> known, ApiClient client)
-            throws IOException, Failure, InterruptedException {
-        say(environment.err(), "Publishing " + target(known, client) + ".");
-        ConnectCalls calls = new ConnectCalls(client);
-        String guid = known.isPresent()
-                ? known.get().guid()
+    private void publish(Bundle bundle, Map<String, String> values, Optional<PublishedInfo> existing, ApiClient client)
+            throws IOException, CommandException, InterruptedException {
+        printLine(environment.err(), "Publishing " + describeTarget(existing, client) + ".");
+        ConnectApiClient calls = new ConnectApiClient(client);
+        String guid = existing.isPresent()
+                ? existing.get().guid()
                 : calls.create(name(), title.orElse("")).guid();
         String uploaded;
         try (UploadProgress progress =
                 new UploadProgress(environment, bundle.contents().bytes())) {
             uploaded = calls.upload(guid, out -> bundle.writeTo(out, progress));
         } catch (IOException refused) {
-            if (known.isEmpty()) calls.discard(guid);
+            if (existing.isEmpty()) calls.discard(guid);
             throw refused;
         }
-        if (known.isPresent() && title.isPresent()) calls.retitle(guid, title.get());
+        if (existing.isPresent() && title.isPresent()) calls.setTitle(guid, title.get());
         if (!values.isEmpty()) calls.setVariables(guid, values);
         String deployment = calls.deploy(guid, uploaded, !preview);
         calls.await(deployment, environment.err()::println);
         report(PublishedCommand.find(client, guid), deployment, client);
     }
 
-    private void report(PublishedInfo now, String deployment, ApiClient client) throws Failure {
-        PublishedVersion version = now.versions().stream()
-                .filter(one -> now.deployments().stream()
+    private void report(PublishedInfo published, String deployment, ApiClient client) throws CommandException {
+        PublishedVersion version = published.versions().stream()
+                .filter(one -> published.deployments().stream()
                         .anyMatch(it -> it.id().equals(deployment)
                                 && Integer.valueOf(one.number()).equals(it.version())))
                 .findFirst()
-                .orElseThrow(() -> new Failure(
-                        Exit.FAILED,
+                .orElseThrow(() -> new CommandException(
+                        ExitCode.FAILED,
                         "The version that you uploaded has already been replaced by newer"
-                                + " versions. To list the versions, run: carrel published versions " + now.app()));
-        String url =
-                client.address().absolute(preview && version.previewUrl() != null ? version.previewUrl() : now.url());
+                                + " versions. To list the versions, run: carrel published versions "
+                                + published.app()));
+        String url = client.address()
+                .absolute(preview && version.previewUrl() != null ? version.previewUrl() : published.url());
         if (preview)
-            say(
+            printLine(
                     environment.err(),
-                    "To make this version live, run: carrel published use " + now.app() + " " + version.number());
-        else if (PublishedCommand.isOwnersOnly(now.permissions()))
-            say(
+                    "To make this version live, run: carrel published use " + published.app() + " " + version.number());
+        else if (PublishedCommand.isOwnersOnly(published.permissions()))
+            printLine(
                     environment.err(),
                     "Only the app's owners can open the app. To give"
-                            + " another user access, run: carrel published allow " + now.app() + " USER");
+                            + " another user access, run: carrel published allow " + published.app() + " USER");
         if (server.json)
             environment
                     .out()
-                    .println(Json.pretty(new Result(now.app(), now.guid(), version.number(), version.live(), url)));
-        else say(environment.out(), url);
+                    .println(Json.pretty(
+                            new Result(published.app(), published.guid(), version.number(), version.live(), url)));
+        else printLine(environment.out(), url);
     }
 
     private record Result(String app, String guid, int version, boolean live, String url) {}
 
-    private void foretell(Bundle.Contents contents, Optional<PublishedInfo> known, ApiClient client)
-            throws IOException, Failure {
-        long maxBytes = new ConnectCalls(client).maxBytes().orElse(Long.MAX_VALUE);
+    private void reportDryRun(Bundle.Contents contents, Optional<PublishedInfo> existing, ApiClient client)
+            throws IOException, CommandException {
+        long maxBytes = new ConnectApiClient(client).maxBytes().orElse(Long.MAX_VALUE);
         if (contents.bytes() > maxBytes)
-            throw new Failure(
-                    Exit.FAILED,
+            throw new CommandException(
+                    ExitCode.FAILED,
                     "The server would refuse this app, because its files are larger than " + (maxBytes >> 20)
                             + " MiB. Remove large files, or ask an administrator to raise `publishing.size`.");
         if (!server.json) {
-            say(environment.out(), "Would publish " + target(known, client) + ". Nothing was uploaded.");
+            printLine(
+                    environment.out(), "Would publish " + describeTarget(existing, client) + ". Nothing was uploaded.");
             return;
         }
         Map<String, Object> plan = new LinkedHashMap<>();
-        plan.put("new", known.isEmpty());
-        plan.put("name", known.isPresent() ? known.get().name() : name());
-        known.ifPresent(it -> plan.put("app", it.app()));
+        plan.put("new", existing.isEmpty());
+        plan.put("name", existing.isPresent() ? existing.get().name() : name());
+        existing.ifPresent(it -> plan.put("app", it.app()));
         plan.put("variables", variables);
         plan.put("bundle", contents);
         environment.out().println(Json.pretty(plan));
     }
 
-    private String target(Optional<PublishedInfo> known, ApiClient client) throws Failure {
-        String what = known.isPresent() ? "a new version of " + known.get().app() : "the new app \"" + name() + "\"";
+    private String describeTarget(Optional<PublishedInfo> existing, ApiClient client) throws CommandException {
+        String what =
+                existing.isPresent() ? "a new version of " + existing.get().app() : "the new app \"" + name() + "\"";
         return what + " at " + client.address().text() + (preview ? ", as a preview" : "");
     }
 
     private void summarize(Bundle.Contents contents) {
         describe(environment.err(), contents);
-        int more = contents.leftOut().size() - NAMED_MOST;
-        String first = contents.leftOut().keySet().stream().limit(NAMED_MOST).collect(Collectors.joining(", "));
+        int more = contents.leftOut().size() - MAX_EXCLUSIONS_SHOWN;
+        String first =
+                contents.leftOut().keySet().stream().limit(MAX_EXCLUSIONS_SHOWN).collect(Collectors.joining(", "));
         if (!first.isEmpty())
-            say(environment.err(), "Excluded:  " + first + (more > 0 ? " and " + more + " more" : ""));
+            printLine(environment.err(), "Excluded:  " + first + (more > 0 ? " and " + more + " more" : ""));
     }
 
-    private void list(Bundle.Contents contents) {
+    private void listFiles(Bundle.Contents contents) {
         PrintStream out = environment.out();
         describe(out, contents);
-        contents.files().forEach((path, bytes) -> say(out, "  " + path + " (" + Formatting.bytes(bytes) + ")"));
+        contents.files().forEach((path, bytes) -> printLine(out, "  " + path + " (" + Formatting.bytes(bytes) + ")"));
         if (!contents.leftOut().isEmpty()) out.println("Excluded:");
-        contents.leftOut().forEach((path, why) -> say(out, "  " + path + " (" + why + ")"));
+        contents.leftOut().forEach((path, reason) -> printLine(out, "  " + path + " (" + reason + ")"));
     }
 
     private void describe(PrintStream to, Bundle.Contents contents) {
-        say(
+        printLine(
                 to,
                 "Kind:      " + contents.kind()
                         + contents.entrypoint().map(it -> " (" + it + ")").orElse(""));
-        if (!contents.packages().isEmpty()) say(to, "Packages:  " + String.join("; ", contents.packages()));
-        if (!variables.isEmpty()) say(to, "Variables: " + String.join(", ", variables));
-        say(to, "Files:     " + contents.files().size() + ", " + Formatting.bytes(contents.bytes()));
+        if (!contents.packages().isEmpty()) printLine(to, "Packages:  " + String.join("; ", contents.packages()));
+        if (!variables.isEmpty()) printLine(to, "Variables: " + String.join(", ", variables));
+        printLine(to, "Files:     " + contents.files().size() + ", " + Formatting.bytes(contents.bytes()));
     }
 
-    private static void say(PrintStream to, String line) {
+    private static void printLine(PrintStream to, String line) {
         to.println(Formatting.clean(line));
     }
 }

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.carrel.base.json.Items;
 import org.carrel.base.json.Json;
 import org.carrel.cli.CommandEnvironment;
-import org.carrel.cli.Exit;
-import org.carrel.cli.Failure;
+import org.carrel.cli.CommandException;
+import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.cli.ServerOptions;
 import org.carrel.config.detection.BundleKind;
@@ -22,7 +22,7 @@ import org.carrel.feature.publishing.web.PublishedPermissionsRequest;
 import org.carrel.feature.publishing.web.PublishedSummary;
 import org.carrel.feature.publishing.web.PublishedVersion;
 import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiWords;
+import org.carrel.web.api.ApiProtocol;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `carrel published`, and `carrel published versions | use | back | allow | disallow | delete`
+/// Implements `carrel published` and its subcommands, which list and manage published apps.
 @Command(
         name = "published",
         description = {"List and manage your published apps.", "Administrators see the published apps of all users."},
@@ -53,7 +53,7 @@ public final class PublishedCommand implements Callable<Integer> {
         this.environment = environment;
     }
 
-    public static CommandLine line(CommandEnvironment environment) {
+    public static CommandLine commandLine(CommandEnvironment environment) {
         return new CommandLine(new PublishedCommand(environment))
                 .addSubcommand("versions", new Versions(environment))
                 .addSubcommand("use", new Use(environment))
@@ -66,7 +66,7 @@ public final class PublishedCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         List<PublishedSummary> apps =
-                server.publishingClient(environment).list(ApiWords.PUBLISHED, PublishedSummary.class);
+                server.publishingClient(environment).list(ApiProtocol.PUBLISHED, PublishedSummary.class);
         if (server.json) environment.out().println(Json.pretty(new Items<>(apps)));
         else if (apps.isEmpty())
             environment.out().println("You have no published apps. To publish one, run: carrel publish DIRECTORY");
@@ -76,7 +76,7 @@ public final class PublishedCommand implements Callable<Integer> {
                             apps.stream().map(this::row).toList(),
                             false)
                     .forEach(environment.out()::println);
-        return Exit.OK.code();
+        return ExitCode.OK.code();
     }
 
     private List<String> row(PublishedSummary app) {
@@ -90,31 +90,36 @@ public final class PublishedCommand implements Callable<Integer> {
                         + (app.heldBack() ? " (once an administrator marks the app as trusted)" : ""));
     }
 
-    /// @param app what the catalog calls it, or its GUID
-    static PublishedInfo find(ApiClient client, String app) throws IOException, Failure {
+    /// Fetches a published app from the server.
+    /// @param app the app's name in the catalog, or its GUID
+    static PublishedInfo find(ApiClient client, String app) throws IOException, CommandException {
         if (!app.matches("[A-Za-z0-9_-]{1,64}"))
-            throw new Failure(
-                    Exit.USAGE,
+            throw new CommandException(
+                    ExitCode.USAGE,
                     "\"" + Formatting.clean(app)
                             + "\" is not a valid app name. Use a name from the APP column of \"carrel published\".");
-        return client.get(ApiWords.PUBLISHED + "/" + app, PublishedInfo.class);
+        return client.get(ApiProtocol.PUBLISHED + "/" + app, PublishedInfo.class);
     }
 
-    static boolean isOwnersOnly(PublishedPermissions who) {
-        return !who.everybody() && who.users().isEmpty() && who.groups().isEmpty();
+    static boolean isOwnersOnly(PublishedPermissions permissions) {
+        return !permissions.everybody()
+                && permissions.users().isEmpty()
+                && permissions.groups().isEmpty();
     }
 
-    private static String audience(PublishedPermissions who) {
-        if (who.everybody()) return "all signed-in users";
-        if (isOwnersOnly(who)) return "owners only";
+    private static String audience(PublishedPermissions permissions) {
+        if (permissions.everybody()) return "all signed-in users";
+        if (isOwnersOnly(permissions)) return "owners only";
         return String.join(
                 ", ",
-                Stream.concat(who.users().stream(), who.groups().stream().map(group -> "group " + group))
+                Stream.concat(
+                                permissions.users().stream(),
+                                permissions.groups().stream().map(group -> "group " + group))
                         .toList());
     }
 
-    /// What is done with one app.
-    abstract static class OfOne implements Callable<Integer> {
+    /// The base class of the subcommands that operate on a single app.
+    abstract static class AppSubcommand implements Callable<Integer> {
         final CommandEnvironment environment;
 
         @Mixin
@@ -127,27 +132,27 @@ public final class PublishedCommand implements Callable<Integer> {
         @Parameters(index = "0", paramLabel = "APP", description = "Name of the app, as shown by `carrel published`.")
         String name = "";
 
-        OfOne(CommandEnvironment environment) {
+        AppSubcommand(CommandEnvironment environment) {
             this.environment = environment;
         }
 
         @Override
-        public Integer call() throws IOException, Failure, InterruptedException {
+        public Integer call() throws IOException, CommandException, InterruptedException {
             if (parent != null) server.inherit(parent.server);
             ApiClient client = server.publishingClient(environment);
-            PublishedInfo now = ask(client, find(client, name));
-            if (server.json) environment.out().println(Json.pretty(now));
-            else said(now).forEach(line -> environment.out().println(Formatting.clean(line)));
-            return Exit.OK.code();
+            PublishedInfo updated = execute(client, find(client, name));
+            if (server.json) environment.out().println(Json.pretty(updated));
+            else outputLines(updated).forEach(line -> environment.out().println(Formatting.clean(line)));
+            return ExitCode.OK.code();
         }
 
-        abstract PublishedInfo ask(ApiClient client, PublishedInfo app)
-                throws IOException, Failure, InterruptedException;
+        abstract PublishedInfo execute(ApiClient client, PublishedInfo app)
+                throws IOException, CommandException, InterruptedException;
 
-        abstract List<String> said(PublishedInfo now);
+        abstract List<String> outputLines(PublishedInfo updated);
 
         static String path(PublishedInfo app) {
-            return ApiWords.PUBLISHED + "/" + app.guid();
+            return ApiProtocol.PUBLISHED + "/" + app.guid();
         }
     }
 
@@ -155,21 +160,21 @@ public final class PublishedCommand implements Callable<Integer> {
             name = "versions",
             description = "List the versions of an app, newest first.",
             footer = {"", "Example:", "  carrel published versions tides"})
-    static final class Versions extends OfOne {
+    static final class Versions extends AppSubcommand {
         Versions(CommandEnvironment environment) {
             super(environment);
         }
 
         @Override
-        PublishedInfo ask(ApiClient client, PublishedInfo app) {
+        PublishedInfo execute(ApiClient client, PublishedInfo app) {
             return app;
         }
 
         @Override
-        List<String> said(PublishedInfo now) {
+        List<String> outputLines(PublishedInfo updated) {
             return Formatting.table(
                     List.of("VERSION", "STATE", "KIND", "BY", "UPLOADED", "SIZE", "PREVIEW"),
-                    now.versions().stream().map(this::row).toList(),
+                    updated.versions().stream().map(this::row).toList(),
                     false);
         }
 
@@ -177,7 +182,7 @@ public final class PublishedCommand implements Callable<Integer> {
             return List.of(
                     Integer.toString(version.number()),
                     version.live() ? "live" : version.state(),
-                    BundleKind.wordFor(version.kind()),
+                    BundleKind.optionNameFor(version.kind()),
                     version.by(),
                     Formatting.ago(version.at(), environment.clock().instant()),
                     Formatting.bytes(version.bytes()),
@@ -185,28 +190,29 @@ public final class PublishedCommand implements Callable<Integer> {
         }
     }
 
-    /// Makes a version the live one.
-    abstract static class Switch extends OfOne {
-        Switch(CommandEnvironment environment) {
+    /// The base class of the subcommands that make a version live.
+    abstract static class SwitchVersion extends AppSubcommand {
+        SwitchVersion(CommandEnvironment environment) {
             super(environment);
         }
 
-        abstract int version(PublishedInfo app) throws Failure;
+        abstract int version(PublishedInfo app) throws CommandException;
 
         @Override
-        PublishedInfo ask(ApiClient client, PublishedInfo app) throws IOException, Failure, InterruptedException {
-            PublishedDeployment begun = client.post(
+        PublishedInfo execute(ApiClient client, PublishedInfo app)
+                throws IOException, CommandException, InterruptedException {
+            PublishedDeployment deployment = client.post(
                     path(app) + "/deployments",
                     new PublishedDeploymentRequest(version(app), false),
                     PublishedDeployment.class);
-            if (!begun.state().equals(PublishedDeployment.SUCCEEDED))
-                new ConnectCalls(client).await(begun.id(), environment.err()::println);
+            if (!deployment.state().equals(PublishedDeployment.SUCCEEDED))
+                new ConnectApiClient(client).await(deployment.id(), environment.err()::println);
             return find(client, app.guid());
         }
 
         @Override
-        List<String> said(PublishedInfo now) {
-            return List.of("New sessions of " + now.app() + " use version " + now.live()
+        List<String> outputLines(PublishedInfo updated) {
+            return List.of("New sessions of " + updated.app() + " use version " + updated.live()
                     + ". Running sessions keep their current version.");
         }
     }
@@ -215,7 +221,7 @@ public final class PublishedCommand implements Callable<Integer> {
             name = "use",
             description = "Make a version live, building it first if necessary.",
             footer = {"", "Example:", "  carrel published use tides 3"})
-    static final class Use extends Switch {
+    static final class Use extends SwitchVersion {
         @Parameters(
                 index = "1",
                 paramLabel = "VERSION",
@@ -239,24 +245,24 @@ public final class PublishedCommand implements Callable<Integer> {
                 "The rollback takes effect immediately. To undo the rollback, run the command again."
             },
             footer = {"", "Example:", "  carrel published back tides"})
-    static final class Back extends Switch {
+    static final class Back extends SwitchVersion {
         Back(CommandEnvironment environment) {
             super(environment);
         }
 
         @Override
-        int version(PublishedInfo app) throws Failure {
+        int version(PublishedInfo app) throws CommandException {
             Integer former = app.former();
             if (former != null) return former;
-            throw new Failure(
-                    Exit.FAILED,
+            throw new CommandException(
+                    ExitCode.FAILED,
                     "There is no previous live version to roll back to. To"
                             + " list the versions, run: carrel published versions " + name);
         }
     }
 
-    /// Changes who may open or own an app.
-    abstract static class Permit extends OfOne {
+    /// The base class of the subcommands that change an app's owners or the users who can open it.
+    abstract static class ChangePermissions extends AppSubcommand {
         @Parameters(
                 index = "1..*",
                 paramLabel = "USER",
@@ -280,35 +286,36 @@ public final class PublishedCommand implements Callable<Integer> {
                 description = "Add or remove this user as an owner of the app. Owners can deploy and modify the app.")
         List<String> owners = new ArrayList<>();
 
-        Permit(CommandEnvironment environment) {
+        ChangePermissions(CommandEnvironment environment) {
             super(environment);
         }
 
-        abstract List<String> changed(List<String> old, List<String> named) throws Failure;
+        abstract List<String> applyChange(List<String> old, List<String> names) throws CommandException;
 
         abstract boolean allows();
 
         @Override
-        PublishedInfo ask(ApiClient client, PublishedInfo app) throws IOException, Failure {
+        PublishedInfo execute(ApiClient client, PublishedInfo app) throws IOException, CommandException {
             if (users.isEmpty() && groups.isEmpty() && owners.isEmpty() && !everybody)
-                throw new Failure(Exit.USAGE, "Specify at least one user, or use --group, --owner or --everybody.");
+                throw new CommandException(
+                        ExitCode.USAGE, "Specify at least one user, or use --group, --owner or --everybody.");
             PublishedPermissions old = app.permissions();
             return client.post(
                     path(app) + "/permissions",
                     new PublishedPermissionsRequest(
-                            owners.isEmpty() ? null : changed(old.owners(), owners),
+                            owners.isEmpty() ? null : applyChange(old.owners(), owners),
                             everybody ? allows() : null,
-                            users.isEmpty() ? null : changed(old.users(), users),
-                            groups.isEmpty() ? null : changed(old.groups(), groups)),
+                            users.isEmpty() ? null : applyChange(old.users(), users),
+                            groups.isEmpty() ? null : applyChange(old.groups(), groups)),
                     PublishedInfo.class);
         }
 
         @Override
-        List<String> said(PublishedInfo now) {
+        List<String> outputLines(PublishedInfo updated) {
             List<String> lines = new ArrayList<>();
-            lines.add("Owners:  " + String.join(", ", now.permissions().owners()));
-            lines.add("Open to: " + audience(now.permissions()));
-            if (now.heldBack())
+            lines.add("Owners:  " + String.join(", ", updated.permissions().owners()));
+            lines.add("Open to: " + audience(updated.permissions()));
+            if (updated.heldBack())
                 lines.add("Other users cannot open this app until an administrator marks it as trusted. The app"
                         + " shares the portal's host name and port, so it could use the portal with those users'"
                         + " permissions.");
@@ -325,14 +332,14 @@ public final class PublishedCommand implements Callable<Integer> {
                 "  carrel published allow tides ben --group lab",
                 "  carrel published allow tides --owner eva"
             })
-    static final class Allow extends Permit {
+    static final class Allow extends ChangePermissions {
         Allow(CommandEnvironment environment) {
             super(environment);
         }
 
         @Override
-        List<String> changed(List<String> old, List<String> named) {
-            return Stream.concat(old.stream(), named.stream()).distinct().toList();
+        List<String> applyChange(List<String> old, List<String> names) {
+            return Stream.concat(old.stream(), names.stream()).distinct().toList();
         }
 
         @Override
@@ -345,22 +352,23 @@ public final class PublishedCommand implements Callable<Integer> {
             name = "disallow",
             description = "Remove users' access to an app, or remove owners.",
             footer = {"", "Example:", "  carrel published disallow tides --everybody"})
-    static final class Disallow extends Permit {
+    static final class Disallow extends ChangePermissions {
         Disallow(CommandEnvironment environment) {
             super(environment);
         }
 
-        /// A slip of the finger must not look as if somebody had been shut out.
+        /// Fails if a name is not in the current list, so that a typo does not look like a successful removal
+        /// of access.
         @Override
-        List<String> changed(List<String> old, List<String> named) throws Failure {
-            for (String one : named)
+        List<String> applyChange(List<String> old, List<String> names) throws CommandException {
+            for (String one : names)
                 if (!old.contains(one))
-                    throw new Failure(
-                            Exit.NOT_FOUND,
+                    throw new CommandException(
+                            ExitCode.NOT_FOUND,
                             "\"" + Formatting.clean(one)
                                     + "\" does not have the permission that you tried to remove. Nothing was"
                                     + " changed. To see the current permissions, run: carrel published");
-            return old.stream().filter(one -> !named.contains(one)).toList();
+            return old.stream().filter(one -> !names.contains(one)).toList();
         }
 
         @Override
@@ -374,7 +382,7 @@ public final class PublishedCommand implements Callable<Integer> {
             description =
                     "Stop an app's sessions and permanently delete the app, including its versions and variables.",
             footer = {"", "Example:", "  carrel published delete tides"})
-    static final class Delete extends OfOne {
+    static final class Delete extends AppSubcommand {
         @Option(names = "--yes", description = "Skip the confirmation prompt.")
         boolean yes;
 
@@ -383,17 +391,18 @@ public final class PublishedCommand implements Callable<Integer> {
         }
 
         @Override
-        PublishedInfo ask(ApiClient client, PublishedInfo app) throws IOException, Failure {
+        PublishedInfo execute(ApiClient client, PublishedInfo app) throws IOException, CommandException {
             String question = "Delete \"" + app.title() + "\" with all its versions, and stop its sessions? [y/N] ";
-            if (!yes && !environment.isAgreed(Formatting.clean(question)))
-                throw new Failure(Exit.FAILED, "The app was not deleted. To skip the confirmation prompt, use --yes.");
+            if (!yes && !environment.confirm(Formatting.clean(question)))
+                throw new CommandException(
+                        ExitCode.FAILED, "The app was not deleted. To skip the confirmation prompt, use --yes.");
             client.delete(path(app));
             return app;
         }
 
         @Override
-        List<String> said(PublishedInfo now) {
-            return List.of("Deleted " + now.app() + ".");
+        List<String> outputLines(PublishedInfo updated) {
+            return List.of("Deleted " + updated.app() + ".");
         }
     }
 }

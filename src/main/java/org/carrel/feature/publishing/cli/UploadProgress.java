@@ -4,36 +4,36 @@ import java.util.function.LongConsumer;
 import org.carrel.cli.CommandEnvironment;
 import org.carrel.cli.Formatting;
 
-/// Says on standard error how much of an upload has gone: at a terminal in one line that changes, else a line now and
-/// then.
+/// Reports the progress of an upload on standard error. On a terminal, a single line is updated in place. Otherwise, a
+/// new line is printed at intervals.
 final class UploadProgress implements LongConsumer, AutoCloseable {
-    /// between two lines of a log
-    private static final long SAID_EVERY = 64L << 20;
+    /// The number of bytes between progress lines when the output is not a terminal.
+    private static final long REPORT_INTERVAL_BYTES = 64L << 20;
 
     private final CommandEnvironment environment;
-    private final long bytes;
+    private final long totalBytes;
     private long sent;
-    private long saidStep;
+    private long lastReportedStep;
 
-    UploadProgress(CommandEnvironment environment, long bytes) {
+    UploadProgress(CommandEnvironment environment, long totalBytes) {
         this.environment = environment;
-        this.bytes = Math.max(1, bytes);
+        this.totalBytes = Math.max(1, totalBytes);
     }
 
     @Override
-    public void accept(long more) {
-        sent += more;
-        long percent = sent * 100 / bytes;
-        long step = environment.terminal() ? percent : sent / SAID_EVERY;
-        if (step == saidStep) return;
-        saidStep = step;
-        String words = "Uploading: " + percent + "% of " + Formatting.bytes(bytes);
-        environment.err().print(environment.terminal() ? "\r" + words : words + "\n");
+    public void accept(long count) {
+        sent += count;
+        long percent = sent * 100 / totalBytes;
+        long step = environment.terminal() ? percent : sent / REPORT_INTERVAL_BYTES;
+        if (step == lastReportedStep) return;
+        lastReportedStep = step;
+        String message = "Uploading: " + percent + "% of " + Formatting.bytes(totalBytes);
+        environment.err().print(environment.terminal() ? "\r" + message : message + "\n");
         environment.err().flush();
     }
 
     @Override
     public void close() {
-        if (environment.terminal() && saidStep > 0) environment.err().println();
+        if (environment.terminal() && lastReportedStep > 0) environment.err().println();
     }
 }

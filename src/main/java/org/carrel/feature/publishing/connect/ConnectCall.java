@@ -6,70 +6,72 @@ import java.io.InputStream;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.MatchResult;
+import org.carrel.base.http.Request;
 import org.carrel.base.json.Json;
 import org.carrel.domain.user.Principal;
-import org.carrel.base.http.Request;
 import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.service.Publishing;
 
-/// One call of somebody who may publish.
-/// @param path its groups are what the path names
-record ConnectCall(Request request, Principal who, MatchResult path) {
-    /// of JSON: all variables of an app fit, however they are escaped
-    private static final int JSON_MOST = 256 * 1024;
+/// A Posit Connect API request from an authenticated publisher.
+/// @param path the matched route, whose capture groups are the path parameters
+record ConnectCall(Request request, Principal principal, MatchResult path) {
+    /// The maximum size of a JSON body. It is large enough for all of an app's variables, however they are escaped.
+    private static final int MAX_JSON_BYTES = 256 * 1024;
 
-    Publishing.Asker asker() {
-        return new Publishing.Asker(who, request.head());
+    Publishing.Actor requester() {
+        return new Publishing.Actor(principal, request.head());
     }
 
-    /// the app or task that the path names
-    String subject() {
+    /// Returns the ID of the app or task in the request path.
+    String resourceId() {
         return path.group(1);
     }
 
-    String portal() {
-        return portal(request);
+    String portalUrl() {
+        return portalUrl(request);
     }
 
-    /// as the client has reached it, without a slash
-    static String portal(Request request) {
+    /// Returns the portal's base URL as the client addressed it, without a trailing slash.
+    static String portalUrl(Request request) {
         return request.head().scheme() + "://" + request.head().authority();
     }
 
-    InputStream body(long mostBytes) throws IOException {
-        InputStream body = request.body(mostBytes);
-        Optional<String> checksum = request.head().header(CheckedBody.HEADER);
-        return checksum.isPresent() ? new CheckedBody(body, checksum.get()) : body;
+    InputStream body(long maxBytes) throws IOException {
+        InputStream body = request.body(maxBytes);
+        Optional<String> checksum = request.head().header(ChecksumVerifyingStream.HEADER);
+        return checksum.isPresent() ? new ChecksumVerifyingStream(body, checksum.get()) : body;
     }
 
     JsonNode json() throws IOException, PublishRefusal {
-        return json(body(JSON_MOST));
+        return json(body(MAX_JSON_BYTES));
     }
 
-    /// Whatever its type is said to be: Quarto calls it plain text.
+    /// Parses the body as JSON regardless of its content type, because Quarto labels JSON as plain text.
     static JsonNode json(InputStream body) throws IOException, PublishRefusal {
         byte[] bytes = body.readAllBytes();
         try {
             return Json.readTree(bytes);
         } catch (IOException malformed) {
-            // nothing of it is repeated: it may hold secrets
+            // Do not quote the body in the error, because it may contain secrets.
             throw new PublishRefusal(400, "the request body is not valid JSON");
         }
     }
 
-    int number(String parameter, int usual) throws PublishRefusal {
+    int number(String parameter, int defaultValue) throws PublishRefusal {
         return number(parameter, request.parameters().getOrDefault(parameter, ""))
-                .orElse(usual);
+                .orElse(defaultValue);
     }
 
-    /// @return empty for an empty text
+    /// Parses a non-negative integer.
+    /// @return empty if the text is empty
     static OptionalInt number(String name, String text) throws PublishRefusal {
         if (text.isEmpty()) return OptionalInt.empty();
         if (!text.matches("[0-9]{1,9}")) throw new PublishRefusal(400, name + ": must be a number of up to 9 digits");
         return OptionalInt.of(Integer.parseInt(text));
     }
 
-    /// @return empty where it is missing or null; a number counts as its text
+    /// Returns a field's value as text, or an empty string if the field is missing or null. Numbers are converted
+    /// to text.
     static String text(JsonNode object, String field) throws PublishRefusal {
         JsonNode value = object.path(field);
         if (value.isContainerNode()) throw new PublishRefusal(400, field + ": must be a string");

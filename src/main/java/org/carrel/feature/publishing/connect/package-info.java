@@ -1,7 +1,8 @@
 /// What Posit Connect says to those who publish, said by Carrel (docs/guide/publishing-clients.md): rsconnect for R and
 /// for Python, Posit Publisher, Quarto.
 ///
-/// `ConnectFace` has the table of calls below `/__api__`; `ClientProofs` says who asks. What a call does is up to
+/// `ConnectApi` has the table of calls below `/__api__`; `ConnectAuthenticator` says who asks. What a call does is up
+/// to
 /// `Publishing`.
 ///
 /// | their word | ours |

@@ -27,17 +27,17 @@ import org.carrel.feature.publishing.model.AppRights;
 import org.carrel.feature.publishing.model.Permissions;
 import org.carrel.feature.publishing.model.Variables;
 
-/// Applies an earlier version's copy of an app to the app's record.
+/// Merges an app received from an earlier version of Carrel into the app's record.
 ///
-/// Each part has a change count, which is the stamp that this node sends. A received part is ignored if its stamp is
-/// below the count, or if it is an echo. Otherwise [LegacyRights] translates it, and the count is raised to the stamp.
-/// If the record still differs from the copy, because a grant was refused, the count is raised by one more, and the
-/// earlier version takes this node's value.
+/// Each part of the record has a change count, which this node sends as the part's stamp. A received part is ignored if
+/// its stamp is below the count, or if it only repeats what this node sent. Otherwise, [LegacyRights] translates the
+/// part, and the count is raised to the stamp. If a grant was refused, the count is raised by one more, so that the
+/// older node adopts this node's value.
 ///
-/// The earlier versions send only their latest state and pass on each other's, so a grant cannot be told from a copy
-/// that missed a revocation. They can therefore lift only their own revocations, never one from an upgraded node.
+/// Older nodes send only their latest state and forward each other's state, so a new grant looks the same as a missed
+/// revocation. They can therefore undo only their own revocations, never those of an upgraded node.
 record AppImport(LegacyApp old, AccountNames accounts) {
-    AppRecord into(Optional<AppRecord> known) {
+    AppRecord mergeInto(Optional<AppRecord> known) {
         AppRecord app = known.orElseGet(
                 () -> AppRecord.empty(old.guid(), old.id(), accounts.idOf(old.publisher()), old.created()));
         app = withTrust(withRights(withLabels(app)));
@@ -61,7 +61,7 @@ record AppImport(LegacyApp old, AccountNames accounts) {
                 app.rights(),
                 app.trusted(),
                 app.variables(),
-                counted(app, AppRecord.LABELS, names, labels.names()));
+                updatedCounts(app, AppRecord.LABELS, names, labels.names()));
     }
 
     private AppRecord withRights(AppRecord app) {
@@ -75,7 +75,7 @@ record AppImport(LegacyApp old, AccountNames accounts) {
                 applied(before.viewers(), accountsOf(wanted.users(), before.viewers()), received.at()),
                 applied(before.groups(), wanted.groups(), received.at()));
         AppRecord changed = app.with(app.labels(), rights, app.trusted(), app.variables(), app.changes());
-        ChangeCounts counts = counted(app, AppRecord.RIGHTS, received, sentPermissions(changed));
+        ChangeCounts counts = updatedCounts(app, AppRecord.RIGHTS, received, sentPermissions(changed));
         return app.with(app.labels(), rights, app.trusted(), app.variables(), counts);
     }
 
@@ -83,17 +83,17 @@ record AppImport(LegacyApp old, AccountNames accounts) {
         return LegacyApp.of(app.view(accounts), app.changes()).permissions().value();
     }
 
-    /// The accounts that a list of names stands for. A name that is already listed keeps its account, so a newcomer
-    /// with a removed user's name gains nothing. Removed accounts are never sent, so their absence means nothing.
+    /// Resolves user names to account IDs. A name that is already listed keeps its account, so a new user with a
+    /// removed user's name gains no rights. Removed accounts are never sent, so their absence is not a revocation.
     private Set<String> accountsOf(Set<UserId> names, Rights known) {
         Set<String> ids = new HashSet<>();
         Set<UserId> added = new HashSet<>(names);
         added.remove(LegacyApp.placeholderOwner(old.guid()));
         for (String id : known.inForce()) {
             AccountId account = new AccountId(id);
-            List<UserId> its = namesOf(account);
-            if (accounts.nameOf(account).isEmpty() || its.stream().anyMatch(names::contains)) ids.add(id);
-            its.forEach(added::remove);
+            List<UserId> accountNames = namesOf(account);
+            if (accounts.nameOf(account).isEmpty() || accountNames.stream().anyMatch(names::contains)) ids.add(id);
+            accountNames.forEach(added::remove);
         }
         added.forEach(name -> ids.add(accounts.idOf(name).value()));
         return ids;
@@ -107,7 +107,7 @@ record AppImport(LegacyApp old, AccountNames accounts) {
     }
 
     private List<UserId> namesOf(AccountId account) {
-        return Stream.concat(Stream.of(account.firstName()), accounts.nameOf(account).stream())
+        return Stream.concat(Stream.of(account.originalName()), accounts.nameOf(account).stream())
                 .toList();
     }
 
@@ -120,7 +120,7 @@ record AppImport(LegacyApp old, AccountNames accounts) {
                 app.rights(),
                 trusted,
                 app.variables(),
-                counted(app, AppRecord.TRUST, received, trusted.inForce()));
+                updatedCounts(app, AppRecord.TRUST, received, trusted.inForce()));
     }
 
     private static AppRecord withVariable(AppRecord app, String name, Stamped<Optional<SecretValue>> received) {
@@ -139,7 +139,7 @@ record AppImport(LegacyApp old, AccountNames accounts) {
                 app.rights(),
                 app.trusted(),
                 new Variables(all),
-                counted(app, part, received, variable.value()));
+                updatedCounts(app, part, received, variable.value()));
     }
 
     private static Right applied(Right right, boolean inForce, long stamp) {
@@ -157,7 +157,7 @@ record AppImport(LegacyApp old, AccountNames accounts) {
                 || received.at() == count && !received.value().equals(sent);
     }
 
-    private static <T> ChangeCounts counted(AppRecord app, String part, Stamped<T> received, T result) {
+    private static <T> ChangeCounts updatedCounts(AppRecord app, String part, Stamped<T> received, T result) {
         return app.changes().atLeast(part, received.at() + (result.equals(received.value()) ? 0 : 1));
     }
 }

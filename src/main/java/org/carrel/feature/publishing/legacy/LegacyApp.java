@@ -7,8 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.carrel.auth.identity.Accounts;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.replication.ChangeCounts;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AccountNames;
 import org.carrel.feature.publishing.model.AppNames;
 import org.carrel.feature.publishing.model.AppRecord;
@@ -17,12 +20,9 @@ import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.Permissions;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.VersionHistory;
-import org.carrel.domain.replication.ChangeCounts;
-import org.carrel.domain.user.UserId;
-import org.carrel.auth.identity.Accounts;
 import org.carrel.feature.publishing.service.ListedAccounts;
 
-/// A published app as the earlier versions store and send it. The names of all components are their format.
+/// A published app as earlier versions store and send it. All component names are part of that format.
 public record LegacyApp(
         String guid,
         int id,
@@ -35,10 +35,11 @@ public record LegacyApp(
         History history,
         boolean deleted) {
 
-    /// @param at the earlier versions keep the value with the highest number, and use the time in milliseconds
+    /// @param at the stamp; earlier versions use the time in milliseconds, and keep the value with the highest
+    ///     stamp
     public record Stamped<T>(long at, T value) {}
 
-    /// @param byName a variable without a value was removed
+    /// @param byName the variables; an empty value means that the variable was removed
     public record StampedVariables(Map<String, Stamped<Optional<SecretValue>>> byName) {}
 
     public record History(List<AppVersion> versions, List<TimedDeployment> deployments, Set<UserId> uploaders) {
@@ -74,7 +75,7 @@ public record LegacyApp(
         }
     }
 
-    /// @param changes become the stamps
+    /// @param changes the change counts, which are exported as stamps
     static LegacyApp of(PublishedApp app, ChangeCounts changes) {
         Map<String, Stamped<Optional<SecretValue>>> variables = new HashMap<>();
         app.variables()
@@ -96,7 +97,8 @@ public record LegacyApp(
                 app.deleted());
     }
 
-    /// The earlier versions reject an app without an owner, and lists that a merge has made too long.
+    /// Adjusts the permissions for earlier versions, which reject an app without an owner and lists that a merge
+    /// has made too long.
     private static Permissions acceptable(String guid, Permissions permissions) {
         Set<UserId> owners = permissions.owners().isEmpty() ? Set.of(placeholderOwner(guid)) : permissions.owners();
         return new Permissions(
@@ -108,12 +110,12 @@ public record LegacyApp(
     }
 
     private static <T extends Comparable<? super T>> Set<T> limited(Set<T> all) {
-        return all.stream().sorted().limit(Permissions.MOST).collect(Collectors.toSet());
+        return all.stream().sorted().limit(Permissions.MAX_ENTRIES).collect(Collectors.toSet());
     }
 
-    /// The app for a build, which needs no account IDs.
+    /// Converts the app for use in a build, which needs no account IDs.
     public PublishedApp view() {
         AccountNames byName = new ListedAccounts(Accounts.BY_NAME);
-        return new AppImport(this, byName).into(Optional.empty()).view(byName);
+        return new AppImport(this, byName).mergeInto(Optional.empty()).view(byName);
     }
 }

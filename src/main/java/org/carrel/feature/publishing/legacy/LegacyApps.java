@@ -24,8 +24,8 @@ import org.carrel.feature.publishing.service.ListedAccounts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Published apps in the earlier versions: one file for each app, a long poll for changes, and a call by which a
-/// gateway pushes each change.
+/// Imports and exchanges published apps in the format of earlier versions. That format has one file per app, a long
+/// poll for changes, and a call with which a gateway pushes each change.
 public final class LegacyApps implements LegacyState {
     public static final String CHANGES = "/v1/published/changes";
     public static final String LEARN = "/v1/published/learn";
@@ -34,7 +34,6 @@ public final class LegacyApps implements LegacyState {
 
     public static final NodeCall<AskChanges, Changes> CHANGES_CALL =
             NodeCall.legacy(CHANGES, NodeCall.ANY, NodeCall.GATEWAYS, AskChanges.class, Changes.class);
-
 
     private static final Path DIRECTORY = Path.of("publishing", "apps");
     private static final int MAX_APPS_PER_RESPONSE = 20;
@@ -73,11 +72,11 @@ public final class LegacyApps implements LegacyState {
         }
     }
 
-    /// A damaged file does not prevent the start, as in the earlier versions.
+    /// Imports one app. As in earlier versions, a damaged file does not prevent startup.
     private void importFile(Path file) {
         try {
-            LegacyApp old = Json.readAnswer(Files.readAllBytes(file), LegacyApp.class);
-            // Only the authors have certainly had an account. Other names may have been granted access in advance.
+            LegacyApp old = Json.readResponse(Files.readAllBytes(file), LegacyApp.class);
+            // Only the authors are known to have had an account. Other names may have been granted access in advance.
             accounts.noteUsed(List.of(old.publisher()));
             accounts.noteUsed(old.history().uploaders());
             receive(old);
@@ -90,7 +89,7 @@ public final class LegacyApps implements LegacyState {
         }
     }
 
-    /// From now on, deleting an app also deletes its retired file, which contains the app's secrets.
+    /// Subscribes to app deletions and deletes each app's archived legacy file, which contains the app's secrets.
     public void eraseRetiredFilesOfDeletedApps(Path stateDirectory) {
         apps.subscribe((guid, app) -> {
             if (!app.deleted()) return;
@@ -103,7 +102,7 @@ public final class LegacyApps implements LegacyState {
     }
 
     void receive(LegacyApp old) {
-        apps.merge(Map.of(old.guid(), new AppImport(old, names).into(apps.get(old.guid()))));
+        apps.merge(Map.of(old.guid(), new AppImport(old, names).mergeInto(apps.get(old.guid()))));
     }
 
     LegacyApp export(AppRecord app) {
@@ -122,10 +121,10 @@ public final class LegacyApps implements LegacyState {
         }
 
         @Override
-        public Changes answer(Caller caller, AskChanges question) throws InterruptedException {
-            Duration wait = Duration.ofMillis(Math.clamp(question.waitMillis(), 0, MAX_WAIT.toMillis()));
+        public Changes handle(Caller caller, AskChanges request) throws InterruptedException {
+            Duration wait = Duration.ofMillis(Math.clamp(request.waitMillis(), 0, MAX_WAIT.toMillis()));
             Batch<ReplicatedStore.Key> batch = store.changedKeys(
-                    List.of(apps), new Cursor(question.run(), question.position()), MAX_APPS_PER_RESPONSE, wait);
+                    List.of(apps), new Cursor(request.run(), request.position()), MAX_APPS_PER_RESPONSE, wait);
             List<LegacyApp> changed = batch.changes().stream()
                     .flatMap(each -> apps.get(each.key()).stream())
                     .map(LegacyApps.this::export)
@@ -140,7 +139,7 @@ public final class LegacyApps implements LegacyState {
                 private Cursor cursor = Cursor.START;
 
                 @Override
-                public AskChanges nextQuestion() {
+                public AskChanges nextRequest() {
                     return new AskChanges(cursor.run(), cursor.position(), MAX_WAIT.toMillis());
                 }
 
@@ -161,8 +160,8 @@ public final class LegacyApps implements LegacyState {
         }
 
         @Override
-        public Received answer(Caller caller, LegacyApp question) {
-            receive(question);
+        public Received handle(Caller caller, LegacyApp request) {
+            receive(request);
             return new Received();
         }
 

@@ -8,6 +8,6 @@ import org.carrel.domain.user.UserId;
 public interface AccountNames {
     AccountId idOf(UserId name);
 
-    /// @return empty if nobody has this account's rights, because the account was removed
+    /// Returns the user who has this account's rights, or empty if the account was removed and no user has them.
     Optional<UserId> nameOf(AccountId account);
 }

@@ -29,7 +29,7 @@ public record AppAddress(AppId id, Optional<AppId> movedFrom) {
         for (AppRecord app : apps.stream().sorted(AppRecord.OLDEST_FIRST).toList()) {
             AppId wanted = app.labels().address().value().id();
             if (app.deleted() || claimed.add(wanted)) continue;
-            AppId other = withSuffix(wanted, app.guid()).unlike(taken);
+            AppId other = withSuffix(wanted, app.guid()).uniqueAmong(taken);
             taken.add(other);
             moved.put(app.guid(), new AppAddress(other, Optional.of(wanted)));
         }

@@ -5,11 +5,12 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.replication.LegacyRevision;
 
-/// The [AppNames] and the description of an app as they are stored: each is merged separately.
+/// The stored form of an app's [AppNames] and description. Each field is merged separately.
 public record AppLabels(
         Latest<String> name, Latest<String> title, Latest<AppAddress> address, Latest<String> description) {
     public static final int MAX_DESCRIPTION_LENGTH = 300;
-    /// Every node starts from these, so that two nodes that import one app agree on the first revision.
+    /// The initial labels on every node, which ensure that two nodes that import the same app agree on the first
+    /// revision.
     public static final AppLabels NONE = new AppLabels(
             Latest.initial(""),
             Latest.initial(""),
@@ -25,7 +26,8 @@ public record AppLabels(
         return new AppNames(name.value(), title.value(), address.value().id());
     }
 
-    /// The stored address if the app stays there, because it also records where the app moved from.
+    /// Returns the address for the new names. An unchanged address is reused, because it also records where the app
+    /// moved from.
     public AppAddress addressFor(AppNames next) {
         return next.app().equals(address.value().id()) ? address.value() : AppAddress.of(next.app());
     }

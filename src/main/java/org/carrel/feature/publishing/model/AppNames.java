@@ -6,41 +6,45 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.carrel.domain.app.AppId;
 
-/// What a published app is called.
-/// @param name  as its client said it, and looks it up; may be empty, at most `NAME_MOST` characters
-/// @param title as its client said it; may be empty, at most `TITLE_MOST` characters
-/// @param app   in the catalog, and so in its address
+/// The names of a published app.
+/// @param name the name that the publishing client supplied and uses for lookups. It may be empty and has at most
+///     `MAX_NAME_LENGTH` characters
+/// @param title the title that the publishing client supplied. It may be empty and has at most `MAX_TITLE_LENGTH`
+///     characters
+/// @param app the app's ID in the catalog and in URLs
 public record AppNames(String name, String title, AppId app) {
-    public static final int NAME_MOST = 64;
-    /// as Posit Connect has it
-    public static final int TITLE_MOST = 1024;
+    public static final int MAX_NAME_LENGTH = 64;
+    /// The maximum length of a title, which matches Posit Connect.
+    public static final int MAX_TITLE_LENGTH = 1024;
 
-    private static final int SHOWN_MOST = 80;
+    private static final int MAX_DISPLAY_LENGTH = 80;
 
     public AppNames {
-        require(name.length() <= NAME_MOST, "an app name can have at most " + NAME_MOST + " characters");
-        require(title.length() <= TITLE_MOST, "an app title can have at most " + TITLE_MOST + " characters");
+        require(name.length() <= MAX_NAME_LENGTH, "an app name can have at most " + MAX_NAME_LENGTH + " characters");
+        require(
+                title.length() <= MAX_TITLE_LENGTH,
+                "an app title can have at most " + MAX_TITLE_LENGTH + " characters");
         require(
                 (name + title).chars().noneMatch(Character::isISOControl),
                 "an app name or title must be a single line of text");
     }
 
-    /// With an address that is near to what people call it, and nobody else's.
+    /// Creates the names with an unused app ID that is derived from the name or the title.
     public static AppNames of(String name, String title, Set<AppId> taken) {
-        AppId near = AppId.nearest(name).or(() -> AppId.nearest(title)).orElse(new AppId("app"));
-        AppId trimmed = new AppId(near.value().replaceFirst("-+$", ""));
-        return new AppNames(name, title, trimmed.unlike(taken));
+        AppId derived = AppId.nearest(name).or(() -> AppId.nearest(title)).orElse(new AppId("app"));
+        AppId trimmed = new AppId(derived.value().replaceFirst("-+$", ""));
+        return new AppNames(name, title, trimmed.uniqueAmong(taken));
     }
 
-    /// as it fits on a tile
-    public String shown() {
+    /// Returns the name to display, truncated to fit on a tile.
+    public String displayName() {
         String whole = Stream.of(title, name, app.value())
                 .map(String::strip)
                 .filter(it -> !it.isEmpty())
                 .findFirst()
                 .orElseThrow();
-        if (whole.length() <= SHOWN_MOST) return whole;
-        int end = SHOWN_MOST - 1;
+        if (whole.length() <= MAX_DISPLAY_LENGTH) return whole;
+        int end = MAX_DISPLAY_LENGTH - 1;
         return whole.substring(0, Character.isLowSurrogate(whole.charAt(end)) ? end - 1 : end) + "…";
     }
 }

@@ -17,12 +17,13 @@ import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
 
 /// A published app in the replicated store. Any gateway may change its copy, and the copies are [#merged] until they
-/// agree. The names of the components are a storage format. In every method, `by` is the store's writer.
-/// @param guid      identifies the app forever
-/// @param id        identifies the app to older publishing clients
-/// @param trusted   whether an administrator allows the app to share the portal's origin (docs/adr/0004)
-/// @param uploaders of all versions, including versions that are no longer kept
-/// @param deleted   is final; the record stays so that a node that was off cannot bring the app back
+/// agree. The names of the components are a storage format. In every method, `by` is the writer ID of the local store.
+/// @param guid identifies the app permanently
+/// @param id identifies the app to older publishing clients
+/// @param trusted whether an administrator allows the app to share the portal's origin (docs/adr/0004)
+/// @param uploaders the accounts that uploaded any version, including versions that are no longer kept
+/// @param deleted whether the app was permanently deleted. The record is kept, so that a node that was offline cannot
+///     restore the app
 public record AppRecord(
         String guid,
         int id,
@@ -40,7 +41,7 @@ public record AppRecord(
     public static final Comparator<AppRecord> OLDEST_FIRST =
             Comparator.comparing(AppRecord::created).thenComparing(AppRecord::guid);
 
-    // the parts in `changes`
+    // The keys under which `changes` counts changes.
     public static final String LABELS = "labels";
     public static final String RIGHTS = "rights";
     public static final String TRUST = "trust";
@@ -54,7 +55,7 @@ public record AppRecord(
         uploaders = Set.copyOf(uploaders);
     }
 
-    /// The part in `changes` for one variable.
+    /// Returns the key under which `changes` counts the changes to a variable.
     public static String variablePart(String name) {
         return "$" + name;
     }
@@ -80,10 +81,10 @@ public record AppRecord(
     public static AppRecord create(String guid, int id, AccountId publisher, AppNames names, Instant now, String by) {
         AppRights rights =
                 new AppRights(Rights.of(Set.of(publisher.value())), Right.NEVER_GIVEN, Rights.NONE, Rights.NONE);
-        return empty(guid, id, publisher, now).named(names, by).with(rights, by);
+        return empty(guid, id, publisher, now).withNames(names, by).with(rights, by);
     }
 
-    /// The app with the names that its users have now.
+    /// Returns the app with its account IDs resolved to the current user names.
     public PublishedApp view(AccountNames accounts) {
         Permissions permissions = rights.permissions(accounts);
         Set<UserId> authors = Stream.concat(Stream.of(publisher), uploaders.stream())
@@ -93,7 +94,7 @@ public record AppRecord(
         return new PublishedApp(
                 guid,
                 id,
-                accounts.nameOf(publisher).orElseGet(publisher::firstName),
+                accounts.nameOf(publisher).orElseGet(publisher::originalName),
                 created,
                 labels.names(),
                 labels.description().value(),
@@ -105,16 +106,17 @@ public record AppRecord(
                 deleted);
     }
 
-    public AppRecord named(AppNames names, String by) {
+    public AppRecord withNames(AppNames names, String by) {
         return with(labels.set(names, changes.revisionOf(LABELS), by), by);
     }
 
-    /// The change is not counted, because the versions that need `changes` have no descriptions.
-    public AppRecord described(String description, String by) {
+    /// Sets the description. The change is not counted, because the earlier Carrel versions that rely on `changes`
+    /// do not support descriptions.
+    public AppRecord withDescription(String description, String by) {
         return with(labels.described(description, by), rights, trusted, variables, changes);
     }
 
-    public AppRecord at(AppAddress address, String by) {
+    public AppRecord withAddress(AppAddress address, String by) {
         return with(labels.at(address, changes.revisionOf(LABELS), by), by);
     }
 
@@ -123,7 +125,7 @@ public record AppRecord(
         return with(next, rights, trusted, variables, changes.increment(LABELS, by));
     }
 
-    public AppRecord permitting(Permissions wanted, AccountNames accounts, String by) {
+    public AppRecord withPermissions(Permissions wanted, AccountNames accounts, String by) {
         return with(rights.set(wanted, accounts, changes.revisionOf(RIGHTS), by), by);
     }
 
@@ -132,14 +134,14 @@ public record AppRecord(
         return with(labels, next, trusted, variables, changes.increment(RIGHTS, by));
     }
 
-    public AppRecord trusting(boolean wanted, String by) {
+    public AppRecord withTrusted(boolean wanted, String by) {
         if (wanted == trusted.inForce()) return this;
         Right next = changes.revisionOf(TRUST).set(trusted, wanted, by);
         return with(labels, rights, next, variables, changes.increment(TRUST, by));
     }
 
-    /// @param values a variable without a value is removed
-    public AppRecord setting(Map<String, Optional<SecretValue>> values, Instant now, String by) {
+    /// @param values the variables to set. An empty value removes the variable
+    public AppRecord withVariables(Map<String, Optional<SecretValue>> values, Instant now, String by) {
         Variables next = variables.with(values, now, name -> changes.revisionOf(variablePart(name)), by);
         ChangeCounts counts = changes;
         for (String name : values.keySet())
@@ -180,7 +182,8 @@ public record AppRecord(
                 guid, id, publisher, created, labels, rights, trusted, variables, history, uploaders, true, changes);
     }
 
-    /// Whether the change from `before` to this record must take effect even on a full disk.
+    /// Returns whether this record revokes access or removes data compared with `before`. Such a change must take
+    /// effect even if the disk is full.
     public boolean takesAwayFrom(AppRecord before) {
         return deleted && !before.deleted
                 || before.trusted.inForce() && !trusted.inForce()
@@ -191,7 +194,7 @@ public record AppRecord(
                         .containsAll(before.variables.values().keySet());
     }
 
-    /// @param other has the same GUID
+    /// @param other a record with the same GUID
     public AppRecord merged(AppRecord other) {
         return new AppRecord(
                 guid,

@@ -11,13 +11,14 @@ import org.carrel.domain.replication.Rights;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
 
-/// The [Permissions] of an app as they are stored. Each right is merged separately, and losing it wins.
-/// @param owners  by account ID
-/// @param viewers by account ID
+/// The stored form of an app's [Permissions]. Each right is merged separately, and a revocation overrides a concurrent
+/// grant.
+/// @param owners the owners' account IDs
+/// @param viewers the viewers' account IDs
 public record AppRights(Rights owners, Right everybody, Rights viewers, Rights groups) {
     public static final AppRights NONE = new AppRights(Rights.NONE, Right.NEVER_GIVEN, Rights.NONE, Rights.NONE);
 
-    /// Leaves out removed accounts, so there may be no owner.
+    /// Returns the current permissions. Removed accounts are omitted, so the result may have no owner.
     public Permissions permissions(AccountNames accounts) {
         return new Permissions(
                 namesOf(owners, accounts), everybody.inForce(), namesOf(viewers, accounts), groups.inForce());
@@ -35,8 +36,8 @@ public record AppRights(Rights owners, Right everybody, Rights viewers, Rights g
                 Math.max(
                                 wanted.owners().size(),
                                 Math.max(wanted.users().size(), wanted.groups().size()))
-                        <= Permissions.MOST,
-                "at most " + Permissions.MOST
+                        <= Permissions.MAX_ENTRIES,
+                "at most " + Permissions.MAX_ENTRIES
                         + " entries (owners, users and groups) can be listed; use a group to include more people");
         Rights nextOwners = set(owners, wanted.owners(), accounts, above, by);
         require(
@@ -50,7 +51,8 @@ public record AppRights(Rights owners, Right everybody, Rights viewers, Rights g
                 above.set(groups, wanted.groups(), by));
     }
 
-    /// A removed account keeps its entry, because an administrator may still hand its belongings to another user.
+    /// Sets the listed users. A removed account keeps its entry, because an administrator may still transfer its
+    /// rights to another user.
     private static Rights set(
             Rights rights, Set<UserId> wanted, AccountNames accounts, LegacyRevision above, String by) {
         Set<String> ids = new HashSet<>(rights.inForce());
@@ -63,7 +65,8 @@ public record AppRights(Rights owners, Right everybody, Rights viewers, Rights g
         return above.set(rights, ids, by);
     }
 
-    /// A removed user's name still leads to the removed account, whose rights go to nobody or to another user.
+    /// Returns the user's account and rejects removed users. A removed user's name still resolves to the old
+    /// account, whose rights may have passed to another user.
     private static AccountId accountToAdd(UserId name, AccountNames accounts) {
         AccountId account = accounts.idOf(name);
         require(

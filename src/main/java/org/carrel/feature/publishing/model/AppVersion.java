@@ -4,11 +4,11 @@ import java.time.Instant;
 import java.util.Optional;
 import org.carrel.domain.user.UserId;
 
-/// One upload.
-/// @param id      what clients call it, as a bundle; drawn by lot, since several gateways take uploads at once
-/// @param number  what people call it, from 1
-/// @param bundle  the archive as it came
-/// @param release once it was built and has started
+/// An uploaded version of a published app.
+/// @param id the bundle ID that clients use. It is random, because several gateways can accept uploads concurrently
+/// @param number the version number that users see, starting at 1
+/// @param bundle the digest of the uploaded archive
+/// @param release the build result, once the version has been built and has started successfully
 public record AppVersion(
         int id,
         int number,
@@ -19,12 +19,12 @@ public record AppVersion(
         Requirements requirements,
         Optional<Release> release) {
 
-    /// how the name of a session begins that shows one version, whichever is live
-    public static final String PREVIEW = "version-";
+    /// The name prefix of sessions that preview a specific version instead of the live version.
+    public static final String PREVIEW_PREFIX = "version-";
 
-    /// of a session in which its owners try it
+    /// Returns the name of the session in which owners preview this version.
     public String previewName() {
-        return PREVIEW + number;
+        return PREVIEW_PREFIX + number;
     }
 
     AppVersion built(Release made) {
@@ -33,16 +33,16 @@ public record AppVersion(
                 : new AppVersion(id, number, by, at, bundle, bytes, requirements, Optional.of(made));
     }
 
-    AppVersion numberedAtLeast(int least) {
-        return new AppVersion(id, Math.max(number, least), by, at, bundle, bytes, requirements, release);
+    AppVersion numberedAtLeast(int minNumber) {
+        return new AppVersion(id, Math.max(number, minNumber), by, at, bundle, bytes, requirements, release);
     }
 
-    /// Of two builds at once the same one holds everywhere.
+    /// Merges two records of a version. After concurrent builds, all nodes select the same release.
     AppVersion merged(AppVersion other) {
-        boolean holds = release.map(Release::name)
+        boolean wins = release.map(Release::name)
                         .orElse("")
                         .compareTo(other.release.map(Release::name).orElse(""))
                 >= 0;
-        return holds ? numberedAtLeast(other.number) : other.numberedAtLeast(number);
+        return wins ? numberedAtLeast(other.number) : other.numberedAtLeast(number);
     }
 }

@@ -7,13 +7,13 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.UserId;
 
 /// A request to build a version, unless it is already built, and usually to make it the live version.
-/// @param id        the task ID that clients see
-/// @param sequence  higher than that of every deployment that the gateway knew. Among the deployments that succeed, the
-///                  one with the highest number decides which version is live.
-/// @param version   the version's ID
-/// @param by        only a label: the name may belong to somebody else by now
+/// @param id the task ID that clients see
+/// @param sequence a number higher than that of every deployment known to the gateway. The successful deployment with
+///     the highest number determines the live version
+/// @param version the version's ID
+/// @param by the requesting user, for display only. The name may now belong to another user
 /// @param activates false if the version is only built for a preview
-/// @param builder   empty if nothing had to be built, or if no node could build it
+/// @param builder the node that builds the version. Empty if no build was needed or no node could build it
 public record Deployment(
         String id,
         long sequence,
@@ -29,19 +29,20 @@ public record Deployment(
         RUNNING,
         FAILED,
         SUCCEEDED,
-        /// Its builder fell silent and a client was told that it failed. That stays true, whatever the builder did.
+        /// The build node stopped responding, and the failure was reported to a client. This state is final
+        /// even if the build later succeeds.
         ABANDONED
     }
 
-    /// @param error why it failed, with the next step; else empty
-    /// @param log   of its build
+    /// @param error the reason for the failure and what to do next, or an empty string
+    /// @param log the digest of the build log
     public record Outcome(State state, String error, Optional<Digest> log) {
         public static final Outcome RUNNING = new Outcome(State.RUNNING, "", Optional.empty());
 
-        private static final int ERROR_MOST = 2000;
+        private static final int MAX_ERROR_LENGTH = 2000;
 
         public Outcome {
-            if (error.length() > ERROR_MOST) error = error.substring(0, ERROR_MOST - 1) + "…";
+            if (error.length() > MAX_ERROR_LENGTH) error = error.substring(0, MAX_ERROR_LENGTH - 1) + "…";
         }
     }
 
@@ -57,8 +58,8 @@ public record Deployment(
         return merged(new Deployment(id, sequence, version, by, at, activates, builder, other));
     }
 
-    /// The sequence numbers differ if one copy came through an earlier version, which has only the time. That number is
-    /// always the higher one.
+    /// Merges two records of a deployment and keeps the lower sequence number. A record that passed through an
+    /// earlier Carrel version has a number derived from its time, which is always higher.
     Deployment merged(Deployment other) {
         int order = Comparator.comparing(Outcome::state)
                 .thenComparing(Outcome::toString)

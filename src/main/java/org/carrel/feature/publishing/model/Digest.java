@@ -3,17 +3,18 @@ package org.carrel.feature.publishing.model;
 import java.util.regex.Pattern;
 import org.carrel.domain.Require;
 
-/// Names an archive by its content. Whoever knows it can find the files on a machine, so it is told to nodes alone.
-/// @param value SHA-256, in hex
+/// Identifies an archive by its content. A digest is enough to find the files on a machine, so it is disclosed only to
+/// nodes.
+/// @param value the SHA-256 hash in hex
 public record Digest(String value) {
-    private static final Pattern SHAPE = Pattern.compile("[0-9a-f]{64}");
+    private static final Pattern PATTERN = Pattern.compile("[0-9a-f]{64}");
 
     public Digest {
-        Require.matching(SHAPE, value, "a digest");
+        Require.matching(PATTERN, value, "a digest");
     }
 
     public static boolean isWellFormed(String text) {
-        return SHAPE.matcher(text).matches();
+        return PATTERN.matcher(text).matches();
     }
 
     @Override

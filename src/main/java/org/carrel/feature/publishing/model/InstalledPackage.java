@@ -2,7 +2,8 @@ package org.carrel.feature.publishing.model;
 
 import java.util.Optional;
 
-/// One package of a release, or all of a Python environment.
-/// @param key     stands for all that its files depend on: who would install the same takes these
-/// @param archive whose top entries lie in the release's library; empty: it is the machine's own
+/// One package of a release, or a whole Python environment.
+/// @param key a cache key that covers all inputs of the installation. Builds with the same key reuse the files
+/// @param archive the archive whose top-level entries go into the release's library, or empty if the package is already
+///     installed on the machine
 public record InstalledPackage(String name, String version, Digest key, Optional<Digest> archive) {}

@@ -8,27 +8,27 @@ import java.util.stream.Stream;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.user.UserId;
 
-/// Who may change a published app, and who else may open it.
-/// @param owners    empty if all owners were removed
+/// Specifies who may change a published app and who else may open it.
+/// @param owners the users who may change the app; empty if all owners were removed
 /// @param everybody whether every signed-in user may open the app
-/// @param users     who may open the app
-/// @param groups    whose members may open the app
+/// @param users the users who may open the app
+/// @param groups the groups whose members may open the app
 public record Permissions(Set<UserId> owners, boolean everybody, Set<UserId> users, Set<String> groups) {
-    /// the limit for each of the three sets, checked when they are changed
-    public static final int MOST = 500;
+    /// The maximum size of each of the three sets, which is checked when they are changed.
+    public static final int MAX_ENTRIES = 500;
 
-    private static final int GROUP_MOST = 256;
+    private static final int MAX_GROUP_NAME_LENGTH = 256;
 
     public Permissions {
         owners = Set.copyOf(owners);
         users = Set.copyOf(users);
         groups = Set.copyOf(groups);
         require(
-                groups.stream().allMatch(group -> !group.isBlank() && group.length() <= GROUP_MOST),
-                "a group name must have 1 to " + GROUP_MOST + " characters");
+                groups.stream().allMatch(group -> !group.isBlank() && group.length() <= MAX_GROUP_NAME_LENGTH),
+                "a group name must have 1 to " + MAX_GROUP_NAME_LENGTH + " characters");
     }
 
-    public static Permissions onlyOf(UserId publisher) {
+    public static Permissions ownerOnly(UserId publisher) {
         return new Permissions(Set.of(publisher), false, Set.of(), Set.of());
     }
 

@@ -35,7 +35,7 @@ public record PublishedApp(
         return names.app();
     }
 
-    /// Empty if all owners were removed.
+    /// Returns the owners, or an empty set if all owners were removed.
     public Set<UserId> owners() {
         return permissions.owners();
     }
@@ -46,8 +46,8 @@ public record PublishedApp(
         return trusted || authors.contains(user);
     }
 
-    /// Who may start the app. Until a version is live, only its owners may.
-    /// @param pathMode whether sessions have no origins of their own
+    /// Returns the users who may start the app. Until a version is live, only the owners may start it.
+    /// @param pathMode whether sessions are served under the portal's host name
     public Audience audience(boolean pathMode) {
         Audience audience = history.live().isPresent() ? permissions.audience() : Audience.only(owners(), Set.of());
         if (pathMode && !trusted) audience = Audience.only(authors, Set.of());

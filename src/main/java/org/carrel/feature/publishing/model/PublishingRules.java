@@ -10,16 +10,16 @@ import org.carrel.domain.machine.Resources;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 
-/// What the settings say of published apps.
-/// @param publishers   who may publish, beside administrators
-/// @param demand       what a session is counted with
-/// @param memoryLimit  as in `Launching`
-/// @param startTimeout of a session, and so of the trial of a new version
-/// @param sizeBytes    of a bundle, packed and unpacked, and of each installed package
-/// @param buildTimeout of one deployment, with its wait in line
-/// @param buildMemoryBytes of each step of a build
-/// @param cran         the repository that stands in the place of all that bundles name; empty: theirs
-/// @param pypi         the same for Python
+/// The settings for published apps.
+/// @param publishers the users who may publish, in addition to administrators
+/// @param demand the resources to reserve for each session
+/// @param memoryLimit the memory limit of a session; see `Launching`
+/// @param startTimeout the start timeout of a session, which also applies to the test start of a new version
+/// @param sizeBytes the maximum size of a bundle, packed or unpacked, and of each installed package
+/// @param buildTimeout the time limit for a deployment, including its time in the queue
+/// @param buildMemoryBytes the memory limit for each build step
+/// @param cran the R repository that replaces the repositories named in bundles, or empty to use those
+/// @param pypi the corresponding replacement for Python package indexes
 public record PublishingRules(
         Audience publishers,
         Resources demand,
@@ -31,10 +31,10 @@ public record PublishingRules(
         Optional<String> cran,
         Optional<String> pypi) {
 
-    /// the highest `sizeBytes`
-    public static final long SIZE_MOST = 64L << 30;
+    /// The highest allowed value of `sizeBytes`.
+    public static final long MAX_SIZE_BYTES = 64L << 30;
 
-    public static final PublishingRules USUAL = new PublishingRules(
+    public static final PublishingRules DEFAULT = new PublishingRules(
             new Audience(Set.of(), Set.of("publishers")),
             new Resources(50, 1L << 30),
             Optional.empty(),
@@ -45,7 +45,7 @@ public record PublishingRules(
             Optional.empty(),
             Optional.empty());
 
-    public PublishingRules alsoFor(UserId user) {
+    public PublishingRules withPublisher(UserId user) {
         Set<UserId> users = new HashSet<>(publishers.users());
         users.add(user);
         return new PublishingRules(
@@ -60,8 +60,8 @@ public record PublishingRules(
                 pypi);
     }
 
-    public boolean mayPublish(Principal who) {
-        return who.user() instanceof UserId
-                && (who.groups().contains(Audience.ADMINISTRATORS) || publishers.names(who));
+    public boolean mayPublish(Principal principal) {
+        return principal.user() instanceof UserId
+                && (principal.groups().contains(Audience.ADMINISTRATORS) || publishers.names(principal));
     }
 }

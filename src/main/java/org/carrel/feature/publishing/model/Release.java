@@ -4,10 +4,10 @@ import static org.carrel.domain.Require.require;
 
 import java.util.Map;
 
-/// What a build has made of a bundle: all that any machine needs to run it.
-/// @param files    the archive of the app's directory
-/// @param packages the list of its `InstalledPackage`s
-/// @param runtime  what it is started with, in the toolchain's words; at most 16
+/// The result of building a bundle, which contains everything that a machine needs to run the app.
+/// @param files the digest of the archive of the app's directory
+/// @param packages the digest of the list of `InstalledPackage` entries
+/// @param runtime at most 16 toolchain-specific settings for starting the app
 public record Release(Digest files, Digest packages, Map<String, String> runtime) {
     public Release {
         runtime = Map.copyOf(runtime);
@@ -17,7 +17,7 @@ public record Release(Digest files, Digest packages, Map<String, String> runtime
                 "a runtime setting of a published app can have at most 1024 characters");
     }
 
-    /// The same for the same files and packages, and as hard to guess as they are.
+    /// Returns a name that is derived from the digests of the files and packages, and is therefore hard to guess.
     public String name() {
         return files.value().substring(0, 32) + "-" + packages.value().substring(0, 16);
     }

@@ -2,10 +2,10 @@ package org.carrel.feature.publishing.model;
 
 import static org.carrel.domain.Require.require;
 
-/// What a bundle's manifest asks of the machine that builds it.
-/// @param mode   its kind, in the clients' word (`appmode`): `shiny`, `python-api`, …
-/// @param r      the version of R that it was made with; empty where it needs none
-/// @param python likewise
+/// The requirements that a bundle's manifest places on the build machine.
+/// @param mode the manifest's `appmode`, such as `shiny` or `python-api`
+/// @param r the R version with which the bundle was created, or an empty string if R is not needed
+/// @param python the Python version with which the bundle was created, or an empty string if Python is not needed
 public record Requirements(String mode, String r, String python) {
     public Requirements {
         require(

@@ -16,19 +16,19 @@ import org.carrel.domain.replication.Latest;
 import org.carrel.domain.replication.LegacyRevision;
 import org.carrel.domain.replication.Right;
 
-/// The variables of a published app. All are secret.
-/// @param byName includes removed variables, so that a node that was off cannot bring them back
+/// The environment variables of a published app. All values are treated as secrets.
+/// @param byName the variables, including removed ones, so that a node that was offline cannot restore them
 public record Variables(Map<String, Variable> byName) {
     public static final Variables NONE = new Variables(Map.of());
-    public static final int MOST = 100;
-    /// of all names and values together
-    public static final int CHARACTERS_MOST = 32 * 1024;
+    public static final int MAX_VARIABLES = 100;
+    /// The maximum total length of all names and values.
+    public static final int MAX_TOTAL_LENGTH = 32 * 1024;
 
-    /// including removed variables
+    /// The maximum number of names, including those of removed variables.
     private static final int MAX_NAMES = 2000;
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,99}");
-    /// the variables that Carrel sets for each session
-    private static final Pattern OURS =
+    /// Matches the variables that Carrel itself sets for each session.
+    private static final Pattern RESERVED_NAMES =
             Pattern.compile("CARREL_.*|HOME|TMPDIR|PATH|R_LIBS|R_PROFILE_USER|PYTHONPATH|(RETICULATE|QUARTO)_PYTHON");
 
     public Variables {
@@ -39,7 +39,8 @@ public record Variables(Map<String, Variable> byName) {
                     "a variable name can contain only letters, digits and `_`, and cannot start with a digit");
     }
 
-    /// @param present revoked by a removal, which therefore wins over a concurrent change of the value
+    /// @param present whether the variable exists. A removal revokes this right, and therefore overrides a
+    ///     concurrent change of the value
     public record Variable(Latest<Setting> setting, Right present) {
         public static final Variable UNSET =
                 new Variable(Latest.initial(new Setting(Optional.empty(), Instant.EPOCH)), Right.NEVER_GIVEN);
@@ -58,7 +59,7 @@ public record Variables(Map<String, Variable> byName) {
         }
     }
 
-    /// @param at is only used for the build log, and never orders changes
+    /// @param at the time of the change, which is used only for the build log and never to order changes
     public record Setting(Optional<SecretValue> secret, Instant at) {}
 
     public Optional<SecretValue> valueOf(String name) {
@@ -88,7 +89,7 @@ public record Variables(Map<String, Variable> byName) {
                 .toList();
     }
 
-    /// @param changes a variable without a value is removed
+    /// @param changes the variables to set. An empty value removes the variable
     Variables with(
             Map<String, Optional<SecretValue>> changes,
             Instant now,
@@ -97,7 +98,7 @@ public record Variables(Map<String, Variable> byName) {
         Map<String, Variable> next = new HashMap<>(byName);
         changes.forEach((name, value) -> {
             require(
-                    value.isEmpty() || !OURS.matcher(name).matches(),
+                    value.isEmpty() || !RESERVED_NAMES.matcher(name).matches(),
                     "the variable " + name + " is set by Carrel; choose another name");
             if (!value.equals(valueOf(name)))
                 next.put(name, next.getOrDefault(name, Variable.UNSET).set(value, now, above.apply(name), by));
@@ -114,13 +115,13 @@ public record Variables(Map<String, Variable> byName) {
                 "an app can use at most " + MAX_NAMES
                         + " different variable names. The names of removed variables count toward this limit");
         Map<String, SecretValue> values = values();
-        require(values.size() <= MOST, "an app can have at most " + MOST + " variables");
+        require(values.size() <= MAX_VARIABLES, "an app can have at most " + MAX_VARIABLES + " variables");
         int characters = 0;
         for (var one : values.entrySet()) {
             require(one.getValue().value().indexOf('\0') < 0, "the value of " + one.getKey() + " contains a null byte");
             characters += one.getKey().length() + one.getValue().value().length();
         }
-        require(characters <= CHARACTERS_MOST, "the total size of an app's variables cannot exceed 32 KiB");
+        require(characters <= MAX_TOTAL_LENGTH, "the total size of an app's variables cannot exceed 32 KiB");
     }
 
     Variables merged(Variables other) {

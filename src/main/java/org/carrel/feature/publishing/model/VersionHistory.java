@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 /// @param deployments newest first
 public record VersionHistory(List<AppVersion> versions, List<Deployment> deployments) {
     public static final VersionHistory NONE = new VersionHistory(List.of(), List.of());
-    /// How many built versions are kept, and how many unbuilt ones. The live version and its predecessor always stay.
+    /// The number of built versions to keep, and separately of unbuilt versions. The live version and its
+    /// predecessor are always kept.
     public static final int VERSIONS_KEPT = 10;
 
     static final int DEPLOYMENTS_KEPT = 30;
@@ -34,18 +35,18 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
         return deployments.stream().filter(it -> it.id().equals(id)).findFirst();
     }
 
-    /// the newest first
+    /// Returns the built versions, newest first.
     public Stream<AppVersion> built() {
         return versions.stream().filter(it -> it.release().isPresent());
     }
 
-    /// What new sessions begin with.
+    /// Returns the live version, which new sessions run.
     public Optional<AppVersion> live() {
         return lastActivations(deployments).stream().findFirst().flatMap(it -> version(it.version()));
     }
 
-    /// What was live before.
-    public Optional<AppVersion> former() {
+    /// Returns the previously live version.
+    public Optional<AppVersion> previousLive() {
         return lastActivations(deployments).stream().skip(1).findFirst().flatMap(it -> version(it.version()));
     }
 
@@ -57,8 +58,8 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
         return deployments.isEmpty() ? 1 : deployments.getFirst().sequence() + 1;
     }
 
-    /// The time to show for the next deployment. It is later than all others even if this node's clock is behind,
-    /// because earlier versions order deployments by time.
+    /// Returns the time for the next deployment. The time is later than all others even if this node's clock is
+    /// behind, because earlier Carrel versions order deployments by time.
     public Instant nextTime(Instant now) {
         return deployments.stream()
                 .map(it -> it.at().plusMillis(1))
@@ -73,7 +74,8 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
         return merged(new VersionHistory(List.of(), List.of(deployment)));
     }
 
-    /// @param release what it has made, where it succeeded
+    /// Records the outcome of a deployment.
+    /// @param release the build result, if the build succeeded
     public VersionHistory ended(Deployment deployment, Deployment.Outcome outcome, Optional<Release> release) {
         List<AppVersion> built =
                 release.flatMap(made -> version(deployment.version()).map(it -> it.built(made))).stream()
@@ -101,8 +103,8 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
         return pruned(all, done);
     }
 
-    /// Gives each version a number of its own, after two gateways have accepted uploads at the same time. This is a
-    /// change of its own and not part of merging, because its result depends on which versions a node has received.
+    /// Makes the version numbers unique after two gateways have accepted uploads concurrently. This step is
+    /// separate from merging, because its result depends on which versions a node has received.
     public VersionHistory renumbered() {
         List<AppVersion> oldestFirst = new ArrayList<>();
         for (AppVersion version : versions.reversed())
@@ -113,8 +115,8 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
         return new VersionHistory(oldestFirst.reversed(), deployments);
     }
 
-    /// A node can drop an entry that it needs later, for example when a newer deployment is abandoned. The store
-    /// then sends the entry again from a node that still has it.
+    /// Drops old versions and deployments. A node may need a dropped entry later, for example when a newer
+    /// deployment is abandoned. The store then resends the entry from a node that still has it.
     private static VersionHistory pruned(List<AppVersion> versions, List<Deployment> deployments) {
         List<Deployment> activations = lastActivations(deployments);
         List<Deployment> kept = deployments.stream()
@@ -131,7 +133,7 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
                 versions.stream().filter(it -> needed.contains(it.id())).toList(), kept);
     }
 
-    /// Of the live version and of the one before it.
+    /// Returns the deployments that activated the live version and its predecessor.
     private static List<Deployment> lastActivations(List<Deployment> newestFirst) {
         Set<Integer> seen = new HashSet<>();
         return newestFirst.stream()

@@ -15,44 +15,44 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.base.file.AtomicFile;
 import org.carrel.feature.publishing.model.Digest;
 import org.carrel.feature.publishing.model.PublishingRules;
-import org.carrel.base.file.AtomicFile;
 
-/// Bundles, installed packages, their lists and the logs of builds: each a file that is named by its content, and so is
-/// the same on every machine. One is there as a whole or not at all.
+/// A content-addressed store for bundles, installed packages, package lists and build logs. Each file is named by its
+/// digest, so it has the same name on every node. Files are added atomically.
 public final class ArchiveStore {
     private static final int BUFFER = 64 << 10;
-    /// between two looks at the disk
-    private static final long STRETCH = 16L << 20;
+    /// The number of bytes written between two checks of the free disk space.
+    private static final long SPACE_CHECK_BYTES = 16L << 20;
 
     private final Path directory;
-    private final long mostBytes;
+    private final long maxBytes;
     private final long reserveBytes;
 
-    /// Looks at an archive before it is kept.
+    /// Validates an archive before it is stored.
     interface Check<T> {
         T of(Path archive) throws PublishRefusal;
     }
 
     record Stored<T>(Digest digest, long bytes, T checked) {}
 
-    /// Removes what an earlier program was writing.
-    /// @param mostBytes    of a new one; what was taken before stays good when that is lowered
-    /// @param reserveBytes of the disk stay free: sessions need them to begin
-    public ArchiveStore(Path directory, long mostBytes, long reserveBytes) throws IOException {
+    /// Opens the store and deletes the incomplete files of an earlier process.
+    /// @param maxBytes the maximum size of a new archive; lowering it does not affect stored archives
+    /// @param reserveBytes the disk space that must stay free, so that sessions can start
+    public ArchiveStore(Path directory, long maxBytes, long reserveBytes) throws IOException {
         this.directory = directory;
-        this.mostBytes = mostBytes;
+        this.maxBytes = maxBytes;
         this.reserveBytes = reserveBytes;
         for (Path file : PrivateDirectory.list(directory)) if (isUnfinished(file)) Files.delete(file);
     }
 
     public static boolean isUnfinished(Path file) {
-        return file.toString().endsWith(AtomicFile.UNFINISHED);
+        return file.toString().endsWith(AtomicFile.TEMP_SUFFIX);
     }
 
-    long mostBytes() {
-        return mostBytes;
+    long maxBytes() {
+        return maxBytes;
     }
 
     Path path(Digest digest) {
@@ -67,65 +67,65 @@ public final class ArchiveStore {
         try {
             return put(new ByteArrayInputStream(content), archive -> archive).digest();
         } catch (PublishRefusal full) {
-            throw new IOException(full.sentence(), full);
+            throw new IOException(full.reason(), full);
         }
     }
 
     <T> Stored<T> put(InputStream from, Check<T> check) throws IOException, PublishRefusal {
-        return put(from, mostBytes, check);
+        return put(from, maxBytes, check);
     }
 
-    /// One that another node has taken.
+    /// Stores an archive that another node has already accepted.
     Digest copy(InputStream from) throws IOException, PublishRefusal {
-        return put(from, PublishingRules.SIZE_MOST, archive -> archive).digest();
+        return put(from, PublishingRules.MAX_SIZE_BYTES, archive -> archive).digest();
     }
 
-    private <T> Stored<T> put(InputStream from, long most, Check<T> check) throws IOException, PublishRefusal {
-        Path fresh = Files.createTempFile(PrivateDirectory.make(directory), ".", AtomicFile.UNFINISHED);
+    private <T> Stored<T> put(InputStream from, long limit, Check<T> check) throws IOException, PublishRefusal {
+        Path temporary = Files.createTempFile(PrivateDirectory.make(directory), ".", AtomicFile.TEMP_SUFFIX);
         try {
             MessageDigest sum = sha256();
             long bytes;
-            try (OutputStream to = new DigestOutputStream(Files.newOutputStream(fresh), sum)) {
-                bytes = write(from, to, most);
+            try (OutputStream to = new DigestOutputStream(Files.newOutputStream(temporary), sum)) {
+                bytes = write(from, to, limit);
             }
-            T checked = check.of(fresh);
+            T checked = check.of(temporary);
             Digest digest = new Digest(HexFormat.of().formatHex(sum.digest()));
-            AtomicFile.sync(fresh);
-            Files.move(fresh, path(digest), StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.sync(temporary);
+            Files.move(temporary, path(digest), StandardCopyOption.ATOMIC_MOVE);
             AtomicFile.sync(directory);
             return new Stored<>(digest, bytes, checked);
         } finally {
-            Files.deleteIfExists(fresh);
+            Files.deleteIfExists(temporary);
         }
     }
 
-    private long write(InputStream from, OutputStream to, long most) throws IOException, PublishRefusal {
+    private long write(InputStream from, OutputStream to, long limit) throws IOException, PublishRefusal {
         byte[] buffer = new byte[BUFFER];
         long bytes = 0;
         long room = 0;
         for (int read = from.read(buffer); read >= 0; read = from.read(buffer)) {
             bytes += read;
-            if (bytes > most) throw BundleArchive.tooLarge(most);
+            if (bytes > limit) throw BundleArchive.tooLarge(limit);
             if (bytes > room) {
-                requireRoom(STRETCH);
-                room += STRETCH;
+                requireFreeSpace(SPACE_CHECK_BYTES);
+                room += SPACE_CHECK_BYTES;
             }
             to.write(buffer, 0, read);
         }
         return bytes;
     }
 
-    void requireRoom(long bytes) throws IOException, PublishRefusal {
+    void requireFreeSpace(long bytes) throws IOException, PublishRefusal {
         if (Files.getFileStore(PrivateDirectory.make(directory)).getUsableSpace() - bytes < reserveBytes)
             throw new PublishRefusal(
                     507, "the server does not have enough disk space for the app's files; contact an administrator");
     }
 
-    /// As `PublishDesk.piece`.
+    /// Returns a piece of an archive; see `PublishService.piece`.
     Optional<byte[]> piece(Digest digest, long offset) throws IOException {
         try (InputStream file = Files.newInputStream(path(digest))) {
             file.skipNBytes(offset);
-            return Optional.of(file.readNBytes(PublishDesk.PIECE));
+            return Optional.of(file.readNBytes(PublishService.MAX_PIECE_BYTES));
         } catch (NoSuchFileException none) {
             return Optional.empty();
         }
@@ -139,7 +139,7 @@ public final class ArchiveStore {
                 .toList();
     }
 
-    /// Names a text by its content.
+    /// Returns the SHA-256 digest of a text.
     public static Digest digest(String text) {
         return new Digest(HexFormat.of().formatHex(sha256().digest(text.getBytes(StandardCharsets.UTF_8))));
     }
@@ -148,7 +148,7 @@ public final class ArchiveStore {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible); // every Java has SHA-256
+            throw new IllegalStateException(impossible); // Every JDK provides SHA-256.
         }
     }
 }

@@ -9,21 +9,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.carrel.domain.app.SecretValue;
 
-/// What a build says, for its publisher to read while it runs. The app's secrets are never in it. Of what programs
-/// print it keeps `CHARACTERS_MOST`; Carrel's own lines go on for as many again.
+/// The log of a build, which the publisher can read while the build runs. The app's secrets are redacted. Program
+/// output is dropped after `MAX_CHARACTERS` characters, and Carrel's own messages after twice that amount.
 public final class BuildLog {
-    private static final int CHARACTERS_MOST = 1 << 20;
-    private static final int LINE_MOST = 1000;
-    /// in one answer
-    private static final int LINES_MOST = 2000;
-    /// shorter ones are in every line, and no secret
-    private static final int SECRET_LEAST = 4;
-    /// by so many characters a long one is known where its line was cut
-    private static final int BEGINNING = 32;
+    private static final int MAX_CHARACTERS = 1 << 20;
+    private static final int MAX_LINE_LENGTH = 1000;
+    /// The maximum number of lines in one response.
+    private static final int MAX_LINES = 2000;
+    /// Shorter values are not redacted, because they would match almost every line and cannot be real secrets.
+    private static final int MIN_SECRET_LENGTH = 4;
+    /// The length of the prefix by which a long secret is recognized in a truncated line.
+    private static final int SECRET_PREFIX_LENGTH = 32;
 
     private static final Pattern CONTROL = Pattern.compile("\u001b\\[[0-9;?]*[A-Za-z]|[\\p{Cc}&&[^\t]]");
-    /// as `ReleaseFiles` names directories
-    private static final Pattern PLACE = Pattern.compile("/[^\\s'\"‘’]*/(trees|releases|passing)/[0-9a-f-]{36,64}");
+    /// Matches the private directory paths that `ReleaseFiles` creates.
+    private static final Pattern PRIVATE_PATH =
+            Pattern.compile("/[^\\s'\"‘’]*/(trees|releases|passing)/[0-9a-f-]{36,64}");
 
     private final List<String> secrets;
     private final List<String> lines = new ArrayList<>();
@@ -33,53 +34,56 @@ public final class BuildLog {
     public BuildLog(Collection<SecretValue> secrets) {
         this.secrets = secrets.stream()
                 .flatMap(secret -> secret.value().lines())
-                .filter(line -> line.length() >= SECRET_LEAST)
+                .filter(line -> line.length() >= MIN_SECRET_LENGTH)
                 .sorted(Comparator.comparingInt(String::length).reversed())
                 .toList();
     }
 
-    /// In Carrel's own words.
-    public synchronized void say(String text) {
-        if (characters < 2 * CHARACTERS_MOST) text.lines().forEach(this::add);
+    /// Adds a message from Carrel itself.
+    public synchronized void info(String text) {
+        if (characters < 2 * MAX_CHARACTERS) text.lines().forEach(this::add);
     }
 
-    /// A line that a program printed.
+    /// Adds a line that a program printed.
     public synchronized void output(String line) {
-        if (characters >= CHARACTERS_MOST) return;
+        if (characters >= MAX_CHARACTERS) return;
         add(line);
-        if (characters >= CHARACTERS_MOST) say("(The build log is too long. Further program output is omitted.)");
+        if (characters >= MAX_CHARACTERS) info("(The build log is too long. Further program output is omitted.)");
     }
 
     private void add(String line) {
-        String shown = shown(line);
-        lines.add(shown.length() > LINE_MOST ? shown.substring(0, LINE_MOST) + "…" : shown);
+        String shown = redact(line);
+        lines.add(shown.length() > MAX_LINE_LENGTH ? shown.substring(0, MAX_LINE_LENGTH) + "…" : shown);
         characters += lines.getLast().length() + 1;
         notifyAll();
     }
 
-    /// One line, as it may be shown.
-    String shown(String line) {
+    /// Removes secrets, private paths and control characters from a line.
+    String redact(String line) {
         String shown = line;
         for (String secret : secrets) {
             shown = shown.replace(secret, "***");
-            int begins = secret.length() > BEGINNING ? shown.indexOf(secret.substring(0, BEGINNING)) : -1;
-            if (begins >= 0) shown = shown.substring(0, begins) + "***";
+            int start = secret.length() > SECRET_PREFIX_LENGTH
+                    ? shown.indexOf(secret.substring(0, SECRET_PREFIX_LENGTH))
+                    : -1;
+            if (start >= 0) shown = shown.substring(0, start) + "***";
         }
-        shown = shown.substring(0, Math.min(shown.length(), 2 * LINE_MOST));
-        return CONTROL.matcher(PLACE.matcher(shown).replaceAll("…")).replaceAll("");
+        shown = shown.substring(0, Math.min(shown.length(), 2 * MAX_LINE_LENGTH));
+        return CONTROL.matcher(PRIVATE_PATH.matcher(shown).replaceAll("…")).replaceAll("");
     }
 
     public synchronized List<String> all() {
         return List.copyOf(lines);
     }
 
-    /// Waits for this line, or the end.
+    /// Returns the lines starting at `first`. Waits until that line exists, the log is closed or the timeout
+    /// expires.
     synchronized List<String> from(int first, Duration wait) throws InterruptedException {
         long until = System.nanoTime() + wait.toNanos();
         for (long left = wait.toNanos();
                 left > 0 && !isClosed && lines.size() <= first;
                 left = until - System.nanoTime()) TimeUnit.NANOSECONDS.timedWait(this, left);
-        return lines.stream().skip(first).limit(LINES_MOST).toList();
+        return lines.stream().skip(first).limit(MAX_LINES).toList();
     }
 
     synchronized void close() {

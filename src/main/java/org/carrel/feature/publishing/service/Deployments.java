@@ -17,42 +17,43 @@ import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.carrel.cluster.view.NodeFacts;
+import org.carrel.cluster.view.OtherNode;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.Digest;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.model.Release;
-import org.carrel.domain.user.UserId;
-import org.carrel.cluster.view.NodeFacts;
-import org.carrel.cluster.view.OtherNode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A gateway's side of deployments: finds a machine that builds, follows it, and writes down what came of it. Any
-/// gateway can do so for any deployment, so none is lost with the one that began it.
+/// Coordinates deployments on a gateway. It selects a node for the build, follows the build, and records the result.
+/// Any gateway can follow any deployment, so a deployment survives the loss of the gateway that started it.
 public final class Deployments implements AutoCloseable {
-    /// of a builder that the cluster doesn't call unreachable: longer than a restart takes
-    static final Duration SILENCE_MOST = Duration.ofSeconds(45);
+    /// How long to wait for a builder that does not respond but is not marked as unreachable. This is longer than a
+    /// restart takes.
+    static final Duration BUILDER_TIMEOUT = Duration.ofSeconds(45);
 
-    /// beyond the time of a build, for its trial and its way to the others
-    private static final Duration BEYOND = Duration.ofMinutes(90);
+    /// The time allowed in addition to the build timeout, for testing and distributing the release.
+    private static final Duration EXTRA_TIME = Duration.ofMinutes(90);
     private static final Duration PAUSE = Duration.ofSeconds(1);
-    /// whose objections are told
-    private static final int NAMED_MOST = 3;
+    /// The maximum number of nodes whose refusals are listed in an error message.
+    private static final int MAX_LISTED_NODES = 3;
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final Logger log = LoggerFactory.getLogger(Deployments.class);
 
     private final Parts parts;
     private final ExecutorService followers = Executors.newVirtualThreadPerTaskExecutor();
-    private final Map<String, Instant> silentSince = new ConcurrentHashMap<>();
+    private final Map<String, Instant> unresponsiveSince = new ConcurrentHashMap<>();
 
-    /// @param builds whether this node runs sessions, and so can build and try
+    /// @param builds whether this node runs sessions, and can therefore build and test apps
     public record Parts(
             NodeName me,
             boolean builds,
-            SharedBook shared,
+            SynchronousAppStore shared,
             ArchiveStore archives,
             PublishingRules rules,
             InstantSource time) {}
@@ -61,54 +62,56 @@ public final class Deployments implements AutoCloseable {
         this.parts = parts;
     }
 
-    /// Follows those that ran when this gateway was last here.
+    /// Resumes following the deployments that were running when this gateway stopped.
     public void resume() {
-        for (PublishedApp app : parts.shared().book().all())
+        for (PublishedApp app : parts.shared().store().all())
             for (Deployment deployment : app.history().deployments()) if (deployment.runs()) follow(app, deployment);
     }
 
-    Deployment begin(PublishedApp app, AppVersion version, UserId by, boolean activates)
+    Deployment start(PublishedApp app, AppVersion version, UserId by, boolean activates)
             throws PublishRefusal, InterruptedException {
         String id = HexFormat.of().toHexDigits(RANDOM.nextLong());
         Instant at = app.history().nextTime(parts.time().instant());
-        BiFunction<Optional<NodeName>, Deployment.Outcome, Deployment> made = (builder, outcome) ->
+        BiFunction<Optional<NodeName>, Deployment.Outcome, Deployment> factory = (builder, outcome) ->
                 new Deployment(id, app.history().nextSequence(), version.id(), by, at, activates, builder, outcome);
         Deployment deployment = version.release().isPresent()
-                ? made.apply(Optional.empty(), outcome(Deployment.State.SUCCEEDED, ""))
-                : ordered(app, made);
+                ? factory.apply(Optional.empty(), outcome(Deployment.State.SUCCEEDED, ""))
+                : requestBuild(app, factory);
         parts.shared().change(app, known -> known.with(known.history().with(deployment)));
         if (deployment.runs()) follow(app, deployment);
         return deployment;
     }
 
-    private Deployment ordered(PublishedApp app, BiFunction<Optional<NodeName>, Deployment.Outcome, Deployment> made)
+    private Deployment requestBuild(
+            PublishedApp app, BiFunction<Optional<NodeName>, Deployment.Outcome, Deployment> factory)
             throws InterruptedException {
-        List<String> objections = new ArrayList<>();
+        List<String> refusals = new ArrayList<>();
         for (NodeName builder : builders()) {
-            Deployment deployment = made.apply(Optional.of(builder), Deployment.Outcome.RUNNING);
+            Deployment deployment = factory.apply(Optional.of(builder), Deployment.Outcome.RUNNING);
             try {
-                Optional<String> objection = others().at(builder).build(app, deployment);
-                if (objection.isEmpty()) return deployment;
-                if (objections.stream().noneMatch(it -> it.endsWith(objection.get())))
-                    objections.addFirst("on " + builder + ", " + objection.get());
-            } catch (IOException unheard) {
-                objections.add(builder + " is not responding or runs an older version of Carrel");
+                Optional<String> refusal = others().at(builder).build(app, deployment);
+                if (refusal.isEmpty()) return deployment;
+                if (refusals.stream().noneMatch(it -> it.endsWith(refusal.get())))
+                    refusals.addFirst("on " + builder + ", " + refusal.get());
+            } catch (IOException unreachable) {
+                refusals.add(builder + " is not responding or runs an older version of Carrel");
             }
         }
-        String why = objections.isEmpty()
+        String reason = refusals.isEmpty()
                 ? "no server is accepting new sessions right now; contact an administrator"
-                : objections.stream().limit(NAMED_MOST).collect(Collectors.joining("; "));
-        return made.apply(Optional.empty(), outcome(Deployment.State.FAILED, "no server can build the app: " + why));
+                : refusals.stream().limit(MAX_LISTED_NODES).collect(Collectors.joining("; "));
+        return factory.apply(
+                Optional.empty(), outcome(Deployment.State.FAILED, "no server can build the app: " + reason));
     }
 
-    /// This one first: it is likely to have the bundle.
+    /// Returns the nodes that can build. This node comes first, because it probably has the bundle.
     private List<NodeName> builders() {
         return Stream.concat(
                         others().view().nodes().stream()
                                 .filter(it -> parts.builds() && !it.draining())
                                 .map(NodeFacts::name),
-                        others().answering().stream()
-                                .filter(node -> node.state().takesSessions())
+                        others().reachableNodes().stream()
+                                .filter(node -> node.state().acceptsSessions())
                                 .filter(node -> node.hint()
                                         .filter(it -> it.roles().contains("agent"))
                                         .isPresent())
@@ -116,61 +119,65 @@ public final class Deployments implements AutoCloseable {
                 .toList();
     }
 
-    /// A client need not wait for its version to go live.
+    /// Follows a deployment in the background, so that the version goes live even if no client waits for it.
     private void follow(PublishedApp app, Deployment deployment) {
         followers.execute(() -> {
             try {
-                while (now(app, deployment).filter(Deployment::runs).isPresent())
-                    look(app, deployment, Integer.MAX_VALUE, PublishDesk.WAIT_MOST, false);
+                while (currentState(app, deployment).filter(Deployment::runs).isPresent())
+                    pollBuilder(app, deployment, Integer.MAX_VALUE, PublishService.MAX_WAIT, false);
             } catch (PublishRefusal unwritten) {
                 log.warn(
                         "could not track the deployment's progress id={} cause=\"{}\"",
                         deployment.id(),
-                        unwritten.sentence());
+                        unwritten.reason());
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
             } finally {
-                silentSince.remove(deployment.id());
+                unresponsiveSince.remove(deployment.id());
             }
         });
     }
 
-    private Optional<Deployment> now(PublishedApp app, Deployment deployment) {
-        return parts.shared().book().find(app.guid()).flatMap(it -> it.history().deployment(deployment.id()));
+    private Optional<Deployment> currentState(PublishedApp app, Deployment deployment) {
+        return parts.shared()
+                .store()
+                .find(app.guid())
+                .flatMap(it -> it.history().deployment(deployment.id()));
     }
 
-    /// As `Publishing.await`.
-    /// @param isClient who asks takes the answer for the last word
+    /// Returns a deployment's progress; see `Publishing.await`.
+    /// @param isClient whether the caller is the publishing client, which treats the result as final
     Publishing.Task task(PublishedApp app, Deployment deployment, int first, Duration wait, boolean isClient)
             throws PublishRefusal, InterruptedException {
-        List<String> lines = deployment.runs() ? look(app, deployment, first, wait, isClient) : List.of();
+        List<String> lines = deployment.runs() ? pollBuilder(app, deployment, first, wait, isClient) : List.of();
         PublishedApp known = parts.shared()
-                .book()
+                .store()
                 .find(app.guid())
                 .orElseThrow(() -> new PublishRefusal(404, "the app was deleted"));
-        Deployment now = now(app, deployment).orElse(deployment);
+        Deployment now = currentState(app, deployment).orElse(deployment);
         if (!now.runs()) {
             // The result may still be on its way to other gateways, and the client's next request can go to any.
-            if (isClient) parts.shared().book().awaitReplication();
+            if (isClient) parts.shared().store().awaitReplication();
             List<String> all = logOf(now);
-            String last = lastWord(known, now);
+            String last = summaryLine(known, now);
             lines = Stream.concat(all.stream().skip(first), first > all.size() ? Stream.empty() : Stream.of(last))
                     .toList();
         }
         return new Publishing.Task(known, now, lines, first + lines.size());
     }
 
-    /// Asks the builder, and writes down the end where there is one.
-    /// @return lines of its log while it runs
-    private List<String> look(PublishedApp app, Deployment deployment, int first, Duration wait, boolean isClient)
+    /// Queries the builder, and records the result if the build has ended.
+    /// @return the log lines of a running build
+    private List<String> pollBuilder(
+            PublishedApp app, Deployment deployment, int first, Duration wait, boolean isClient)
             throws PublishRefusal, InterruptedException {
         NodeName builder = deployment.builder().orElseThrow();
-        Optional<PublishDesk.BuildStatus> status;
+        Optional<PublishService.BuildStatus> status;
         try {
             status = others().at(builder).status(deployment.id(), first, wait);
-            silentSince.remove(deployment.id());
-        } catch (IOException unheard) {
-            if (isOver(deployment, builder, isClient))
+            unresponsiveSince.remove(deployment.id());
+        } catch (IOException unreachable) {
+            if (shouldGiveUp(deployment, builder, isClient))
                 giveUp(app, deployment, "the server " + builder + " stopped responding during the build", isClient);
             else Thread.sleep(PAUSE);
             return List.of();
@@ -178,26 +185,28 @@ public final class Deployments implements AutoCloseable {
         if (status.isEmpty())
             giveUp(app, deployment, "Carrel was restarted on server " + builder + " during the build", isClient);
         else if (status.get().outcome().state() != Deployment.State.RUNNING)
-            end(app, deployment, status.get().outcome(), status.get().release());
-        return status.map(PublishDesk.BuildStatus::lines).orElse(List.of());
+            recordOutcome(app, deployment, status.get().outcome(), status.get().release());
+        return status.map(PublishService.BuildStatus::lines).orElse(List.of());
     }
 
-    /// Only for a client is a silence the end: another gateway may hear the builder, and tell the client of a success.
-    private boolean isOver(Deployment deployment, NodeName builder, boolean isClient) {
+    /// Returns whether to give up on an unresponsive builder. Before the overall deadline, only the client's own
+    /// request gives up, because another gateway may reach the builder and report success to the client.
+    private boolean shouldGiveUp(Deployment deployment, NodeName builder, boolean isClient) {
         Instant now = parts.time().instant();
-        Instant since = silentSince.computeIfAbsent(deployment.id(), _ -> now);
-        return now.isAfter(deployment.at().plus(parts.rules().buildTimeout()).plus(BEYOND))
-                || isClient && (others().isUnreachable(builder) || now.isAfter(since.plus(SILENCE_MOST)));
+        Instant since = unresponsiveSince.computeIfAbsent(deployment.id(), _ -> now);
+        return now.isAfter(deployment.at().plus(parts.rules().buildTimeout()).plus(EXTRA_TIME))
+                || isClient && (others().isUnreachable(builder) || now.isAfter(since.plus(BUILDER_TIMEOUT)));
     }
 
-    private void giveUp(PublishedApp app, Deployment deployment, String why, boolean isClient)
+    private void giveUp(PublishedApp app, Deployment deployment, String reason, boolean isClient)
             throws PublishRefusal, InterruptedException {
-        silentSince.remove(deployment.id());
+        unresponsiveSince.remove(deployment.id());
         Deployment.State state = isClient ? Deployment.State.ABANDONED : Deployment.State.FAILED;
-        end(app, deployment, outcome(state, why + ". Publish again"), Optional.empty());
+        recordOutcome(app, deployment, outcome(state, reason + ". Publish again"), Optional.empty());
     }
 
-    private void end(PublishedApp app, Deployment deployment, Deployment.Outcome outcome, Optional<Release> release)
+    private void recordOutcome(
+            PublishedApp app, Deployment deployment, Deployment.Outcome outcome, Optional<Release> release)
             throws PublishRefusal, InterruptedException {
         parts.shared()
                 .change(
@@ -225,7 +234,7 @@ public final class Deployments implements AutoCloseable {
         }
     }
 
-    private static String lastWord(PublishedApp app, Deployment deployment) {
+    private static String summaryLine(PublishedApp app, Deployment deployment) {
         Optional<AppVersion> live = app.history().live();
         String stays =
                 live.map(it -> "Version " + it.number() + " is still live.").orElse("No version is live.");
@@ -235,7 +244,7 @@ public final class Deployments implements AutoCloseable {
         return version.equals(live) ? which + " is live." : which + " is ready to preview. " + stays;
     }
 
-    private OtherDesks others() {
+    private PublishPeers others() {
         return parts.shared().others();
     }
 

@@ -1,12 +1,12 @@
 package org.carrel.feature.publishing.service;
 
 import java.util.Optional;
-import org.carrel.feature.publishing.model.AccountNames;
+import org.carrel.auth.identity.Accounts;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
-import org.carrel.auth.identity.Accounts;
+import org.carrel.feature.publishing.model.AccountNames;
 
-/// The names under which accounts are listed as owners and viewers.
+/// Resolves the names under which accounts are listed as owners and viewers of published apps.
 public record ListedAccounts(Accounts accounts) implements AccountNames {
     @Override
     public AccountId idOf(UserId name) {
@@ -17,7 +17,7 @@ public record ListedAccounts(Accounts accounts) implements AccountNames {
     @Override
     public Optional<UserId> nameOf(AccountId account) {
         return accounts.nameOf(account)
-                .or(() -> Optional.of(account.firstName())
+                .or(() -> Optional.of(account.originalName())
                         .filter(name -> !accounts.isRemoved(account)
                                 && accounts.idOf(name).equals(account)));
     }

@@ -1,24 +1,25 @@
 package org.carrel.feature.publishing.service;
 
 import java.util.Optional;
-import org.carrel.feature.publishing.model.PublishedApp;
+import org.carrel.cluster.view.Views;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
+import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.session.Sessions;
-import org.carrel.cluster.view.Views;
 
-/// Stops this node's sessions of apps that were deleted or have moved to another address. Access to a session is
-/// decided by its address, which may now belong to another app.
-/// @param views    of this node only
-/// @param sessions of this node only
+/// Stops this node's sessions of published apps that were deleted or have moved to another address. Access to a session
+/// depends on its app's address, which may now belong to another app.
+/// @param views the views that contain only this node's sessions
+/// @param sessions the operations on this node's sessions
 public record ObsoleteAppSessions(PublishedCatalog catalog, Views views, Sessions sessions)
-        implements ReleaseKeeper.Chore {
+        implements ReleaseFetcher.Task {
     @Override
     public void run() throws InterruptedException {
         for (Session session : views.current().sessions().values()) {
             if (!session.state().isLive()) continue;
             Optional<String> reason = catalog.appOf(session).flatMap(app -> reasonToStop(app, session));
-            if (reason.isPresent()) sessions.stop(session.id(), End.Stopped.saying("the app's owners", reason.get()));
+            if (reason.isPresent())
+                sessions.stop(session.id(), End.Stopped.withReason("the app's owners", reason.get()));
         }
     }
 

@@ -8,30 +8,30 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.carrel.base.file.WriteFault;
 
-/// Directories of Carrel's own user, whatever its umask is.
+/// Creates directories that belong to Carrel's user and have fixed permissions, regardless of the umask.
 final class PrivateDirectory {
     private PrivateDirectory() {}
 
-    /// Nobody else gets in.
+    /// Creates a directory that no other user can access.
     static Path make(Path directory) throws IOException {
         return make(directory, "rwx------");
     }
 
-    /// Others get to what they know the name of.
-    static Path passable(Path directory) throws IOException {
+    /// Creates a directory that other users can traverse but not list.
+    static Path makeTraversable(Path directory) throws IOException {
         return make(directory, "rwx--x--x");
     }
 
-    static Path readable(Path directory) throws IOException {
+    static Path makeReadable(Path directory) throws IOException {
         return make(directory, "rwxr-xr-x");
     }
 
     private static Path make(Path directory, String mode) throws IOException {
-        WriteFault.permit(Files.createDirectories(directory), mode);
+        WriteFault.ensurePermissions(Files.createDirectories(directory), mode);
         return directory;
     }
 
-    /// @return nothing where it isn't there
+    /// Returns the directory's entries, or an empty list if the directory does not exist.
     static List<Path> list(Path directory) throws IOException {
         if (Files.notExists(directory)) return List.of();
         try (Stream<Path> entries = Files.list(directory)) {
@@ -39,7 +39,7 @@ final class PrivateDirectory {
         }
     }
 
-    /// With all that is in it; links aren't followed.
+    /// Deletes a path recursively, without following symbolic links.
     static void remove(Path path) throws IOException {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) for (Path inside : list(path)) remove(inside);
         Files.deleteIfExists(path);

@@ -1,12 +1,12 @@
 package org.carrel.feature.publishing.service;
 
-/// Why something can't be done to a published app: a sentence for its publisher, with the next step.
+/// Thrown when an operation on a published app is refused. The message tells the publisher the reason and what to do.
 public final class PublishRefusal extends Exception {
     private final int status;
 
-    /// @param status as HTTP would say it: 400, 403, 404, 409, 413, 503 or 507
-    public PublishRefusal(int status, String sentence) {
-        super(sentence);
+    /// @param status the corresponding HTTP status: 400, 403, 404, 409, 413, 503 or 507
+    public PublishRefusal(int status, String reason) {
+        super(reason);
         this.status = status;
     }
 
@@ -14,7 +14,7 @@ public final class PublishRefusal extends Exception {
         return status;
     }
 
-    public String sentence() {
+    public String reason() {
         return String.valueOf(getMessage());
     }
 }

@@ -12,25 +12,25 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.base.AlertSource;
+import org.carrel.base.AlertSource.Alert;
+import org.carrel.cluster.store.NodeGroup;
+import org.carrel.cluster.store.RecordType;
+import org.carrel.cluster.store.ReplicatedMap;
+import org.carrel.cluster.store.WriteRefused;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AccountNames;
 import org.carrel.feature.publishing.model.AppAddress;
 import org.carrel.feature.publishing.model.AppRecord;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Variables;
-import org.carrel.domain.user.UserId;
-import org.carrel.auth.identity.Accounts;
-import org.carrel.base.Troubles;
-import org.carrel.base.Troubles.Trouble;
-import org.carrel.cluster.store.NodeGroup;
-import org.carrel.cluster.store.RecordType;
-import org.carrel.cluster.store.ReplicatedMap;
-import org.carrel.cluster.store.WriteRefused;
 
 /// The published apps in the replicated store. Only gateways write them. Agents read whole records, because they need
 /// the variables to run an app and the permissions to admit its users.
-public final class PublishedAppStore implements Troubles {
-    /// including deleted apps
+public final class PublishedAppStore implements AlertSource {
+    /// The maximum number of records, including those of deleted apps.
     private static final int MAX_RECORDS = 50_000;
 
     public static final RecordType<AppRecord> TYPE = RecordType.of(
@@ -42,15 +42,16 @@ public final class PublishedAppStore implements Troubles {
     private final ReplicatedMap<AppRecord> records;
     private final Accounts accounts;
     private final AccountNames names;
-    /// by GUID, to notice when a secret is replaced or removed
+    /// Each app's previous variables by GUID, used to detect when a secret is replaced or removed.
     private final Map<String, Variables> lastVariables = new ConcurrentHashMap<>();
-    /// The file may contain old secrets from before this start.
+    /// Whether the store's file may still contain replaced secrets. It starts as true, because they may date from
+    /// an earlier run.
     private final AtomicBoolean hasOldSecrets = new AtomicBoolean(true);
     private volatile long position;
     private volatile Snapshot snapshot = Snapshot.NONE;
 
-    /// @param byGuid oldest first, including deleted apps
-    /// @param contested the addresses that an app had to leave
+    /// @param byGuid all apps including deleted ones, oldest first
+    /// @param contested the addresses that an app had to give up because of a conflict
     record Snapshot(long position, long accountsVersion, Map<String, PublishedApp> byGuid, Set<AppId> contested) {
         static final Snapshot NONE = new Snapshot(-1, -1, Map.of(), Set.of());
     }
@@ -81,7 +82,7 @@ public final class PublishedAppStore implements Troubles {
             TimeUnit.NANOSECONDS.timedWait(this, left);
     }
 
-    /// The same object until an app or an account changes.
+    /// Returns the current snapshot, which is the same instance until an app or an account changes.
     Snapshot snapshot() {
         long now = position;
         long accountsVersion = accounts.version();
@@ -109,10 +110,10 @@ public final class PublishedAppStore implements Troubles {
     private AppRecord resolved(AppRecord app, Map<String, AppAddress> moved) {
         AppAddress address =
                 moved.getOrDefault(app.guid(), app.labels().address().value());
-        return app.at(address, writer()).with(app.history().renumbered());
+        return app.withAddress(address, writer()).with(app.history().renumbered());
     }
 
-    /// Oldest first.
+    /// Returns the apps that are not deleted, oldest first.
     List<PublishedApp> all() {
         return snapshot().byGuid().values().stream()
                 .filter(app -> !app.deleted())
@@ -150,7 +151,7 @@ public final class PublishedAppStore implements Troubles {
         return findIncludingDeleted(app.guid()).orElseThrow();
     }
 
-    /// A change that takes something away succeeds even on a full disk.
+    /// Changes an app's record. A change that revokes or removes something succeeds even if the disk is full.
     /// @param change receives the current record, and may be called twice
     PublishedApp change(String guid, UnaryOperator<AppRecord> change) throws IOException {
         saveResolvedConflicts();
@@ -168,13 +169,15 @@ public final class PublishedAppStore implements Troubles {
         records.awaitReplication();
     }
 
-    /// To be called after changes, including those from other nodes.
+    /// Saves resolved conflicts and purges replaced secrets from the file. Call this method after changes,
+    /// including those from other nodes.
     public void tidy(boolean isGateway) throws IOException {
         if (isGateway) saveResolvedConflicts();
         if (hasOldSecrets.getAndSet(false) && !records.compact()) hasOldSecrets.set(true);
     }
 
-    /// Otherwise an app that had to move would return to the address when the other app is deleted.
+    /// Saves the resolution of address conflicts. Otherwise, an app that had to move would return to its old
+    /// address when the other app is deleted.
     private void saveResolvedConflicts() throws WriteRefused {
         Map<String, AppAddress> moved =
                 AppAddress.resolveConflicts(List.copyOf(records.all().values()));
@@ -184,18 +187,18 @@ public final class PublishedAppStore implements Troubles {
     }
 
     @Override
-    public List<Trouble> present() {
+    public List<Alert> activeAlerts() {
         return resolved().stream()
                 .filter(app -> !app.deleted())
                 .flatMap(app -> addressConflict(app).stream())
-                .limit(MOST)
+                .limit(MAX_ALERTS)
                 .toList();
     }
 
-    private Optional<Trouble> addressConflict(AppRecord app) {
+    private Optional<Alert> addressConflict(AppRecord app) {
         AppAddress address = app.labels().address().value();
         return address.movedFrom()
-                .map(lost -> new Trouble(
+                .map(lost -> new Alert(
                         "published",
                         "two apps were published under the same name, " + lost
                                 + ", while the nodes could not reach each other. The app that "

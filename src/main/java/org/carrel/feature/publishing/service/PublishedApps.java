@@ -17,8 +17,15 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.carrel.base.audit.Audit;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.SecretValue;
+import org.carrel.domain.session.End;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppAddress;
 import org.carrel.feature.publishing.model.AppLabels;
 import org.carrel.feature.publishing.model.AppNames;
@@ -30,45 +37,39 @@ import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.model.Requirements;
 import org.carrel.feature.publishing.model.VersionHistory;
-import org.carrel.domain.session.End;
-import org.carrel.domain.session.Session;
-import org.carrel.domain.session.SessionId;
-import org.carrel.domain.user.AccountId;
-import org.carrel.domain.user.Principal;
-import org.carrel.domain.user.UserId;
-import org.carrel.base.audit.Audit;
 import org.carrel.session.Sessions;
 
-/// Who may do what to a published app. Its owners may all, as long as they may publish; administrators all but put code
-/// or variables into it. There are at most `MOST` apps, and `MOST_OF_ONE` of one publisher.
+/// Implements the operations on published apps and checks their permissions. Owners may do everything, as long as they
+/// are allowed to publish. Administrators may do everything except upload code or set variables. There can be at most
+/// `MAX_APPS` apps, and `MAX_APPS_PER_PUBLISHER` per publisher.
 public final class PublishedApps implements Publishing {
-    static final int MOST = 500;
-    static final int MOST_OF_ONE = 100;
+    static final int MAX_APPS = 500;
+    static final int MAX_APPS_PER_PUBLISHER = 100;
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final Parts parts;
-    private final PublishedAppStore book;
+    private final PublishedAppStore store;
 
-    /// @param sessions of the whole cluster
-    /// @param isHeard  whether other nodes believe this one
-    /// @param pathMode no session has an origin of its own
+    /// @param sessions the sessions of the whole cluster
+    /// @param isGateway whether other nodes accept this node's changes
+    /// @param pathMode whether all sessions share the portal's origin
     public record Parts(
-            SharedBook shared,
+            SynchronousAppStore shared,
             PublishedCatalog catalog,
             ArchiveStore archives,
             Toolchain toolchain,
             Deployments deployments,
             Sessions sessions,
             PublishingRules rules,
-            BooleanSupplier isHeard,
+            BooleanSupplier isGateway,
             boolean pathMode,
             Audit audit,
             InstantSource time) {}
 
     public PublishedApps(Parts parts) {
         this.parts = parts;
-        this.book = parts.shared().book();
+        this.store = parts.shared().store();
     }
 
     @Override
@@ -89,7 +90,7 @@ public final class PublishedApps implements Publishing {
     }
 
     @Override
-    public long mostBytes() {
+    public long maxBundleBytes() {
         return parts.rules().sizeBytes();
     }
 
@@ -100,7 +101,7 @@ public final class PublishedApps implements Publishing {
 
     @Override
     public List<PublishedApp> managed(Principal who) {
-        return book.all().stream()
+        return store.all().stream()
                 .filter(app -> who.isAdmin() || app.owners().contains(who.user()))
                 .toList();
     }
@@ -108,7 +109,7 @@ public final class PublishedApps implements Publishing {
     @Override
     public PublishedApp find(Principal who, String name) throws PublishRefusal {
         return parts.shared()
-                .awaited(() -> named(managed(who), name))
+                .awaitPresent(() -> named(managed(who), name))
                 .orElseThrow(() -> new PublishRefusal(404, "the app does not exist, or you are not one of its owners"));
     }
 
@@ -123,27 +124,28 @@ public final class PublishedApps implements Publishing {
 
     @Override
     public Optional<PublishedApp> byGuid(String guid) {
-        return book.find(guid);
+        return store.find(guid);
     }
 
-    private PublishedApp changeable(Asker asker, String name) throws PublishRefusal {
-        PublishedApp app = find(asker.who(), name);
-        requireHeard();
-        // root at the node's own socket administers, and is in no group
-        if (!asker.who().isAdmin()) requirePublisher(asker.who());
+    private PublishedApp findChangeable(Actor actor, String name) throws PublishRefusal {
+        PublishedApp app = find(actor.who(), name);
+        requireGateway();
+        // Root on the node's local socket is an administrator, but belongs to no publisher group.
+        if (!actor.who().isAdmin()) requirePublisher(actor.who());
         return app;
     }
 
-    /// Who gives it code or variables can read those it has.
-    private PublishedApp owned(Asker asker, String name) throws PublishRefusal {
-        PublishedApp app = changeable(asker, name);
-        if (app.owners().contains(asker.who().user())) return app;
+    /// Returns the app if the user is an owner. Anyone who can change its code or variables can also read its
+    /// existing secrets.
+    private PublishedApp findOwned(Actor actor, String name) throws PublishRefusal {
+        PublishedApp app = findChangeable(actor, name);
+        if (app.owners().contains(actor.who().user())) return app;
         throw new PublishRefusal(
                 403, "only the app's owners can do this; you can add yourself as an owner on the app's page");
     }
 
-    private void requireHeard() throws PublishRefusal {
-        if (!parts.isHeard().getAsBoolean())
+    private void requireGateway() throws PublishRefusal {
+        if (!parts.isGateway().getAsBoolean())
             throw new PublishRefusal(
                     409,
                     "this server only runs sessions and does not accept uploads;"
@@ -151,80 +153,83 @@ public final class PublishedApps implements Publishing {
     }
 
     @Override
-    public PublishedApp create(Asker asker, String name, String title) throws PublishRefusal, InterruptedException {
-        requirePublisher(asker.who());
-        requireHeard();
-        UserId publisher = asker.who().person();
+    public PublishedApp create(Actor actor, String name, String title) throws PublishRefusal, InterruptedException {
+        requirePublisher(actor.who());
+        requireGateway();
+        UserId publisher = actor.who().person();
         PublishedApp made;
         synchronized (this) {
-            if (book.countPublishedBy(publisher) >= MOST_OF_ONE)
+            if (store.countPublishedBy(publisher) >= MAX_APPS_PER_PUBLISHER)
                 throw new PublishRefusal(
                         409,
-                        "you have reached the limit of " + MOST_OF_ONE
+                        "you have reached the limit of " + MAX_APPS_PER_PUBLISHER
                                 + " published apps; delete an app that is no longer needed");
-            if (book.all().size() >= MOST)
+            if (store.all().size() >= MAX_APPS)
                 throw new PublishRefusal(
                         409,
-                        "the cluster has reached the limit of " + MOST
+                        "the cluster has reached the limit of " + MAX_APPS
                                 + " published apps; ask an administrator to delete unused apps");
             String guid = UUID.randomUUID().toString();
             AppNames names = names(guid, publisher, name, title);
             made = parts.shared()
                     .create(AppRecord.create(
-                            guid, newId(), book.accounts().idOf(publisher), names, now(), book.writer()));
+                            guid, newId(), store.accounts().idOf(publisher), names, now(), store.writer()));
         }
-        note(asker, Audit.What.PUBLISHED_CHANGED, made, "change", "made");
+        audit(actor, Audit.EventType.PUBLISHED_CHANGED, made, "change", "made");
         return made;
     }
 
-    private AppNames names(String guid, UserId asker, String name, String title) throws PublishRefusal {
+    private AppNames names(String guid, UserId actor, String name, String title) throws PublishRefusal {
         if (!name.isEmpty()
-                && book.all().stream()
-                        .filter(app -> !app.guid().equals(guid) && app.owners().contains(asker))
+                && store.all().stream()
+                        .filter(app -> !app.guid().equals(guid) && app.owners().contains(actor))
                         .anyMatch(app -> app.names().name().equals(name)))
             throw new PublishRefusal(
                     409,
                     "you already have an app with this name; publish to"
                             + " the existing app, or choose a different name");
         try {
-            return AppNames.of(name, title, parts.catalog().taken(guid, asker));
-        } catch (IllegalArgumentException senseless) {
-            throw new PublishRefusal(400, String.valueOf(senseless.getMessage()));
+            return AppNames.of(name, title, parts.catalog().takenNames(guid, actor));
+        } catch (IllegalArgumentException invalid) {
+            throw new PublishRefusal(400, String.valueOf(invalid.getMessage()));
         }
     }
 
-    /// Nine digits, which R holds as an integer; not ending in 0, since it would write 1e+08.
+    /// Returns a random nine-digit ID, which fits in an R integer. It never ends in 0, because R might then print
+    /// it in a form such as 1e+08.
     private static int newId() {
         return RANDOM.nextInt(10_000_000, 100_000_000) * 10 + RANDOM.nextInt(1, 10);
     }
 
     @Override
-    public PublishedApp rename(Asker asker, String app, String name, String title)
+    public PublishedApp rename(Actor actor, String app, String name, String title)
             throws PublishRefusal, InterruptedException {
-        PublishedApp found = changeable(asker, app);
+        PublishedApp found = findChangeable(actor, app);
         AppNames old = found.names();
         String next = name.isEmpty() ? old.name() : name;
-        // two of one name come of being made an owner, and keep nobody from publishing
-        names(found.guid(), asker.who().person(), next.equals(old.name()) ? "" : next, title);
+        // Check only a changed name. A user who was added as an owner can have two apps with the same name, which must
+        // not prevent publishing.
+        names(found.guid(), actor.who().person(), next.equals(old.name()) ? "" : next, title);
         String shown = title.isEmpty() ? old.title() : title;
         AppNames names = found.history().deployments().isEmpty()
-                ? AppNames.of(next, shown, parts.catalog().taken(found.guid(), found.publisher()))
+                ? AppNames.of(next, shown, parts.catalog().takenNames(found.guid(), found.publisher()))
                 : new AppNames(next, shown, old.app());
         if (names.equals(old)) return found;
-        PublishedApp changed = parts.shared().change(found, known -> known.named(names, book.writer()));
-        note(asker, Audit.What.PUBLISHED_CHANGED, changed, "title", names.shown());
+        PublishedApp changed = parts.shared().change(found, known -> known.withNames(names, store.writer()));
+        audit(actor, Audit.EventType.PUBLISHED_CHANGED, changed, "title", names.displayName());
         return changed;
     }
 
     @Override
-    public PublishedApp setVariables(Asker asker, String app, Map<String, Optional<SecretValue>> changes)
+    public PublishedApp setVariables(Actor actor, String app, Map<String, Optional<SecretValue>> changes)
             throws PublishRefusal, InterruptedException {
-        PublishedApp found = owned(asker, app);
-        PublishedApp changed = parts.shared().change(found, known -> known.setting(changes, now(), book.writer()));
+        PublishedApp found = findOwned(actor, app);
+        PublishedApp changed =
+                parts.shared().change(found, known -> known.withVariables(changes, now(), store.writer()));
         if (!changed.variables().equals(found.variables()))
-            note(
-                    asker,
-                    Audit.What.PUBLISHED_CHANGED,
+            audit(
+                    actor,
+                    Audit.EventType.PUBLISHED_CHANGED,
                     changed,
                     "variables",
                     String.join(" ", new TreeSet<>(changes.keySet())));
@@ -232,22 +237,22 @@ public final class PublishedApps implements Publishing {
     }
 
     @Override
-    public PublishedApp permit(Asker asker, PublishedApp seen, Permissions wanted)
+    public PublishedApp permit(Actor actor, PublishedApp seen, Permissions wanted)
             throws PublishRefusal, InterruptedException {
         PublishedApp changed = parts.shared()
                 .change(
-                        changeable(asker, seen.guid()),
-                        known -> known.permitting(
-                                known.rights().permissions(book.accounts()).changed(seen.permissions(), wanted),
-                                book.accounts(),
-                                book.writer()));
+                        findChangeable(actor, seen.guid()),
+                        known -> known.withPermissions(
+                                known.rights().permissions(store.accounts()).changed(seen.permissions(), wanted),
+                                store.accounts(),
+                                store.writer()));
         Permissions permissions = changed.permissions();
         String viewers = permissions.everybody()
                 ? "everybody"
                 : "users " + new TreeSet<>(permissions.users()) + ", groups " + new TreeSet<>(permissions.groups());
-        note(
-                asker,
-                Audit.What.PUBLISHED_CHANGED,
+        audit(
+                actor,
+                Audit.EventType.PUBLISHED_CHANGED,
                 changed,
                 "audience",
                 "owners " + new TreeSet<>(permissions.owners()) + ", " + viewers);
@@ -255,48 +260,55 @@ public final class PublishedApps implements Publishing {
     }
 
     @Override
-    public PublishedApp trust(Asker asker, String app, boolean trusted) throws PublishRefusal, InterruptedException {
-        PublishedApp found = changeable(asker, app);
-        if (!asker.who().isAdmin()) throw new PublishRefusal(403, "only an administrator can mark an app as trusted");
-        PublishedApp changed = parts.shared().change(found, known -> known.trusting(trusted, book.writer()));
-        note(asker, Audit.What.PUBLISHED_CHANGED, changed, "trusted", trusted);
+    public PublishedApp trust(Actor actor, String app, boolean trusted) throws PublishRefusal, InterruptedException {
+        PublishedApp found = findChangeable(actor, app);
+        if (!actor.who().isAdmin()) throw new PublishRefusal(403, "only an administrator can mark an app as trusted");
+        PublishedApp changed = parts.shared().change(found, known -> known.withTrusted(trusted, store.writer()));
+        audit(actor, Audit.EventType.PUBLISHED_CHANGED, changed, "trusted", trusted);
         return changed;
     }
 
     @Override
-    public void delete(Asker asker, String app) throws PublishRefusal, InterruptedException {
-        PublishedApp found = changeable(asker, app);
+    public void delete(Actor actor, String app) throws PublishRefusal, InterruptedException {
+        PublishedApp found = findChangeable(actor, app);
 
         parts.shared().change(found, AppRecord::delete);
-        note(asker, Audit.What.PUBLISHED_DELETED, found, "title", found.names().shown());
+        audit(
+                actor,
+                Audit.EventType.PUBLISHED_DELETED,
+                found,
+                "title",
+                found.names().displayName());
 
-        End because = End.Stopped.saying(asker.who().user().value(), "the app was deleted");
-        for (Session session : parts.shared().others().view().withinReach().toList())
+        End reason = End.Stopped.withReason(actor.who().user().value(), "the app was deleted");
+        for (Session session :
+                parts.shared().others().view().reachableSessions().toList())
             if (session.state().isLive()
                     && parts.catalog()
                             .appOf(session)
                             .filter(it -> it.guid().equals(found.guid()))
-                            .isPresent()) parts.sessions().stop(session.id(), because);
+                            .isPresent()) parts.sessions().stop(session.id(), reason);
     }
 
     @Override
-    public PublishedApp describe(Asker asker, String app, String description)
+    public PublishedApp describe(Actor actor, String app, String description)
             throws PublishRefusal, InterruptedException {
-        PublishedApp found = changeable(asker, app);
+        PublishedApp found = findChangeable(actor, app);
         if (description.length() > AppLabels.MAX_DESCRIPTION_LENGTH
                 || description.chars().anyMatch(Character::isISOControl))
             throw new PublishRefusal(
                     400,
                     "a description must be one line of at most " + AppLabels.MAX_DESCRIPTION_LENGTH + " characters");
         if (description.equals(found.description())) return found;
-        PublishedApp changed = parts.shared().change(found, known -> known.described(description, book.writer()));
-        note(asker, Audit.What.PUBLISHED_CHANGED, changed, "description", description);
+        PublishedApp changed =
+                parts.shared().change(found, known -> known.withDescription(description, store.writer()));
+        audit(actor, Audit.EventType.PUBLISHED_CHANGED, changed, "description", description);
         return changed;
     }
 
     @Override
-    public void stopSession(Asker asker, String app, String id) throws PublishRefusal, InterruptedException {
-        PublishedApp found = changeable(asker, app);
+    public void stopSession(Actor actor, String app, String id) throws PublishRefusal, InterruptedException {
+        PublishedApp found = findChangeable(actor, app);
         Session session = Optional.of(id)
                 .filter(SessionId::isWellFormed)
                 .map(SessionId::new)
@@ -304,19 +316,19 @@ public final class PublishedApps implements Publishing {
                 .filter(it -> parts.catalog().appOf(it).map(PublishedApp::guid).equals(Optional.of(found.guid())))
                 .orElseThrow(() -> new PublishRefusal(404, "session not found for this app"));
         if (parts.sessions()
-                .stop(session.id(), new End.Stopped(asker.who().user().value()))
+                .stop(session.id(), new End.Stopped(actor.who().user().value()))
                 .isEmpty())
             throw new PublishRefusal(503, "could not stop the session because its node is not responding");
-        note(asker, Audit.What.SESSION_STOP, found, "session", id);
+        audit(actor, Audit.EventType.SESSION_STOP, found, "session", id);
     }
 
     @Override
-    public AppVersion upload(Asker asker, String app, InputStream bundle)
+    public AppVersion upload(Actor actor, String app, InputStream bundle)
             throws PublishRefusal, IOException, InterruptedException {
-        PublishedApp found = owned(asker, app);
+        PublishedApp found = findOwned(actor, app);
         ArchiveStore.Stored<Requirements> stored = parts.archives().put(bundle, this::inspect);
         int id = newId();
-        AccountId uploader = book.accounts().idOf(asker.who().person());
+        AccountId uploader = store.accounts().idOf(actor.who().person());
         PublishedApp changed = parts.shared()
                 .change(
                         found,
@@ -325,7 +337,7 @@ public final class PublishedApps implements Publishing {
                                         .with(new AppVersion(
                                                 id,
                                                 known.history().nextNumber(),
-                                                asker.who().person(),
+                                                actor.who().person(),
                                                 now(),
                                                 stored.digest(),
                                                 stored.bytes(),
@@ -333,24 +345,24 @@ public final class PublishedApps implements Publishing {
                                                 Optional.empty()))));
         AppVersion version =
                 changed.history().version(id).orElseThrow(() -> new PublishRefusal(404, "the app was deleted"));
-        note(asker, Audit.What.PUBLISHED_CHANGED, changed, "uploaded", version.number());
+        audit(actor, Audit.EventType.PUBLISHED_CHANGED, changed, "uploaded", version.number());
         return version;
     }
 
     private Requirements inspect(Path bundle) throws PublishRefusal {
         return parts.toolchain()
-                .inspect(BundleArchive.check(bundle, mostBytes())
+                .inspect(BundleArchive.check(bundle, maxBundleBytes())
                         .manifest()
                         .orElseThrow(() ->
                                 new PublishRefusal(400, "the bundle has no manifest.json in its top-level directory")));
     }
 
     @Override
-    public Deployment deploy(Asker asker, String app, OptionalInt version, boolean activates)
+    public Deployment deploy(Actor actor, String app, OptionalInt version, boolean activates)
             throws PublishRefusal, InterruptedException {
-        PublishedApp named = changeable(asker, app);
+        PublishedApp named = findChangeable(actor, app);
         PublishedApp found = parts.shared()
-                .awaited(() -> book.find(named.guid())
+                .awaitPresent(() -> store.find(named.guid())
                         .filter(it -> version.isEmpty()
                                 || it.history().version(version.getAsInt()).isPresent()))
                 .orElse(named);
@@ -361,17 +373,17 @@ public final class PublishedApps implements Publishing {
                         404,
                         "this version of the app does not exist; only the newest " + VersionHistory.VERSIONS_KEPT
                                 + " versions are kept"));
-        AppAddress address = AppAddress.of(parts.catalog().hasItsName(found) ? found.app() : freeAddress(found));
-        found = parts.shared().change(found, known -> known.at(address, book.writer()));
+        AppAddress address = AppAddress.of(parts.catalog().ownsAddress(found) ? found.app() : freeAddress(found));
+        found = parts.shared().change(found, known -> known.withAddress(address, store.writer()));
         Deployment deployment =
-                parts.deployments().begin(found, wanted, asker.who().person(), activates);
-        note(asker, Audit.What.PUBLISHED_DEPLOYED, found, activates ? "version" : "preview", wanted.number());
+                parts.deployments().start(found, wanted, actor.who().person(), activates);
+        audit(actor, Audit.EventType.PUBLISHED_DEPLOYED, found, activates ? "version" : "preview", wanted.number());
         return deployment;
     }
 
-    /// For an app whose address now belongs to an app in the settings.
+    /// Finds a new address for an app whose address now belongs to an app in the settings.
     private AppId freeAddress(PublishedApp app) {
-        Set<AppId> taken = parts.catalog().taken(app.guid(), app.publisher());
+        Set<AppId> taken = parts.catalog().takenNames(app.guid(), app.publisher());
         return AppNames.of(app.names().name(), app.names().title(), taken).app();
     }
 
@@ -389,10 +401,10 @@ public final class PublishedApps implements Publishing {
 
     private Task task(Principal who, String id, int first, Duration wait, boolean isClient)
             throws PublishRefusal, InterruptedException {
-        requireHeard();
-        Duration bounded = wait.compareTo(PublishDesk.WAIT_MOST) < 0 ? wait : PublishDesk.WAIT_MOST;
+        requireGateway();
+        Duration bounded = wait.compareTo(PublishService.MAX_WAIT) < 0 ? wait : PublishService.MAX_WAIT;
         PublishedApp app = parts.shared()
-                .awaited(() -> managed(who).stream()
+                .awaitPresent(() -> managed(who).stream()
                         .filter(it -> it.history().deployment(id).isPresent())
                         .findFirst())
                 .orElseThrow(() -> new PublishRefusal(404, "the deployment does not exist, or its app was deleted"));
@@ -404,11 +416,11 @@ public final class PublishedApps implements Publishing {
         return parts.time().instant();
     }
 
-    private void note(Asker asker, Audit.What what, PublishedApp app, String name, Object value) {
+    private void audit(Actor actor, Audit.EventType what, PublishedApp app, String name, Object value) {
         parts.audit()
-                .note(Audit.Entry.of(what, asker.who().user(), Audit.Entry.OK)
+                .note(Audit.Entry.of(what, actor.who().user(), Audit.Entry.OK)
                         .with("app", app.app())
                         .with(name, value)
-                        .asked(asker.head()));
+                        .withRequest(actor.head()));
     }
 }

@@ -15,64 +15,64 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.Hosting;
 import org.carrel.domain.app.Launching;
+import org.carrel.domain.app.LogReaders;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.app.Published;
+import org.carrel.domain.app.SessionVersion;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.machine.Resources;
-import org.carrel.feature.publishing.model.AppVersion;
-import org.carrel.feature.publishing.model.Deployment;
-import org.carrel.domain.app.LogReaders;
-import org.carrel.feature.publishing.model.PublishedApp;
-import org.carrel.feature.publishing.model.PublishingRules;
-import org.carrel.feature.publishing.model.Release;
-import org.carrel.domain.app.SessionVersion;
 import org.carrel.domain.quota.Allowance;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
-import org.carrel.config.catalog.AppCatalog;
+import org.carrel.feature.publishing.model.AppVersion;
+import org.carrel.feature.publishing.model.Deployment;
+import org.carrel.feature.publishing.model.PublishedApp;
+import org.carrel.feature.publishing.model.PublishingRules;
+import org.carrel.feature.publishing.model.Release;
 import org.carrel.session.access.PathModeRule;
 
-/// The apps of the settings, and behind them the published ones, each as its live version. Two names of sessions mean
-/// another version: `version-3` for its owners' previews, and that of a trial. An app of the settings wins over a
-/// published one of its name.
+/// An app catalog that adds the live versions of published apps to the apps from the settings. If both have an app with
+/// the same name, the settings take precedence. Special session names select other versions: a name such as `version-3`
+/// selects an owner's preview, and a trial name selects a release that is being tested.
 ///
-/// What keeps a published app from running on this machine is said only of a session that is to begin here: another
-/// machine may run it.
+/// A problem that prevents a published app from running on this node is reported only for a session that would start
+/// here, because another node may be able to run the app.
 public final class PublishedCatalog implements AppCatalog, PathModeRule {
     private static final String TRIAL = "trial-";
-    private static final Pattern PREVIEW = Pattern.compile(AppVersion.PREVIEW + "[0-9]+");
+    private static final Pattern PREVIEW = Pattern.compile(AppVersion.PREVIEW_PREFIX + "[0-9]+");
 
     private final Parts parts;
     private final Map<SessionKey, Trial> trials = new ConcurrentHashMap<>();
-    private volatile Offer offer = new Offer(PublishedAppStore.Snapshot.NONE, Map.of(), Map.of());
-    private volatile Names names = new Names(Set.of(), offer, Set.of());
+    private volatile Index index = new Index(PublishedAppStore.Snapshot.NONE, Map.of(), Map.of());
+    private volatile Names names = new Names(Set.of(), index, Set.of());
 
-    /// @param groups   of a user, now; never blocks
-    /// @param pathMode no session has an origin of its own
+    /// @param groups returns a user's current groups without blocking
+    /// @param pathMode whether all sessions share the portal's origin
     public record Parts(
             AppCatalog ofSettings,
-            PublishedAppStore book,
+            PublishedAppStore store,
             ReleaseFiles files,
-            ReleaseKeeper keeper,
+            ReleaseFetcher keeper,
             Toolchain toolchain,
             PublishingRules rules,
             Function<Owner, Set<String>> groups,
             boolean pathMode) {}
 
-    /// Rebuilt when an app or an account has changed.
-    /// @param claims the app at each address; if there is none, the last app that was deleted there
-    private record Offer(
+    /// The catalog entries of the published apps, which are rebuilt when an app or an account changes.
+    /// @param claims the app at each address, or the last deleted app if the address is unused
+    private record Index(
             PublishedAppStore.Snapshot source, Map<AppId, PublishedApp> claims, Map<AppId, Entry> entries) {}
 
-    /// Made anew when the settings or the book have changed.
-    private record Names(Set<AppId> ofSettings, Offer offer, Set<AppId> all) {}
+    /// The cached set of all app IDs, which is rebuilt when the settings or the published apps change.
+    private record Names(Set<AppId> ofSettings, Index index, Set<AppId> all) {}
 
     private record Trial(PublishedApp app, Release release) {}
 
@@ -80,30 +80,33 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
         this.parts = parts;
     }
 
-    private Offer offer() {
-        PublishedAppStore.Snapshot source = parts.book().snapshot();
-        Offer last = offer;
+    private Index index() {
+        PublishedAppStore.Snapshot source = parts.store().snapshot();
+        Index last = index;
         if (last.source() == source) return last;
         Map<AppId, PublishedApp> claims = new LinkedHashMap<>();
         for (PublishedApp app : source.byGuid().values())
             claims.merge(app.app(), app, (older, newer) -> older.deleted() ? newer : older);
         Map<AppId, Entry> entries = new LinkedHashMap<>();
-        claims.forEach((id, app) ->
-                usual(app).ifPresent(release -> entries.put(id, new Entry(app(app, release), Optional.empty()))));
-        Offer made = new Offer(source, claims, entries);
-        offer = made;
+        claims.forEach((id, app) -> defaultRelease(app)
+                .ifPresent(release -> entries.put(id, new Entry(app(app, release), Optional.empty()))));
+        Index made = new Index(source, claims, entries);
+        index = made;
         return made;
     }
 
-    /// Its owners see the newest until one is live.
-    private static Optional<Release> usual(PublishedApp app) {
+    /// Returns the live release. Until a version is live, returns the newest built release, which the owners can
+    /// use.
+    private static Optional<Release> defaultRelease(PublishedApp app) {
         return app.history().live().or(() -> app.history().built().findFirst()).flatMap(AppVersion::release);
     }
 
-    /// Placement knows only the usual version of an app, so that version decides about storage for previews too.
+    /// Placement knows only an app's default version, so that version also determines whether previews use storage.
     private App app(PublishedApp app, Release release) {
         return app(
-                app, release, Hosting.of(usual(app).orElse(release).runtime()).storage());
+                app,
+                release,
+                Hosting.of(defaultRelease(app).orElse(release).runtime()).storage());
     }
 
     private App app(PublishedApp app, Release release, boolean hasStorage) {
@@ -111,26 +114,28 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
         Path directory = parts.files().app(release);
         Toolchain.Command command =
                 parts.toolchain().command(release, directory, parts.files().library(release));
-        Resources usual = parts.rules().demand();
-        long memory = Math.min(usual.memoryBytes(), command.memoryBytes().orElse(Long.MAX_VALUE));
+        Resources defaultDemand = parts.rules().demand();
+        long memory =
+                Math.min(defaultDemand.memoryBytes(), command.memoryBytes().orElse(Long.MAX_VALUE));
         boolean runsCode = command.memoryBytes().isEmpty();
         Launching launching = Launching.ORDINARY
                 .with(new Hosting(hasStorage, wanted.workingCopy() && runsCode, wanted.wholeQuery()))
-                .withMemoryLimit(parts.rules().memoryLimit().orElse(usual.memoryBytes()))
-                .of(new Published(app.guid(), release.name(), app.variables().values()));
+                .withMemoryLimit(parts.rules().memoryLimit().orElse(defaultDemand.memoryBytes()))
+                .withPublished(new Published(
+                        app.guid(), release.name(), app.variables().values()));
         return new App(
                         app.app(),
                         command.kind(),
-                        app.names().shown(),
+                        app.names().displayName(),
                         app.description(),
                         Optional.of(directory.toString()),
-                        command.words(),
+                        command.arguments(),
                         command.environment(),
-                        new Resources(usual.cpuMillis(), memory),
+                        new Resources(defaultDemand.cpuMillis(), memory),
                         app.audience(parts.pathMode()),
                         IdlePolicy.DEFAULT,
                         parts.rules().startTimeout())
-                .launched(launching)
+                .withLaunching(launching)
                 .with(wanted.storage() && !hasStorage ? Map.of(Hosting.DATA_DIRECTORY, ".") : Map.of());
     }
 
@@ -145,35 +150,36 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
                 || machines().stream().anyMatch(it -> it.id().equals(id));
     }
 
-    /// Names that this app can't have: links to a deleted one of somebody else's must lead nowhere.
-    Set<AppId> taken(String guid, UserId publisher) {
+    /// Returns the names that this app cannot use. They include other users' deleted apps, so that old links never
+    /// lead to a different app.
+    Set<AppId> takenNames(String guid, UserId publisher) {
         Set<AppId> taken = new HashSet<>(ofSettings());
-        offer().claims().forEach((id, app) -> {
+        index().claims().forEach((id, app) -> {
             if (!app.guid().equals(guid) && !(app.deleted() && app.owners().contains(publisher))) taken.add(id);
         });
         return taken;
     }
 
-    /// Whether sessions of its name are its own.
-    boolean hasItsName(PublishedApp app) {
+    /// Returns whether the app's address currently resolves to this app.
+    boolean ownsAddress(PublishedApp app) {
         return claim(app.app()).filter(it -> it.guid().equals(app.guid())).isPresent();
     }
 
-    /// The app that a session runs, even if the app was deleted or has moved. Sessions that an earlier version started
-    /// have no GUID, so their address must do.
+    /// Returns the app that a session runs, even if the app was deleted or has moved. Sessions started by an
+    /// earlier version have no GUID, and are matched by address.
     Optional<PublishedApp> appOf(Session session) {
         if (session.publishedApp().isPresent())
-            return parts.book().findIncludingDeleted(session.publishedApp().get());
+            return parts.store().findIncludingDeleted(session.publishedApp().get());
         return claim(session.app()).filter(app -> !app.created().isAfter(session.since()));
     }
 
     private Optional<PublishedApp> claim(AppId id) {
-        return Optional.ofNullable(offer().claims().get(id)).filter(_ -> !isOfSettings(id));
+        return Optional.ofNullable(index().claims().get(id)).filter(_ -> !isOfSettings(id));
     }
 
     @Override
     public List<Entry> entries() {
-        Map<AppId, Entry> published = offer().entries();
+        Map<AppId, Entry> published = index().entries();
         if (published.isEmpty()) return parts.ofSettings().entries();
         Set<AppId> taken = ofSettings();
         return Stream.concat(
@@ -186,9 +192,9 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
     @Override
     public Set<AppId> ids() {
         Set<AppId> ofSettings = parts.ofSettings().ids();
-        Offer published = offer();
+        Index published = index();
         Names known = names;
-        if (known.offer() == published && known.ofSettings().equals(ofSettings)) return known.all();
+        if (known.index() == published && known.ofSettings().equals(ofSettings)) return known.all();
         Set<AppId> all = new HashSet<>(ofSettings);
         all.addAll(published.entries().keySet());
         Names made = new Names(ofSettings, published, Collections.unmodifiableSet(all));
@@ -205,7 +211,7 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
     public Optional<Entry> find(AppId id) {
         return parts.ofSettings()
                 .find(id)
-                .or(() -> claim(id).map(_ -> offer().entries().get(id)));
+                .or(() -> claim(id).map(_ -> index().entries().get(id)));
     }
 
     @Override
@@ -215,32 +221,33 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
         Optional<PublishedApp> published = claim(key.app());
         if (published.isEmpty()) return parts.ofSettings().find(key);
         PublishedApp app = published.get();
-        if (!PREVIEW.matcher(key.name()).matches()) return usual(app).map(release -> here(app, release));
+        if (!PREVIEW.matcher(key.name()).matches()) return defaultRelease(app).map(release -> localEntry(app, release));
         if (!app.owners().contains(key.owner())
                 && !parts.groups().apply(key.owner()).contains(Audience.ADMINISTRATORS))
-            return hindered(key, "only the app's owners can choose a version; open the app from the portal");
+            return withProblem(key, "only the app's owners can choose a version; open the app from the portal");
         return app.history()
                 .built()
                 .filter(it -> it.previewName().equals(key.name()))
                 .findFirst()
                 .flatMap(AppVersion::release)
-                .map(release -> here(app, release))
-                .or(() -> hindered(
+                .map(release -> localEntry(app, release))
+                .or(() -> withProblem(
                         key,
                         "this version does not exist or was not built; see"
                                 + " the app's page for the available versions"));
     }
 
-    private Entry here(PublishedApp app, Release release) {
-        return new Entry(app(app, release), parts.keeper().obstacle(release));
+    private Entry localEntry(PublishedApp app, Release release) {
+        return new Entry(app(app, release), parts.keeper().problem(release));
     }
 
-    private Optional<Entry> hindered(SessionKey key, String why) {
-        return find(key.app()).map(entry -> new Entry(entry.app(), Optional.of(why)));
+    private Optional<Entry> withProblem(SessionKey key, String reason) {
+        return find(key.app()).map(entry -> new Entry(entry.app(), Optional.of(reason)));
     }
 
-    /// Until `untry`, a session of the key begins with a release that isn't in the book.
-    SessionKey tryOut(PublishedApp app, Deployment deployment, Release release) {
+    /// Returns a session key that runs a release that is not in the store yet. The key is valid until
+    /// `unregisterTrial` is called.
+    SessionKey registerTrial(PublishedApp app, Deployment deployment, Release release) {
         SessionKey key = new SessionKey(deployment.by(), app.app(), TRIAL + deployment.id());
         trials.put(key, new Trial(app, release));
         return key;
@@ -256,7 +263,7 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
         return key.name().matches(TRIAL + "[0-9a-f]{16}");
     }
 
-    void untry(SessionKey key) {
+    void unregisterTrial(SessionKey key) {
         trials.remove(key);
     }
 
@@ -264,7 +271,7 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
     public boolean awaitFiles(Published published, Duration wait) throws IOException, InterruptedException {
         Release release = Stream.concat(
                         trials.values().stream().map(Trial::release),
-                        parts.book().find(published.guid()).stream()
+                        parts.store().find(published.guid()).stream()
                                 .flatMap(app -> app.history().built())
                                 .flatMap(version -> version.release().stream()))
                 .filter(it -> it.name().equals(published.release()))
@@ -286,7 +293,7 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
     public Optional<LogReaders> logReaders(Session session) {
         if (session.publishedApp().isEmpty() && claim(session.app()).isEmpty()) return Optional.empty();
         // Without a GUID, the session could be of either app that was published at a contested address.
-        boolean isAmbiguous = session.publishedApp().isEmpty() && parts.book().isContested(session.app());
+        boolean isAmbiguous = session.publishedApp().isEmpty() && parts.store().isContested(session.app());
         return Optional.of(appOf(session)
                 .filter(_ -> !isAmbiguous)
                 .map(app -> LogReaders.of(app, session))
@@ -295,7 +302,7 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
 
     @Override
     public boolean allows(AppId app, Owner user) {
-        PublishedApp published = offer().claims().get(app);
+        PublishedApp published = index().claims().get(app);
         return published == null || published.mayShareOriginFor(user) || isOfSettings(app);
     }
 
@@ -310,8 +317,8 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
     }
 
     @Override
-    public Optional<String> countedWith(Owner user) {
-        return parts.ofSettings().countedWith(user);
+    public Optional<String> quotaGroup(Owner user) {
+        return parts.ofSettings().quotaGroup(user);
     }
 
     @Override

@@ -7,96 +7,98 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.carrel.base.http.RequestHead;
 import org.carrel.domain.app.SecretValue;
+import org.carrel.domain.user.Principal;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.Permissions;
 import org.carrel.feature.publishing.model.PublishedApp;
-import org.carrel.domain.user.Principal;
-import org.carrel.base.http.RequestHead;
 
-/// What can be done to published apps, by whatever interface. It checks who may, and writes the audit log. A change is
-/// on this machine's disk, and known to the others that answer, when its call returns. All of it may block.
+/// The operations on published apps, shared by all APIs. They check permissions and write the audit log. When a call
+/// returns, its change is on this node's disk and has been replicated to the responding nodes. Every method may block.
 public interface Publishing {
-    /// @param who  proved by the caller, with the scope that its interface wants
-    /// @param head of the request, for the audit log
-    record Asker(Principal who, RequestHead head) {}
+    /// @param who the user, whom the caller has authenticated with the scope that its API requires
+    /// @param head the request, for the audit log
+    record Actor(Principal who, RequestHead head) {}
 
-    /// How far a deployment is.
-    /// @param lines from the one that was asked for
-    /// @param next  which to ask for the next time; there are no more when the deployment doesn't run
+    /// The progress of a deployment.
+    /// @param lines the log, starting at the requested line
+    /// @param next the line to request next; no more lines follow once the deployment has ended
     record Task(PublishedApp app, Deployment deployment, List<String> lines, int next) {}
 
-    /// @throws PublishRefusal saying who may
+    /// @throws PublishRefusal if the user may not publish; the message explains how to get permission
     void requirePublisher(Principal who) throws PublishRefusal;
 
     boolean mayPublish(Principal who);
 
-    /// Of a bundle.
-    long mostBytes();
+    /// Returns the maximum size of a bundle.
+    long maxBundleBytes();
 
-    /// Whether sessions have no origins of their own, so that only trusted apps reach their audience.
+    /// Returns whether sessions share the portal's origin, in which case only trusted apps are available to their
+    /// audience.
     boolean isPathMode();
 
-    /// What somebody owns; for who has the scope `admin`, all. The oldest first.
+    /// Returns the apps that the user owns, oldest first. With the scope `admin`, returns all apps.
     List<PublishedApp> managed(Principal who);
 
-    /// @param name its GUID, its id, or what the catalog calls it
-    /// @throws PublishRefusal 404, also where it isn't among `managed`
+    /// @param name the app's GUID, numeric ID or catalog name
+    /// @throws PublishRefusal with status 404, if the app is not among those that `managed` returns
     PublishedApp find(Principal who, String name) throws PublishRefusal;
 
-    /// Whoever asks: to lead them to its address, where its audience is checked.
+    /// Finds an app without checking permissions. This is used to redirect to the app's URL, where its audience is
+    /// checked.
     Optional<PublishedApp> byGuid(String guid);
 
-    /// @param name  may be empty
-    /// @param title likewise
-    /// @throws PublishRefusal 409 where the asker owns one of this name
-    PublishedApp create(Asker asker, String name, String title) throws PublishRefusal, InterruptedException;
+    /// Creates an app. The name and the title may be empty.
+    /// @throws PublishRefusal with status 409, if the user already owns an app with this name
+    PublishedApp create(Actor actor, String name, String title) throws PublishRefusal, InterruptedException;
 
-    /// Its address stays once it was deployed.
-    /// @param name  empty: it stays
-    /// @param title likewise
-    PublishedApp rename(Asker asker, String app, String name, String title) throws PublishRefusal, InterruptedException;
+    /// Changes an app's name and title. An empty argument keeps the current value. The app's URL does not change
+    /// after its first deployment.
+    PublishedApp rename(Actor actor, String app, String name, String title) throws PublishRefusal, InterruptedException;
 
     /// @param description for the app's tile; may be empty
-    PublishedApp describe(Asker asker, String app, String description) throws PublishRefusal, InterruptedException;
+    PublishedApp describe(Actor actor, String app, String description) throws PublishRefusal, InterruptedException;
 
     /// Stops a user's session of this app, for example one that runs a version that was rolled back.
-    void stopSession(Asker asker, String app, String session) throws PublishRefusal, InterruptedException;
+    void stopSession(Actor actor, String app, String session) throws PublishRefusal, InterruptedException;
 
-    /// For sessions that begin from now on.
-    /// @param changes one without a value is removed
-    PublishedApp setVariables(Asker asker, String app, Map<String, Optional<SecretValue>> changes)
+    /// Changes the environment variables of future sessions.
+    /// @param changes the new values; an empty value removes the variable
+    PublishedApp setVariables(Actor actor, String app, Map<String, Optional<SecretValue>> changes)
             throws PublishRefusal, InterruptedException;
 
-    /// What others have changed since stays.
-    /// @param seen by who made `wanted` of its permissions
-    PublishedApp permit(Asker asker, PublishedApp seen, Permissions wanted) throws PublishRefusal, InterruptedException;
+    /// Applies the difference between the permissions of `seen` and `wanted`, so that other users' concurrent
+    /// changes are kept.
+    /// @param seen the state of the app on which the user based the change
+    PublishedApp permit(Actor actor, PublishedApp seen, Permissions wanted) throws PublishRefusal, InterruptedException;
 
-    /// By administrators.
-    PublishedApp trust(Asker asker, String app, boolean trusted) throws PublishRefusal, InterruptedException;
+    /// Marks an app as trusted or untrusted. Only administrators may do this.
+    PublishedApp trust(Actor actor, String app, boolean trusted) throws PublishRefusal, InterruptedException;
 
-    /// With its versions and variables; its sessions end.
-    void delete(Asker asker, String app) throws PublishRefusal, InterruptedException;
+    /// Deletes an app with its versions and variables, and stops its sessions.
+    void delete(Actor actor, String app) throws PublishRefusal, InterruptedException;
 
-    /// Checks a bundle and keeps it as the next version. Nothing is built yet.
-    /// @param bundle a `tar.gz` with a `manifest.json`; not read where the asker may not upload
-    /// @throws IOException when it can't be read to its end
-    AppVersion upload(Asker asker, String app, InputStream bundle)
+    /// Validates a bundle and stores it as the next version, without building it.
+    /// @param bundle a `tar.gz` archive with a `manifest.json`, which is not read if the user may not upload
+    /// @throws IOException if the bundle cannot be read completely
+    AppVersion upload(Actor actor, String app, InputStream bundle)
             throws PublishRefusal, IOException, InterruptedException;
 
-    /// Returns at once. A version that was built before is live then.
-    /// @param version   its id; empty: the newest
-    /// @param activates else it is only made ready for a preview
-    Deployment deploy(Asker asker, String app, OptionalInt version, boolean activates)
+    /// Starts a deployment without waiting for its build. A version that was already built is deployed immediately.
+    /// @param version the version's ID, or empty for the newest version
+    /// @param activates true to make the version live, or false to prepare it only for a preview
+    Deployment deploy(Actor actor, String app, OptionalInt version, boolean activates)
             throws PublishRefusal, InterruptedException;
 
-    /// For the client that waits for a deployment: where its builder stays silent it is given up, so that the client
-    /// has an answer.
-    /// @param first line that is wanted, from 0
-    /// @param wait  at most, for that line or the end; up to 5 s
+    /// Returns a deployment's progress to the publishing client. If the builder stops responding, the deployment is
+    /// abandoned, so that the client gets a final result.
+    /// @param first the first log line to return, starting at 0
+    /// @param wait how long to wait for that line or for the end, at most 5 seconds
     Task await(Principal who, String deployment, int first, Duration wait) throws PublishRefusal, InterruptedException;
 
-    /// The same for who only looks on.
+    /// Returns a deployment's progress to an observer. Unlike `await`, this method does not abandon the deployment
+    /// if the builder stops responding.
     Task watch(Principal who, String deployment, int first, Duration wait) throws PublishRefusal, InterruptedException;
 }

@@ -9,7 +9,6 @@ import java.time.Duration;
 import org.carrel.cluster.rpc.NodeCall;
 import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.cluster.rpc.NodeServer;
-import org.carrel.cluster.rpc.Words.Nothing;
 import org.carrel.cluster.trust.Peer;
 import org.carrel.feature.publishing.legacy.LegacyApp;
 import org.carrel.feature.publishing.model.Release;
@@ -17,74 +16,89 @@ import org.carrel.feature.publishing.model.Release;
 /// The calls between nodes that build published apps and transfer their files.
 public final class PublishingCalls {
     /// replaced by `START_BUILD`
-    public static final NodeCall<LegacyApp.Build, PublishWords.Objection> BUILD = new NodeCall<>(
+    public static final NodeCall<LegacyApp.Build, PublishMessages.BuildResponse> BUILD = new NodeCall<>(
             "/v1/published/build",
             GATEWAYS,
             AGENTS,
             LegacyApp.Build.class,
-            PublishWords.Objection.class,
+            PublishMessages.BuildResponse.class,
             PublishingCalls::legacyBuild);
 
-    public static final NodeCall<PublishWords.Build, PublishWords.Objection> START_BUILD = new NodeCall<>(
+    public static final NodeCall<PublishMessages.Build, PublishMessages.BuildResponse> START_BUILD = new NodeCall<>(
             "/v1/published/start-build",
             GATEWAYS,
             AGENTS,
-            PublishWords.Build.class,
-            PublishWords.Objection.class,
+            PublishMessages.Build.class,
+            PublishMessages.BuildResponse.class,
             PublishingCalls::build);
 
-    public static final NodeCall<PublishWords.AskStatus, PublishWords.MaybeStatus> STATUS = new NodeCall<>(
+    public static final NodeCall<PublishMessages.StatusRequest, PublishMessages.MaybeStatus> STATUS = new NodeCall<>(
             "/v1/published/status",
             GATEWAYS,
             AGENTS,
-            PublishWords.AskStatus.class,
-            PublishWords.MaybeStatus.class,
+            PublishMessages.StatusRequest.class,
+            PublishMessages.MaybeStatus.class,
             PublishingCalls::status);
 
-    public static final NodeCall<PublishWords.AskArchive, PublishWords.MaybePiece> PIECE = new NodeCall<>(
+    public static final NodeCall<PublishMessages.ArchiveRequest, PublishMessages.MaybePiece> PIECE = new NodeCall<>(
             "/v1/published/piece",
             ANY,
             ANY,
-            PublishWords.AskArchive.class,
-            PublishWords.MaybePiece.class,
+            PublishMessages.ArchiveRequest.class,
+            PublishMessages.MaybePiece.class,
             PublishingCalls::piece);
 
-    public static final NodeCall<Release, PublishWords.Held> HOLD =
-            new NodeCall<>("/v1/published/hold", AGENTS, ANY, Release.class, PublishWords.Held.class, PublishingCalls::hold);
+    public static final NodeCall<Release, PublishMessages.HoldResponse> HOLD = new NodeCall<>(
+            "/v1/published/hold",
+            AGENTS,
+            ANY,
+            Release.class,
+            PublishMessages.HoldResponse.class,
+            PublishingCalls::hold);
 
+    private PublishingCalls() {}
 
-private PublishingCalls() {}
-
-public static void addTo(NodeProtocol protocol) {
-protocol.add(BUILD, START_BUILD, STATUS, PIECE, HOLD);
-protocol.addClient(PublishDesk.class, "published apps", RemotePublishing::new);
-}
-
-    private static PublishWords.Objection build(NodeServer server, Peer peer, PublishWords.Build request) throws IOException, InterruptedException {
-        return new PublishWords.Objection(server.api(PublishDesk.class).build(request.app(), request.deployment()));
+    public static void addTo(NodeProtocol protocol) {
+        protocol.add(BUILD, START_BUILD, STATUS, PIECE, HOLD);
+        protocol.addClient(PublishService.class, "published apps", RemotePublishing::new);
     }
 
-    private static PublishWords.Objection legacyBuild(NodeServer server, Peer peer, LegacyApp.Build request)
+    private static PublishMessages.BuildResponse build(NodeServer server, Peer peer, PublishMessages.Build request)
+            throws IOException, InterruptedException {
+        return new PublishMessages.BuildResponse(
+                server.api(PublishService.class).build(request.app(), request.deployment()));
+    }
+
+    private static PublishMessages.BuildResponse legacyBuild(NodeServer server, Peer peer, LegacyApp.Build request)
             throws IOException, InterruptedException {
         return build(
-                server, peer, new PublishWords.Build(request.app().view(), request.deployment().current()));
+                server,
+                peer,
+                new PublishMessages.Build(
+                        request.app().view(), request.deployment().current()));
     }
 
-    private static PublishWords.MaybeStatus status(NodeServer server, Peer peer, PublishWords.AskStatus request) throws IOException, InterruptedException {
-        Duration wait = bounded(request.waitMillis(), PublishDesk.WAIT_MOST);
-        return new PublishWords.MaybeStatus(server.api(PublishDesk.class).status(request.deployment(), Math.max(0, request.first()), wait));
+    private static PublishMessages.MaybeStatus status(
+            NodeServer server, Peer peer, PublishMessages.StatusRequest request)
+            throws IOException, InterruptedException {
+        Duration wait = bounded(request.waitMillis(), PublishService.MAX_WAIT);
+        return new PublishMessages.MaybeStatus(
+                server.api(PublishService.class).status(request.deployment(), Math.max(0, request.first()), wait));
     }
 
-    private static PublishWords.MaybePiece piece(NodeServer server, Peer peer, PublishWords.AskArchive request) throws IOException, InterruptedException {
-        return new PublishWords.MaybePiece(server.api(PublishDesk.class).piece(request.archive(), request.offset()));
+    private static PublishMessages.MaybePiece piece(
+            NodeServer server, Peer peer, PublishMessages.ArchiveRequest request)
+            throws IOException, InterruptedException {
+        return new PublishMessages.MaybePiece(
+                server.api(PublishService.class).piece(request.archive(), request.offset()));
     }
 
-    private static PublishWords.Held hold(NodeServer server, Peer peer, Release request) throws IOException, InterruptedException {
-        return new PublishWords.Held(server.api(PublishDesk.class).hold(request));
+    private static PublishMessages.HoldResponse hold(NodeServer server, Peer peer, Release request)
+            throws IOException, InterruptedException {
+        return new PublishMessages.HoldResponse(server.api(PublishService.class).fetchRelease(request));
     }
 
     private static Duration bounded(long millis, Duration max) {
         return Duration.ofMillis(Math.clamp(millis, 0, max.toMillis()));
     }
-
 }

@@ -19,35 +19,36 @@ public final class PublishingReader {
     private PublishingReader() {}
 
     public static PublishingRules read(SectionReader section) {
-        PublishingRules usual = PublishingRules.USUAL;
+        PublishingRules defaults = PublishingRules.DEFAULT;
         Audience publishers = new Audience(
                 Set.copyOf(section.list("users", AppReader::user).orElse(List.of())),
                 section.list("groups", AppReader::group)
                         .map(Set::copyOf)
-                        .orElse(usual.publishers().groups()));
+                        .orElse(defaults.publishers().groups()));
         long memory =
-                section.bytes("memory", 16L << 20, 1L << 50, usual.demand().memoryBytes());
+                section.bytes("memory", 16L << 20, 1L << 50, defaults.demand().memoryBytes());
         Optional<Long> limit =
                 section.value("memory-limit", word -> word.equals("unlimited") ? 0L : Quantities.bytes(word));
         if (limit.filter(it -> it > 0 && it < memory).isPresent())
             section.error(
                     "memory-limit",
-                    "must be at least as large as the `memory` setting (" + Quantities.words(memory) + ")");
+                    "must be at least as large as the `memory` setting (" + Quantities.format(memory) + ")");
         PublishingRules rules = new PublishingRules(
                 publishers,
-                new Resources(usual.demand().cpuMillis(), memory),
+                new Resources(defaults.demand().cpuMillis(), memory),
                 limit,
-                section.duration("start-timeout", Duration.ofSeconds(1), Duration.ofHours(1), usual.startTimeout()),
-                section.bytes("size", 1L << 20, PublishingRules.SIZE_MOST, usual.sizeBytes()),
-                section.duration("build-timeout", Duration.ofSeconds(10), Duration.ofDays(1), usual.buildTimeout()),
-                section.bytes("build-memory", 128L << 20, 1L << 50, usual.buildMemoryBytes()),
+                section.duration("start-timeout", Duration.ofSeconds(1), Duration.ofHours(1), defaults.startTimeout()),
+                section.bytes("size", 1L << 20, PublishingRules.MAX_SIZE_BYTES, defaults.sizeBytes()),
+                section.duration("build-timeout", Duration.ofSeconds(10), Duration.ofDays(1), defaults.buildTimeout()),
+                section.bytes("build-memory", 128L << 20, 1L << 50, defaults.buildMemoryBytes()),
                 section.value("cran", PublishingReader::repository),
                 section.value("pypi", PublishingReader::repository));
-        section.done();
+        section.rejectUnknownKeys();
         return rules;
     }
 
-    /// Publishers' code runs where the address is used, so it can't hold a password.
+    /// Parses the URL of a package repository. The URL must not contain a password, because publishers' code can
+    /// read it.
     private static String repository(String text) {
         String address = text.startsWith("/") ? "file://" + text : text;
         if (!REPOSITORY.matcher(address).matches())

@@ -12,30 +12,31 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.carrel.base.file.AtomicFile;
+import org.carrel.base.file.WriteFault;
 import org.carrel.base.json.Json;
 import org.carrel.feature.publishing.model.Digest;
 import org.carrel.feature.publishing.model.InstalledPackage;
 import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.model.Release;
-import org.carrel.base.file.AtomicFile;
-import org.carrel.base.file.WriteFault;
 
-/// Archives as sessions and builds read them. All of it is written by Carrel's own user and by nobody else, and is made
-/// anew from the archives where it is missing. Others get only to what they know the name of.
+/// Maintains the unpacked archives that sessions and builds read. Only Carrel's user writes these files, and missing
+/// files are recreated from the archives. Other users cannot list the directories, so they can reach only paths that
+/// they know.
 ///
-/// | name | what |
+/// | Path | Content |
 /// |---|---|
-/// | `trees/<digest>/` | an archive, unpacked |
-/// | `releases/<name>/app` | a link to the tree of its files |
-/// | `releases/<name>/library/` | links to the top entries of its packages' trees |
-/// | `cache/<key>` | the digest of the package that was installed for this key, here or elsewhere |
-/// | `passing/` | what is being unpacked, or written by a build |
+/// | `trees/<digest>/` | an unpacked archive |
+/// | `releases/<name>/app` | a link to the tree with the release's files |
+/// | `releases/<name>/library/` | links to the top-level entries of the release's package trees |
+/// | `cache/<key>` | the digest of the package that any node installed for this key |
+/// | `passing/` | temporary files from unpacking and from builds |
 public final class ReleaseFiles {
     private final Path directory;
     private final ArchiveStore archives;
     private final InstantSource time;
 
-    /// Removes what an earlier program had begun.
+    /// Opens the directory and deletes the temporary files of an earlier process.
     public ReleaseFiles(Path directory, ArchiveStore archives, InstantSource time) throws IOException {
         this.directory = directory;
         this.archives = archives;
@@ -55,7 +56,7 @@ public final class ReleaseFiles {
         return directory.resolve("cache");
     }
 
-    /// where it is, or will be
+    /// Returns the path of the release's app directory, which may not exist yet.
     Path app(Release release) {
         return releases().resolve(release.name()).resolve("app");
     }
@@ -68,31 +69,31 @@ public final class ReleaseFiles {
         return Files.exists(app(release));
     }
 
-    /// Unpacked now, where it wasn't before.
-    /// @param archive is on this machine
+    /// Returns the directory with the archive's content, and unpacks the archive first if necessary.
+    /// @param archive an archive that is stored on this node
     public Path tree(Digest archive) throws IOException {
         Path tree = trees().resolve(archive.value());
         if (Files.exists(tree)) return tree;
-        Path fresh = fresh();
+        Path temporary = createTemporaryDirectory();
         try {
-            archives.requireRoom(BundleArchive.check(archives.path(archive), PublishingRules.SIZE_MOST)
+            archives.requireFreeSpace(BundleArchive.check(archives.path(archive), PublishingRules.MAX_SIZE_BYTES)
                     .bytes());
-            BundleArchive.unpack(archives.path(archive), fresh, PublishingRules.SIZE_MOST);
-            return put(fresh, tree);
+            BundleArchive.unpack(archives.path(archive), temporary, PublishingRules.MAX_SIZE_BYTES);
+            return put(temporary, tree);
         } catch (PublishRefusal refused) {
-            throw new IOException(refused.sentence(), refused);
+            throw new IOException(refused.reason(), refused);
         } finally {
-            PrivateDirectory.remove(fresh);
+            PrivateDirectory.remove(temporary);
         }
     }
 
-    /// @param release whose archives are on this machine
+    /// @param release a release whose archives are stored on this node
     void install(Release release) throws IOException {
         if (has(release)) return;
-        Path fresh = PrivateDirectory.readable(fresh());
+        Path temporary = PrivateDirectory.makeReadable(createTemporaryDirectory());
         try {
-            Files.createSymbolicLink(fresh.resolve("app"), tree(release.files()));
-            Path library = PrivateDirectory.readable(fresh.resolve("library"));
+            Files.createSymbolicLink(temporary.resolve("app"), tree(release.files()));
+            Path library = PrivateDirectory.makeReadable(temporary.resolve("library"));
             for (Digest archive : packages(release).stream()
                     .flatMap(it -> it.archive().stream())
                     .toList())
@@ -101,68 +102,70 @@ public final class ReleaseFiles {
                     if (!Files.isSymbolicLink(link)) Files.createSymbolicLink(link, top);
                 }
             AtomicFile.sync(library);
-            AtomicFile.sync(fresh);
-            put(fresh, releases().resolve(release.name()));
+            AtomicFile.sync(temporary);
+            put(temporary, releases().resolve(release.name()));
         } finally {
-            PrivateDirectory.remove(fresh);
+            PrivateDirectory.remove(temporary);
         }
     }
 
-    /// Of two that make the same at once, the first one's stays.
-    private Path put(Path fresh, Path target) throws IOException {
-        PrivateDirectory.passable(target.resolveSibling(""));
+    /// Moves a directory into place. If two threads create the same target concurrently, the first result is kept.
+    private Path put(Path temporary, Path target) throws IOException {
+        PrivateDirectory.makeTraversable(target.resolveSibling(""));
         try {
-            Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException failed) {
             if (Files.notExists(target)) throw failed;
         }
         return target;
     }
 
-    /// Gone at once, though its removal takes a while.
+    /// Deletes a directory. It is moved away first, so that it disappears atomically.
     void discard(Path target) throws IOException {
-        Path fresh = fresh();
-        Files.move(target, fresh.resolve("gone"), StandardCopyOption.ATOMIC_MOVE);
-        PrivateDirectory.remove(fresh);
+        Path temporary = createTemporaryDirectory();
+        Files.move(target, temporary.resolve("gone"), StandardCopyOption.ATOMIC_MOVE);
+        PrivateDirectory.remove(temporary);
     }
 
-    private Path fresh() throws IOException {
-        PrivateDirectory.passable(directory);
-        Path passing = PrivateDirectory.passable(directory.resolve("passing"));
-        return PrivateDirectory.passable(passing.resolve(UUID.randomUUID().toString()));
+    private Path createTemporaryDirectory() throws IOException {
+        PrivateDirectory.makeTraversable(directory);
+        Path passing = PrivateDirectory.makeTraversable(directory.resolve("passing"));
+        return PrivateDirectory.makeTraversable(
+                passing.resolve(UUID.randomUUID().toString()));
     }
 
-    /// An empty file that whoever knows its path may write, and nobody else read: how a build, under another user,
-    /// gives its result. To be given to `keep` or to `drop`.
-    public Path outlet() throws IOException {
-        Path outlet = Files.createFile(fresh().resolve("outlet"));
-        WriteFault.permit(outlet, "rw--w--w-");
-        return outlet;
+    /// Creates an empty file to which a build job, running as another user, writes its result. Any user who knows
+    /// the path can write the file, but only Carrel can read it. The caller must pass the file to `storeOutput` or
+    /// `discardOutput`.
+    public Path createOutputFile() throws IOException {
+        Path outputFile = Files.createFile(createTemporaryDirectory().resolve("outlet"));
+        WriteFault.ensurePermissions(outputFile, "rw--w--w-");
+        return outputFile;
     }
 
-    /// Takes the `tar.gz` that was written there, as a stranger's.
-    public Digest keep(Path outlet) throws IOException, PublishRefusal {
-        try (InputStream from = Files.newInputStream(outlet)) {
-            return archives.put(from, archive -> BundleArchive.check(archive, archives.mostBytes()))
+    /// Validates the untrusted `tar.gz` archive in an output file, and stores it.
+    public Digest storeOutput(Path outputFile) throws IOException, PublishRefusal {
+        try (InputStream from = Files.newInputStream(outputFile)) {
+            return archives.put(from, archive -> BundleArchive.check(archive, archives.maxBytes()))
                     .digest();
         } finally {
-            drop(outlet);
+            discardOutput(outputFile);
         }
     }
 
-    public void drop(Path outlet) throws IOException {
-        PrivateDirectory.remove(outlet.resolveSibling(""));
+    public void discardOutput(Path outputFile) throws IOException {
+        PrivateDirectory.remove(outputFile.resolveSibling(""));
     }
 
-    /// The package that was installed for this key. Asking keeps it from being swept.
+    /// Returns the cached package for the key, and marks the entry as recently used so that it is not cleaned up.
     public Optional<Digest> cached(Digest key) throws IOException {
-        Optional<Digest> archive = named(cache().resolve(key.value())).filter(archives::has);
+        Optional<Digest> archive = readCacheEntry(cache().resolve(key.value())).filter(archives::has);
         if (archive.isPresent()) Files.setLastModifiedTime(cache().resolve(key.value()), FileTime.from(time.instant()));
         return archive;
     }
 
-    /// What an entry of the cache says.
-    static Optional<Digest> named(Path entry) throws IOException {
+    /// Reads the digest from a cache entry.
+    static Optional<Digest> readCacheEntry(Path entry) throws IOException {
         try {
             return Optional.of(Files.readString(entry))
                     .filter(Digest::isWellFormed)
@@ -173,21 +176,21 @@ public final class ReleaseFiles {
     }
 
     public void cache(Digest key, Digest archive) throws IOException {
-        PrivateDirectory.passable(directory);
+        PrivateDirectory.makeTraversable(directory);
         if (cached(key).isEmpty())
             AtomicFile.replace(
                     PrivateDirectory.make(cache()).resolve(key.value()),
                     archive.value().getBytes(StandardCharsets.UTF_8));
     }
 
-    /// @return for `Release.packages`
-    public Digest list(List<InstalledPackage> packages) throws IOException {
+    /// Stores a package list and returns its digest, for `Release.packages`.
+    public Digest storePackageList(List<InstalledPackage> packages) throws IOException {
         return archives.put(Json.bytes(packages));
     }
 
-    /// @param release whose list is on this machine
+    /// @param release a release whose package list is stored on this node
     List<InstalledPackage> packages(Release release) throws IOException {
         return List.of(
-                Json.readAnswer(Files.readAllBytes(archives.path(release.packages())), InstalledPackage[].class));
+                Json.readResponse(Files.readAllBytes(archives.path(release.packages())), InstalledPackage[].class));
     }
 }

@@ -11,21 +11,21 @@ import org.carrel.feature.publishing.model.Digest;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Release;
 
-/// Another node's part in publishing.
-public record RemotePublishing(RemoteNode node) implements PublishDesk {
-    /// beyond what a call waits for by its own word
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
-    /// a disk or a network may be slow
-    private static final Duration PIECE_PATIENCE = Duration.ofSeconds(30);
+/// A client for the publishing service of another node.
+public record RemotePublishing(RemoteNode node) implements PublishService {
+    /// The time allowed for a response, in addition to any waiting time that the call itself specifies.
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    /// This timeout is long because the disk or the network may be slow.
+    private static final Duration PIECE_TIMEOUT = Duration.ofSeconds(30);
 
     @Override
     public Optional<String> build(PublishedApp app, Deployment deployment) throws IOException, InterruptedException {
         try {
-            return node.call(PublishingCalls.START_BUILD, new PublishWords.Build(app, deployment), PATIENCE)
+            return node.call(PublishingCalls.START_BUILD, new PublishMessages.Build(app, deployment), TIMEOUT)
                     .why();
         } catch (ErrorResponse error) {
             if (!error.isUnknownCall()) throw error;
-            return node.call(PublishingCalls.BUILD, LegacyApp.Build.of(app, deployment), PATIENCE)
+            return node.call(PublishingCalls.BUILD, LegacyApp.Build.of(app, deployment), TIMEOUT)
                     .why();
         }
     }
@@ -35,20 +35,19 @@ public record RemotePublishing(RemoteNode node) implements PublishDesk {
             throws IOException, InterruptedException {
         return node.call(
                         PublishingCalls.STATUS,
-                        new PublishWords.AskStatus(deployment, first, wait.toMillis()),
-                        wait.plus(PATIENCE))
+                        new PublishMessages.StatusRequest(deployment, first, wait.toMillis()),
+                        wait.plus(TIMEOUT))
                 .status();
     }
 
     @Override
     public Optional<byte[]> piece(Digest archive, long offset) throws IOException, InterruptedException {
-        return node.call(PublishingCalls.PIECE, new PublishWords.AskArchive(archive, offset), PIECE_PATIENCE)
+        return node.call(PublishingCalls.PIECE, new PublishMessages.ArchiveRequest(archive, offset), PIECE_TIMEOUT)
                 .bytes();
     }
 
     @Override
-    public boolean hold(Release release) throws IOException, InterruptedException {
-        return node.call(PublishingCalls.HOLD, release, WAIT_MOST.plus(PATIENCE))
-                .whole();
+    public boolean fetchRelease(Release release) throws IOException, InterruptedException {
+        return node.call(PublishingCalls.HOLD, release, MAX_WAIT.plus(TIMEOUT)).whole();
     }
 }

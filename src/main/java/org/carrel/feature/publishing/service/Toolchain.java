@@ -11,29 +11,33 @@ import org.carrel.feature.publishing.model.InstalledPackage;
 import org.carrel.feature.publishing.model.Release;
 import org.carrel.feature.publishing.model.Requirements;
 
-/// What R, Python and the kinds of published apps need: all that the rest of publishing doesn't know.
+/// Contains everything about building and running published apps that is specific to R, Python or a framework.
 public interface Toolchain {
-    /// @param manifest the bytes of a bundle's `manifest.json`
-    /// @throws PublishRefusal where no machine could make sense of it
+    /// @param manifest the content of a bundle's `manifest.json`
+    /// @throws PublishRefusal if the manifest is invalid, so that no node could build the bundle
     Requirements inspect(byte[] manifest) throws PublishRefusal;
 
-    /// Why this machine can't build that, with what it has instead. May block for a moment.
-    Optional<String> objection(Requirements requirements) throws InterruptedException;
+    /// Returns the reason why this node cannot meet the requirements, including what it has installed instead. The
+    /// call may block briefly.
+    Optional<String> buildProblem(Requirements requirements) throws InterruptedException;
 
-    /// Installs what a bundle needs, and renders it where it is a document. Publishers' code runs under users of its
-    /// own.
-    /// Leaves nothing running, however it ends.
-    /// @throws PublishRefusal what the publisher must know: the cause, and the next step
-    Release build(BuildSite site) throws PublishRefusal, IOException, InterruptedException;
+    /// Installs a bundle's dependencies, and renders the bundle if it is a document. The publisher's code runs as
+    /// separate system users. No process is left running, whatever the outcome.
+    /// @throws PublishRefusal with the cause of a failure and what the publisher should do
+    Release build(BuildContext context) throws PublishRefusal, IOException, InterruptedException;
 
-    /// Why what was built, perhaps elsewhere, doesn't run on this machine. May block for a moment.
-    Optional<String> obstacle(Release release, List<InstalledPackage> packages) throws InterruptedException;
+    /// Returns the reason why a release, which another node may have built, cannot run on this node. The call may
+    /// block briefly.
+    Optional<String> runProblem(Release release, List<InstalledPackage> packages) throws InterruptedException;
 
-    /// How a session of it starts. Quick, and the files need not be there yet.
+    /// Returns the command that starts a session of the release. The call is fast, and the files need not exist
+    /// yet.
     Command command(Release release, Path app, Path library);
 
-    /// Nobody but the session's user sees its directory and environment; everybody sees the words.
-    /// @param words       as `App.command`
-    /// @param memoryBytes what it is counted with at most, where it runs no publisher's code
-    record Command(KindId kind, List<String> words, Map<String, String> environment, OptionalLong memoryBytes) {}
+    /// The command for a session. Its arguments are visible to all local users, whereas its directory and
+    /// environment are private.
+    /// @param arguments the program and its arguments, as in `App.command`
+    /// @param memoryBytes the maximum memory to reserve, present only if the session runs none of the publisher's
+    ///     code
+    record Command(KindId kind, List<String> arguments, Map<String, String> environment, OptionalLong memoryBytes) {}
 }

@@ -9,51 +9,52 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.carrel.feature.publishing.model.Deployment;
-import org.carrel.feature.publishing.model.PublishedApp;
-import org.carrel.feature.publishing.model.Release;
+import org.carrel.base.http.Feed;
+import org.carrel.base.http.RequestId;
+import org.carrel.cluster.view.View;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
-import org.carrel.base.http.Feed;
-import org.carrel.base.http.RequestId;
-import org.carrel.session.Begun;
+import org.carrel.feature.publishing.model.Deployment;
+import org.carrel.feature.publishing.model.PublishedApp;
+import org.carrel.feature.publishing.model.Release;
 import org.carrel.session.Progress;
 import org.carrel.session.Sessions;
-import org.carrel.cluster.view.View;
+import org.carrel.session.StartResult;
 
-/// Starts a new release once, as any session of it would start: what doesn't answer never becomes a version that
-/// anybody gets.
-/// @param agent    of this node
-/// @param sessions likewise
+/// Tests a new release by starting it once like any other session. A release that does not respond is never offered to
+/// users.
+/// @param agent this node's agent
+/// @param sessions the operations on this node's sessions
 public record TrialStart(PublishedCatalog catalog, Agent agent, Sessions sessions, InstantSource time) {
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
-    /// for room on a machine that is full
-    private static final Duration ROOM_PATIENCE = Duration.ofMinutes(5);
-    private static final End OVER = new End.Stopped("the startup check of a new version");
-    private static final int LINES_MOST = 200;
-    private static final Pattern TELLING = Pattern.compile("^\\s*(Error|\\S*(Error|Exception)\\b)");
-    /// R quotes the line that it can't parse, and the mark in it is invisible.
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    /// How long to wait for free capacity if the node is full.
+    private static final Duration CAPACITY_TIMEOUT = Duration.ofMinutes(5);
+    private static final End STOP_REASON = new End.Stopped("the startup check of a new version");
+    private static final int MAX_LOG_LINES = 200;
+    private static final Pattern ERROR_LINE = Pattern.compile("^\\s*(Error|\\S*(Error|Exception)\\b)");
+    /// Matches R's parse error for a byte order mark. R quotes the line, but the mark is invisible in it.
     private static final Pattern BYTE_ORDER_MARK =
             Pattern.compile("([^/\\s]+):1:1: unexpected input\\n1: (\uFEFF|<U\\+FEFF>)");
 
-    /// The call in which Shiny runs `app.R`: no code of the publisher's.
+    /// The error prefix that names the call in which Shiny runs `app.R`. That call is not part of the publisher's
+    /// code.
     private static final String IN_SHINYS_WRAPPER = "Error in ..stacktraceon..({ :";
 
-    /// Begins a session on this node, and on no other.
+    /// Starts a session on this node only.
     public interface Agent {
-        Begun begin(SessionKey key, RequestId once) throws InterruptedException;
+        StartResult start(SessionKey key, RequestId requestId) throws InterruptedException;
     }
 
-    /// Ends those of builds that an earlier program didn't finish.
-    /// @param view of this node alone, before any build
-    public void endLeft(View view) {
+    /// Stops the trial sessions of builds that an earlier process did not finish.
+    /// @param view a view of only this node, taken before any build starts
+    public void stopLeftoverTrials(View view) {
         for (Session session : view.sessions().values())
             if (session.state().isLive() && PublishedCatalog.isTrial(session.key()))
                 Thread.ofVirtual().name("trial-left").start(() -> {
                     try {
-                        sessions.stop(session.id(), OVER);
+                        sessions.stop(session.id(), STOP_REASON);
                     } catch (InterruptedException closing) {
                         Thread.currentThread().interrupt();
                     }
@@ -62,78 +63,78 @@ public record TrialStart(PublishedCatalog catalog, Agent agent, Sessions session
 
     void run(PublishedApp app, Deployment deployment, Release release, BuildLog log)
             throws PublishRefusal, InterruptedException {
-        SessionKey key = catalog.tryOut(app, deployment, release);
+        SessionKey key = catalog.registerTrial(app, deployment, release);
         try {
-            SessionId id = begin(key, log);
+            SessionId id = start(key, log);
             try {
                 await(id, log);
             } finally {
-                sessions.stop(id, OVER);
+                sessions.stop(id, STOP_REASON);
             }
         } finally {
-            catalog.untry(key);
+            catalog.unregisterTrial(key);
         }
     }
 
-    private SessionId begin(SessionKey key, BuildLog log) throws PublishRefusal, InterruptedException {
-        Instant until = time.instant().plus(ROOM_PATIENCE);
+    private SessionId start(SessionKey key, BuildLog log) throws PublishRefusal, InterruptedException {
+        Instant until = time.instant().plus(CAPACITY_TIMEOUT);
         for (int attempt = 0; ; attempt++) {
-            String why;
-            switch (agent.begin(key, new RequestId(key.name() + "-" + attempt))) {
-                case Begun.Granted(var session) -> {
+            String problem;
+            switch (agent.start(key, new RequestId(key.name() + "-" + attempt))) {
+                case StartResult.Granted(var session) -> {
                     return session.id();
                 }
-                case Begun.Existing(var session) -> {
+                case StartResult.Existing(var session) -> {
                     return session.id();
                 }
-                case Begun.Impossible(var reason) -> throw untried(reason);
-                case Begun.Draining() -> throw untried("the server that built the app is being drained");
-                case Begun.Full(var shortage, var _) -> why = shortage;
-                case Begun.Waiting _, Begun.Limited _ -> why = "the server has no free capacity";
+                case StartResult.Impossible(var reason) -> throw couldNotTest(reason);
+                case StartResult.Draining() -> throw couldNotTest("the server that built the app is being drained");
+                case StartResult.Full(var shortage, var _) -> problem = shortage;
+                case StartResult.Waiting _, StartResult.Limited _ -> problem = "the server has no free capacity";
             }
-            if (time.instant().isAfter(until)) throw untried(why);
-            if (attempt == 0) log.say("Waiting for free capacity to test the app: " + why);
-            Thread.sleep(LOOK_EVERY);
+            if (time.instant().isAfter(until)) throw couldNotTest(problem);
+            if (attempt == 0) log.info("Waiting for free capacity to test the app: " + problem);
+            Thread.sleep(POLL_INTERVAL);
         }
     }
 
-    private static PublishRefusal untried(String why) {
+    private static PublishRefusal couldNotTest(String problem) {
         return new PublishRefusal(
                 503,
-                "could not test whether the app starts: " + why
+                "could not test whether the app starts: " + problem
                         + ". The installed packages are kept. Publish again later");
     }
 
-    /// A start has a deadline of its own.
+    /// Waits until the session is ready or has failed. The app's start timeout limits the wait.
     private void await(SessionId id, BuildLog log) throws PublishRefusal, InterruptedException {
         try (Feed<Progress> stages = sessions.watch(id)) {
             while (!stages.ended()) {
-                Optional<Progress> progress = stages.next(LOOK_EVERY);
+                Optional<Progress> progress = stages.next(POLL_INTERVAL);
                 if (progress.isEmpty()) continue;
                 if (progress.get().stage() == Progress.Stage.READY) return;
                 if (progress.get().end().isPresent())
                     throw failed(id, progress.get().end().get(), log);
             }
         }
-        throw untried("the test session was lost");
+        throw couldNotTest("the test session was lost");
     }
 
     private PublishRefusal failed(SessionId id, End end, BuildLog log) throws InterruptedException {
-        List<String> lines = sessions.log(id, LINES_MOST);
+        List<String> lines = sessions.log(id, MAX_LOG_LINES);
         if (lines.isEmpty() && end instanceof End.Failed failed) lines = failed.lastLines();
         lines.forEach(log::output);
         return new PublishRefusal(
                 400, "the app failed to start: " + cause(lines).orElse(end.sentence()));
     }
 
-    /// As R and Python say it: the last error, with the lines that R indents below it.
+    /// Extracts the last R or Python error from a log, including R's indented continuation lines.
     static Optional<String> cause(List<String> lines) {
         Matcher marked = BYTE_ORDER_MARK.matcher(String.join("\n", lines));
         if (marked.find())
             return Optional.of(marked.group(1) + " starts with a byte order mark (BOM). R on this server cannot"
                     + " read such files; save the file as UTF-8 without BOM");
         for (int i = lines.size() - 1; i >= 0; i--)
-            if (TELLING.matcher(lines.get(i)).find())
+            if (ERROR_LINE.matcher(lines.get(i)).find())
                 return Optional.of(Stream.concat(
                                 Stream.of(lines.get(i)),
                                 lines.stream()

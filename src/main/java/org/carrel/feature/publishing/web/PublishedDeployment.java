@@ -4,12 +4,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// Somebody's wish that a version be built, where it isn't yet, and perhaps be the live one.
-/// @param version its number; absent when it is no longer kept
-/// @param preview the version was only to be made ready
-/// @param builder the machine; absent where nothing had to be built, or none could
-/// @param state   `running | succeeded | failed`
-/// @param error   why it failed, with the next step
+/// A request to build a version of a published app if necessary, and optionally to make that version live.
+/// @param version the version number; absent if the version has been deleted
+/// @param preview whether the version is only built and not made live
+/// @param builder the node that ran the build; absent if no build was needed or no node could run it
+/// @param state `running | succeeded | failed`
+/// @param error the reason for the failure, and what to do about it
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PublishedDeployment(
         String id,

@@ -2,8 +2,8 @@ package org.carrel.feature.publishing.web;
 
 import org.jspecify.annotations.Nullable;
 
-/// `POST /api/v1/published/{app}/deployments`.
-/// @param version its number; when left out, the newest
-/// @param preview it is only made ready, and the live one stays
+/// The body of `POST /api/v1/published/{app}/deployments`.
+/// @param version the version number; defaults to the newest version
+/// @param preview true to build the version without making it live
 public record PublishedDeploymentRequest(
         @Nullable Integer version, @Nullable Boolean preview) {}

@@ -5,14 +5,16 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A published app, for its owners and administrators. What `PublishedSummary` has too means the same.
-/// @param publisher   who made it
-/// @param former      number of the version that was live before
-/// @param offered     the catalog has it as `app`: a version was built, and no other app has taken the address
-/// @param variables   their names; nobody reads their values
-/// @param trusted     by an administrator, to share the portal's origin
-/// @param versions    the newest first
-/// @param deployments likewise
+/// The details of a published app, as shown to its owners and administrators. Fields that also exist in
+/// `PublishedSummary` have the same meaning.
+/// @param publisher the user who created the app
+/// @param former the number of the previous live version
+/// @param offered whether the catalog lists the app as `app`, which requires a built version and an address that no
+///     other app uses
+/// @param variables the names of the app's environment variables; their values are never returned
+/// @param trusted whether an administrator allows the app to share the portal's origin
+/// @param versions the versions, newest first
+/// @param deployments the deployments, newest first
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PublishedInfo(
         String guid,

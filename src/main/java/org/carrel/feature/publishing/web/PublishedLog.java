@@ -2,7 +2,7 @@ package org.carrel.feature.publishing.web;
 
 import java.util.List;
 
-/// How far a deployment is.
-/// @param lines of its log, from the one that was asked for
-/// @param next  which to ask for the next time; there are no more when the deployment doesn't run
+/// The status of a deployment and part of its log.
+/// @param lines the log lines from the requested line onward
+/// @param next the line number to request next; no more lines follow once the deployment has finished
 public record PublishedLog(PublishedDeployment deployment, List<String> lines, int next) {}

@@ -3,23 +3,24 @@ package org.carrel.feature.publishing.web;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.Permissions;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.VersionHistory;
-import org.carrel.config.catalog.AppCatalog;
 import org.carrel.feature.publishing.service.Publishing;
 
-/// Published apps in the words of the REST interface. Those have no room for a digest, a release or a variable's value.
+/// Converts published apps into their REST representation, which never includes digests, releases or the values of
+/// variables.
 public final class PublishedMapper {
     private final Publishing publishing;
-    private final AppCatalog catalogue;
+    private final AppCatalog catalog;
 
-    public PublishedMapper(Publishing publishing, AppCatalog catalogue) {
+    public PublishedMapper(Publishing publishing, AppCatalog catalog) {
         this.publishing = publishing;
-        this.catalogue = catalogue;
+        this.catalog = catalog;
     }
 
     PublishedSummary summary(PublishedApp app) {
@@ -28,13 +29,13 @@ public final class PublishedMapper {
                 app.guid(),
                 app.app().value(),
                 app.names().name(),
-                app.names().shown(),
+                app.names().displayName(),
                 url(app),
                 app.history().live().map(AppVersion::number).orElse(null),
                 deployments.stream().anyMatch(Deployment::runs),
                 deployments.isEmpty() ? app.created() : deployments.getFirst().at(),
                 permissions(app.permissions()),
-                isHeldBack(app));
+                isAudienceRestricted(app));
     }
 
     PublishedInfo info(PublishedApp app) {
@@ -43,17 +44,17 @@ public final class PublishedMapper {
                 app.guid(),
                 app.app().value(),
                 app.names().name(),
-                app.names().shown(),
+                app.names().displayName(),
                 url(app),
                 app.publisher().value(),
                 app.created(),
                 history.live().map(AppVersion::number).orElse(null),
-                history.former().map(AppVersion::number).orElse(null),
-                isOffered(app),
+                history.previousLive().map(AppVersion::number).orElse(null),
+                isInCatalog(app),
                 permissions(app.permissions()),
                 List.copyOf(app.variables().values().keySet()),
                 app.trusted(),
-                isHeldBack(app),
+                isAudienceRestricted(app),
                 history.versions().stream().map(it -> version(app, it)).toList(),
                 history.deployments().stream().map(it -> deployment(app, it)).toList(),
                 app.description());
@@ -120,13 +121,12 @@ public final class PublishedMapper {
         return "/app/" + app.app().value();
     }
 
-    private boolean isHeldBack(PublishedApp app) {
+    private boolean isAudienceRestricted(PublishedApp app) {
         return !app.audience(publishing.isPathMode()).equals(app.audience(false));
     }
 
-    private boolean isOffered(PublishedApp app) {
-        Optional<String> guid = catalogue
-                .find(app.app())
+    private boolean isInCatalog(PublishedApp app) {
+        Optional<String> guid = catalog.find(app.app())
                 .flatMap(entry -> entry.app().launching().published())
                 .map(it -> it.guid());
         return guid.equals(Optional.of(app.guid()));

@@ -2,7 +2,9 @@ package org.carrel.feature.publishing.web;
 
 import org.jspecify.annotations.Nullable;
 
-/// `POST /api/v1/published` and `POST /api/v1/published/{app}/title`. What is left out is empty, or stays.
-/// @param name by which clients look the app up; its address is made of it, or else of the title
+/// The body of `POST /api/v1/published` and `POST /api/v1/published/{app}/title`. An omitted field is empty for a new
+/// app and unchanged for an existing app.
+/// @param name the name by which clients look up the app. The app's address is derived from the name or, if there is
+///     none, from the title.
 public record PublishedNamesRequest(
         @Nullable String name, @Nullable String title) {}

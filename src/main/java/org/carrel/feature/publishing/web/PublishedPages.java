@@ -12,50 +12,59 @@ import org.carrel.web.page.PageFacts.PublishedAppFacts;
 import org.carrel.web.page.PageFacts.PublishedListFacts;
 import org.jspecify.annotations.Nullable;
 
-/// The list of somebody's published apps, and the page of each. Their scripts do all by the REST interface.
-public record PublishedPages(PageContext means, Publishing publishing) {
+/// Serves the list of a user's published apps and the page of each app. The pages make all changes through the REST
+/// API.
+public record PublishedPages(PageContext context, Publishing publishing) {
     public static final String LIST = "/published";
 
     public static String pathOf(String guid) {
         return LIST + "/" + guid;
     }
 
-    /// Whether the portal leads this user there.
-    public boolean concern(Principal who) {
-        return publishing.mayPublish(who) || !publishing.managed(who).isEmpty();
+    /// Returns whether the portal links to these pages for this user.
+    public boolean isRelevantTo(Principal principal) {
+        return publishing.mayPublish(principal)
+                || !publishing.managed(principal).isEmpty();
     }
 
     /// @param password as in `AccountFacts`
-    /// @param again    as in `PeopleFacts`
-    public Answer show(Request request, Principal who, String password, @Nullable String again) {
+    /// @param reauthenticationUrl    as in `PeopleFacts`
+    public Answer show(Request request, Principal principal, String password, @Nullable String reauthenticationUrl) {
         String path = request.head().path();
-        Me me = means.me(request, who);
-        boolean mayPublish = publishing.mayPublish(who);
-        long most = publishing.mostBytes();
+        Me me = context.me(request, principal);
+        boolean mayPublish = publishing.mayPublish(principal);
+        long maxBytes = publishing.maxBundleBytes();
         try {
             PageFacts facts = path.equals(LIST)
                     ? new PublishedListFacts(
-                            means.title(), me, mayPublish, most, password, again, means.isIsolated(request))
-                    : new PublishedAppFacts(
-                            means.title(),
+                            context.title(),
                             me,
-                            guid(path, who),
+                            mayPublish,
+                            maxBytes,
+                            password,
+                            reauthenticationUrl,
+                            context.isIsolated(request))
+                    : new PublishedAppFacts(
+                            context.title(),
+                            me,
+                            guid(path, principal),
                             publishing.isPathMode(),
                             mayPublish,
-                            most,
+                            maxBytes,
                             password,
-                            again,
-                            means.isIsolated(request));
-            return means.writer().page(request.head(), 200, facts);
+                            reauthenticationUrl,
+                            context.isIsolated(request));
+            return context.writer().page(request.head(), 200, facts);
         } catch (PublishRefusal none) {
-            return means.absent(request);
+            return context.notFound(request);
         }
     }
 
-    /// Clients append `/access`, `/logs` or `/draft/…` to the address of an app's page.
-    private String guid(String path, Principal who) throws PublishRefusal {
+    /// Resolves the app's GUID from the path. Further segments are ignored, because clients append `/access`,
+    /// `/logs` or `/draft/…`.
+    private String guid(String path, Principal principal) throws PublishRefusal {
         return publishing
-                .find(who, path.substring(LIST.length() + 1).split("/", 2)[0])
+                .find(principal, path.substring(LIST.length() + 1).split("/", 2)[0])
                 .guid();
     }
 }

@@ -3,7 +3,8 @@ package org.carrel.feature.publishing.web;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `POST /api/v1/published/{app}/permissions`. A list replaces the one there is; what is left out stays.
+/// The body of `POST /api/v1/published/{app}/permissions`. Each given list replaces the current list. Omitted fields
+/// keep their values.
 public record PublishedPermissionsRequest(
         @Nullable List<String> owners,
         @Nullable Boolean everybody,

@@ -4,15 +4,16 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// A published app in a list.
-/// @param app      what the catalog calls it
-/// @param name     what its publisher's client calls it; may be empty
-/// @param title    as people see it
-/// @param url      where it is started, below the portal's root
-/// @param live     number of the version that new sessions get
-/// @param building some version of it is being built
-/// @param changed  when it was last deployed, or else made
-/// @param heldBack path mode keeps it from some of its owners or its audience, until an administrator trusts it
+/// An entry in the list of published apps.
+/// @param app the app's ID in the catalog
+/// @param name the name that the publishing client uses; may be empty
+/// @param title the display title
+/// @param url the start URL, relative to the portal's root
+/// @param live the number of the version that new sessions use
+/// @param building whether a version is being built
+/// @param changed the time of the last deployment or, if there is none, the creation time
+/// @param heldBack whether path mode blocks some of the app's owners or users until an administrator marks the app as
+///     trusted
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PublishedSummary(
         String guid,

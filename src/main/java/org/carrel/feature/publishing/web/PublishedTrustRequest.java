@@ -1,4 +1,4 @@
 package org.carrel.feature.publishing.web;
 
-/// `POST /api/v1/published/{app}/trust`.
+/// The body of `POST /api/v1/published/{app}/trust`.
 public record PublishedTrustRequest(boolean trusted) {}

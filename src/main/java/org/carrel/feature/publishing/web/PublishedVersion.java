@@ -4,12 +4,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// One upload of a published app.
-/// @param bytes      of its archive
-/// @param kind       `appmode` of its manifest: `shiny`, `static`, `python-api`, …
-/// @param state      `uploaded | building | failed | ready`
-/// @param live       new sessions get this one
-/// @param previewUrl where its owners start it once it is ready, below the portal's root
+/// One uploaded version of a published app.
+/// @param bytes the size of the archive
+/// @param kind the `appmode` from the manifest, such as `shiny`, `static` or `python-api`
+/// @param state `uploaded | building | failed | ready`
+/// @param live whether new sessions use this version
+/// @param previewUrl the URL at which owners can start the version once it is ready, relative to the portal's root
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PublishedVersion(
         int number,

@@ -7,28 +7,28 @@ import java.util.List;
 import org.carrel.feature.pools.model.PoolEffect;
 import org.carrel.feature.pools.model.Slot;
 
-/// What the ledger knows of rented machines. Who manages a pool enters their runs as `PoolEffect.Enter` says, and
-/// asks for those of this month before it begins.
+/// The usage ledger's records of pool machines. A pool manager records a run for each `PoolEffect.RecordRun`, and reads
+/// the current month's runs before it starts.
 public interface MachineRuns {
-    /// The same run has one line, however often and by however many managers it is entered. Returns at once: what
-    /// can't be written now is written later.
-    /// @param type     as its engine calls the machine, such as `t3.large`
-    /// @param hourCost of this machine, in millionths
-    void enter(PoolEffect.Run run, String type, long hourCost);
+    /// Records a run. A run is stored only once, even if several managers record it repeatedly. The call does not
+    /// block, and a failed write is retried later.
+    /// @param type the instance type, such as `t3.large`
+    /// @param hourCost the machine's hourly cost, in millionths of the currency unit
+    void recordRun(PoolEffect.Run run, String type, long hourCost);
 
-    /// What the machines of a pool are at: told after each step of its manager that changed one, and at least once
-    /// a minute. From it come the hours in which they boot, wait, and are somebody's. Returns at once.
-    /// @param type     as in `enter`
-    /// @param hourCost as in `enter`
-    void saw(String pool, Collection<Slot> slots, String type, long hourCost, Instant now);
+    /// Records the states of a pool's machines, from which the ledger derives their booting, waiting and assigned
+    /// hours. Call this method after each change and at least once a minute. It does not block.
+    /// @param type the instance type
+    /// @param hourCost a machine's hourly cost, in millionths of the currency unit
+    void recordSlots(String pool, Collection<Slot> slots, String type, long hourCost, Instant now);
 
-    /// Somebody's wait for a machine of this pool is over. Returns at once.
-    /// @param type as in `enter`
-    void came(String pool, PoolEffect.Waited wait, String type);
+    /// Records that a user's wait for a machine has ended. The call does not block.
+    /// @param type the instance type
+    void recordWait(String pool, PoolEffect.RecordWait wait, String type);
 
-    /// Runs of this pool that ended in the calendar month (UTC) of `now`, for `PoolState.beginning`. Blocks for
-    /// some seconds at most.
-    /// @throws IOException when this machine's ledger can't be read: nobody knows then what the month has cost, and
-    ///                     nothing should be rented until it can
+    /// Returns the pool's runs that ended in the UTC calendar month of `now`, for `PoolState.initial`. Blocks for
+    /// at most a few seconds.
+    /// @throws IOException if this node's ledger cannot be read; the month's cost is then unknown, and no machine
+    ///     should be launched
     List<PoolEffect.Run> endedThisMonth(String pool, Instant now) throws IOException, InterruptedException;
 }

@@ -9,24 +9,24 @@ import java.util.Optional;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.user.Owner;
 
-/// What is asked of the ledger.
-/// @param edges    of the times to be told of one by one: the first begins at the first edge and ends at the
-///                 second. 2 to 1001, rising
-/// @param machines of rented machines, instead of sessions
-/// @param owner    of this user only
-/// @param app      of this app only
-public record UsageQuery(By by, List<Instant> edges, boolean machines, Optional<Owner> owner, Optional<AppId> app) {
-    public static final int EDGES_MOST = 1001;
+/// A query against the usage ledger.
+/// @param edges the 2 to 1001 boundaries of the report's intervals, in ascending order
+/// @param machines whether to report on cloud instances instead of sessions
+/// @param owner if present, restricts the query to this user
+/// @param app if present, restricts the query to this app
+public record UsageQuery(
+        GroupBy by, List<Instant> edges, boolean machines, Optional<Owner> owner, Optional<AppId> app) {
+    public static final int MAX_EDGES = 1001;
 
-    /// What has a line of its own.
-    public enum By {
+    /// The attribute by which the results are grouped.
+    public enum GroupBy {
         USER,
-        /// whoever is in several counts in each
+        /// A user who is in several groups is counted in each of them.
         GROUP,
         APP,
-        /// node, or type of a rented machine
+        /// Groups by node, or by instance type for cloud instances.
         PLACE,
-        /// all together
+        /// Combines all usage into one total.
         ALL;
 
         public String word() {
@@ -37,7 +37,7 @@ public record UsageQuery(By by, List<Instant> edges, boolean machines, Optional<
     public UsageQuery {
         edges = List.copyOf(edges);
         require(
-                edges.size() >= 2 && edges.size() <= EDGES_MOST,
+                edges.size() >= 2 && edges.size() <= MAX_EDGES,
                 "a usage report must cover 1 to 1000 intervals, not " + (edges.size() - 1));
         for (int i = 1; i < edges.size(); i++)
             require(

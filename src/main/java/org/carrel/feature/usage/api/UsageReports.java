@@ -5,18 +5,18 @@ import java.util.List;
 import java.util.Set;
 import org.carrel.domain.machine.NodeName;
 
-/// What the whole cluster has been used for.
+/// Creates usage reports for the whole cluster.
 @FunctionalInterface
 public interface UsageReports {
-    /// Blocks for some seconds at most.
-    /// @throws IOException when nobody could tell, with the next step
+    /// Creates a report, and blocks for at most a few seconds.
+    /// @throws IOException if no usage data is available; the message says what to do
     Report report(UsageQuery usageQuery) throws IOException, InterruptedException;
 
-    /// @param silent machines that didn't tell: their part is missing
-    record Report(List<Tally.Line> lines, Set<NodeName> silent) {
+    /// @param unreachable the nodes that did not respond, whose usage is missing
+    record Report(List<UsageAggregator.Line> lines, Set<NodeName> unreachable) {
         public Report {
             lines = List.copyOf(lines);
-            silent = Set.copyOf(silent);
+            unreachable = Set.copyOf(unreachable);
         }
     }
 }

@@ -26,26 +26,28 @@ import org.carrel.feature.pools.model.SlotState.Ready;
 import org.carrel.feature.pools.model.SlotState.Stopped;
 import org.carrel.feature.pools.model.SlotState.Terminating;
 import org.carrel.feature.pools.model.SlotToken;
-import org.carrel.feature.usage.api.Drawn;
+import org.carrel.feature.usage.api.ResourceConsumption;
 
-/// The time of rented machines. When one began and ended is its engine's word, a `Run`, and what it costs; what it
-/// was for meanwhile is what managers saw, late at times, and two of them at once. So both are kept as they came,
-/// and put together when somebody asks (`settled`).
+/// Computes the usage periods of cloud instances.
+///
+/// The pool engine reports when an instance started and stopped (a `Run`), which determines the cost. Pool managers
+/// observe what the instance was used for, but their observations may be late or overlap. Both kinds of record are
+/// therefore stored unchanged, and `reconcile` combines them at query time.
 public final class MachinePeriods {
-    /// What a machine is, to those who pay for it.
-    /// @param type     as its engine calls it, such as `t3.large`
-    /// @param hourCost in millionths
+    /// An instance type and its price.
+    /// @param type the engine's name for the type, such as `t3.large`
+    /// @param hourCost the price per hour, in millionths of the currency unit
     public record Model(String type, long hourCost) {}
 
-    /// A run, and what ran.
-    public record Ran(Run run, Model model) {}
+    /// A finished run, together with the instance type and price.
+    public record FinishedRun(Run run, Model model) {}
 
     private MachinePeriods() {}
 
-    /// What is known after a look at a slot.
-    /// @param before the present period of its machine, as this manager knows it
-    /// @return empty for a slot without a machine that runs
-    public static Optional<UsagePeriod> look(
+    /// Returns the current period of a slot's instance, updated from the slot's state.
+    /// @param before the instance's latest period known to this pool manager
+    /// @return empty if the slot has no running instance
+    public static Optional<UsagePeriod> observe(
             Optional<UsagePeriod> before, Slot slot, Model model, Function<Owner, Set<String>> groups, Instant time) {
         Instant now = time.truncatedTo(ChronoUnit.MILLIS);
         return switch (slot.state()) {
@@ -53,29 +55,33 @@ public final class MachinePeriods {
             case Stopped stopped -> Optional.empty();
             case Launching launching -> Optional.empty();
             case Booting(var token, var bound, var since, var _) ->
-                Optional.of(seen(before, token, Use.BOOTING, bound, since, model, groups, now));
+                Optional.of(continueOrStart(before, token, UsageCategory.BOOTING, bound, since, model, groups, now));
             case Ready(var token, var since) ->
-                Optional.of(seen(before, token, Use.WARM, Optional.empty(), since, model, groups, now));
+                Optional.of(continueOrStart(
+                        before, token, UsageCategory.WARM, Optional.empty(), since, model, groups, now));
             case Offered(var token, var to, var since) ->
-                Optional.of(seen(before, token, Use.WARM, Optional.empty(), since, model, groups, now));
+                Optional.of(continueOrStart(
+                        before, token, UsageCategory.WARM, Optional.empty(), since, model, groups, now));
             case Assigned(var token, var user, var since, var verdict) -> {
-                // whoever sees it idle at first can't say since when: others may have seen it in use
+                // The first observation never counts as idle, because other pool managers may have seen the instance in
+                // use.
                 boolean isFirst = before.filter(
                                 usagePeriod -> usagePeriod.owner().equals(user))
                         .isEmpty();
-                Use use = isFirst || verdict instanceof IdleVerdict.Keep ? Use.USED : Use.IDLE;
-                yield Optional.of(seen(before, token, use, Optional.of(user), since, model, groups, now));
+                UsageCategory use =
+                        isFirst || verdict instanceof IdleVerdict.Keep ? UsageCategory.USED : UsageCategory.IDLE;
+                yield Optional.of(continueOrStart(before, token, use, Optional.of(user), since, model, groups, now));
             }
-            // on its way out it stays what it was
-            case Draining draining -> before.map(usagePeriod -> grown(usagePeriod, model, now));
-            case Terminating terminating -> before.map(usagePeriod -> grown(usagePeriod, model, now));
+            // An instance that is shutting down keeps its previous usage category.
+            case Draining draining -> before.map(usagePeriod -> extend(usagePeriod, model, now));
+            case Terminating terminating -> before.map(usagePeriod -> extend(usagePeriod, model, now));
         };
     }
 
-    private static UsagePeriod seen(
+    private static UsagePeriod continueOrStart(
             Optional<UsagePeriod> before,
             SlotToken token,
-            Use use,
+            UsageCategory use,
             Optional<UserId> user,
             Instant since,
             Model model,
@@ -86,8 +92,8 @@ public final class MachinePeriods {
                 before.filter(usagePeriod -> usagePeriod.subject().name().equals(token.text())
                         && usagePeriod.use() == use
                         && usagePeriod.owner().equals(owner));
-        if (same.isPresent()) return grown(same.get(), model, now);
-        // the time it tells of itself is that of its first use by this user; later ones begin when they are seen
+        if (same.isPresent()) return extend(same.get(), model, now);
+        // The instance reports only when this user first used it. Later periods start when they are observed.
         boolean isFirst =
                 before.filter(usagePeriod -> usagePeriod.owner().equals(owner)).isEmpty();
         Instant from = isFirst && since.isBefore(now) ? since.truncatedTo(ChronoUnit.MILLIS) : now;
@@ -101,69 +107,69 @@ public final class MachinePeriods {
                 new AppId(token.pool()),
                 model.type(),
                 "",
-                Drawn.NOTHING);
-        return grown(fresh, model, now);
+                ResourceConsumption.NOTHING);
+        return extend(fresh, model, now);
     }
 
-    private static UsagePeriod grown(UsagePeriod usagePeriod, Model model, Instant until) {
+    private static UsagePeriod extend(UsagePeriod usagePeriod, Model model, Instant until) {
         Instant end = until.isAfter(usagePeriod.until()) ? until : usagePeriod.until();
-        return usagePeriod.grown(end, cost(model, usagePeriod.from(), end));
+        return usagePeriod.extend(end, cost(model, usagePeriod.from(), end));
     }
 
-    private static Drawn cost(Model model, Instant from, Instant until) {
+    private static ResourceConsumption cost(Model model, Instant from, Instant until) {
         double hours = Duration.between(from, until).toMillis() / 3.6e6;
-        return new Drawn(0, 0, Math.round(hours * model.hourCost()));
+        return new ResourceConsumption(0, 0, Math.round(hours * model.hourCost()));
     }
 
-    /// The periods of one machine as they count: side by side, and of one that has ended exactly as long as its
-    /// engine says. What was seen last of a moment holds. A time that nobody saw belongs to what came before it,
-    /// and at first to the boot.
-    /// @param seen of this machine, by any number of managers
-    /// @param runs that have ended
-    public static List<UsagePeriod> settled(SlotToken token, List<UsagePeriod> seen, List<Ran> runs) {
+    /// Returns the billable, non-overlapping periods of one instance. The periods of a finished run cover exactly
+    /// the time that the engine reported. Where observations overlap, the later one wins. Unobserved time is added
+    /// to the preceding period, or counts as boot time at the start of a run.
+    /// @param seen the periods of this instance, observed by any number of pool managers
+    /// @param runs the finished runs
+    public static List<UsagePeriod> reconcile(SlotToken token, List<UsagePeriod> seen, List<FinishedRun> runs) {
         List<UsagePeriod> byTime =
                 seen.stream().sorted(Comparator.comparing(UsagePeriod::from)).toList();
         List<UsagePeriod> settled = new ArrayList<>();
-        Instant told = Instant.MIN;
-        for (Ran ran : runs.stream()
+        Instant lastRunEnd = Instant.MIN;
+        for (FinishedRun finishedRun : runs.stream()
                 .sorted(Comparator.comparing(it -> it.run().from()))
                 .toList()) {
-            settled.addAll(within(token, byTime, ran));
-            told = ran.run().until();
+            settled.addAll(periodsOfRun(token, byTime, finishedRun));
+            lastRunEnd = finishedRun.run().until();
         }
-        settled.addAll(running(byTime, told));
+        settled.addAll(periodsOfCurrentRun(byTime, lastRunEnd));
         return settled;
     }
 
-    private static List<UsagePeriod> within(SlotToken token, List<UsagePeriod> byTime, Ran ran) {
-        Instant from = ran.run().from().truncatedTo(ChronoUnit.MILLIS);
-        Instant until = ran.run().until().truncatedTo(ChronoUnit.MILLIS);
+    private static List<UsagePeriod> periodsOfRun(SlotToken token, List<UsagePeriod> byTime, FinishedRun finishedRun) {
+        Instant from = finishedRun.run().from().truncatedTo(ChronoUnit.MILLIS);
+        Instant until = finishedRun.run().until().truncatedTo(ChronoUnit.MILLIS);
         Owner nobody = Role.ITSELF.of(token.pool());
         UsagePeriod present = new UsagePeriod(
                 new UsagePeriod.Subject(token.text(), true),
                 from,
                 from,
-                Use.BOOTING,
+                UsageCategory.BOOTING,
                 nobody,
                 Set.of(),
                 new AppId(token.pool()),
-                ran.model().type(),
+                finishedRun.model().type(),
                 "",
-                Drawn.NOTHING);
+                ResourceConsumption.NOTHING);
         List<UsagePeriod> usagePeriods = new ArrayList<>();
         for (UsagePeriod next : byTime) {
             if (!next.from().isBefore(until)) break;
             if (!next.until().isAfter(from)) continue;
-            Instant border = next.from().isAfter(from) ? next.from() : from;
-            if (border.isAfter(present.from())) usagePeriods.add(to(present, border, ran.model()));
-            present = from(next, border);
+            Instant boundary = next.from().isAfter(from) ? next.from() : from;
+            if (boundary.isAfter(present.from())) usagePeriods.add(endingAt(present, boundary, finishedRun.model()));
+            present = startingAt(next, boundary);
         }
-        usagePeriods.add(to(present, until, ran.model()));
+        usagePeriods.add(endingAt(present, until, finishedRun.model()));
         return usagePeriods;
     }
 
-    /// Of a machine that still runs, as far as it was seen.
-    private static List<UsagePeriod> running(List<UsagePeriod> byTime, Instant after) {
+    /// Returns the periods observed so far for an instance that is still running.
+    private static List<UsagePeriod> periodsOfCurrentRun(List<UsagePeriod> byTime, Instant after) {
         List<UsagePeriod> usagePeriods = new ArrayList<>();
         for (int i = 0; i < byTime.size(); i++) {
             UsagePeriod usagePeriod = byTime.get(i);
@@ -182,15 +188,15 @@ public final class MachinePeriods {
         return usagePeriods;
     }
 
-    private static UsagePeriod from(UsagePeriod usagePeriod, Instant from) {
-        return cut(usagePeriod, from, from, Drawn.NOTHING);
+    private static UsagePeriod startingAt(UsagePeriod usagePeriod, Instant from) {
+        return cut(usagePeriod, from, from, ResourceConsumption.NOTHING);
     }
 
-    private static UsagePeriod to(UsagePeriod usagePeriod, Instant until, Model model) {
+    private static UsagePeriod endingAt(UsagePeriod usagePeriod, Instant until, Model model) {
         return cut(usagePeriod, usagePeriod.from(), until, cost(model, usagePeriod.from(), until));
     }
 
-    private static UsagePeriod cut(UsagePeriod usagePeriod, Instant from, Instant until, Drawn drawn) {
+    private static UsagePeriod cut(UsagePeriod usagePeriod, Instant from, Instant until, ResourceConsumption drawn) {
         return new UsagePeriod(
                 usagePeriod.subject(),
                 from,

@@ -8,13 +8,13 @@ import java.util.Set;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.user.UserId;
 
-/// Somebody wanted a machine of a pool, and got one or went away: a row of the ledger. `pool`, `user` and `from` name
-/// it.
-/// @param groups of the user at that time
-/// @param type   of the pool's machines
-/// @param from   when they asked first, to the millisecond like `until`
-/// @param until  when they got it, or asked for the last time
-/// @param given  false: they waited in vain
+/// A ledger row that records a user's wait for an instance from a pool. The row's key consists of `pool`, `user` and
+/// `from`.
+/// @param groups the user's groups at that time
+/// @param type the pool's instance type
+/// @param from the time of the first request, with millisecond precision like `until`
+/// @param until when the user received an instance, or the time of the last request
+/// @param given whether the user received an instance
 public record PoolArrival(
         AppId pool, UserId user, Set<String> groups, String type, Instant from, Instant until, boolean given) {
     public PoolArrival {
@@ -22,13 +22,13 @@ public record PoolArrival(
         require(!until.isBefore(from), "the wait for a machine cannot end before it starts");
     }
 
-    /// The same, as another manager knew it too.
-    PoolArrival and(PoolArrival other) {
+    /// Merges this record with another pool manager's record of the same arrival.
+    PoolArrival merge(PoolArrival other) {
         Instant end = other.until.isAfter(until) ? other.until : until;
         return new PoolArrival(pool, user, groups, type, from, end, given || other.given);
     }
 
-    public Duration waited() {
+    public Duration waitTime() {
         return Duration.between(from, until);
     }
 }

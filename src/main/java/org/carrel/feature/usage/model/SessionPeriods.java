@@ -19,174 +19,203 @@ import org.carrel.domain.session.SessionState.Reserved;
 import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.OfApp;
-import org.carrel.feature.usage.api.Drawn;
+import org.carrel.feature.usage.api.ResourceConsumption;
 
-/// A session's time as periods that follow each other without a gap, from its reservation to its end: whatever is
-/// missed in between (a restart, a look that came late) can shift the border of two, never the sum.
+/// Divides a session's lifetime, from its reservation to its end, into contiguous usage periods. A restart or a late
+/// observation can shift the boundary between two periods, but never changes the total.
 ///
-/// What it is at is looked at again and again; the ledger is told of each period that began, ended or grew. Who
-/// begins anew goes on from the last period that was written down (`Line.goingOn`).
+/// The session is observed periodically, and each period that started, ended or grew is written to the ledger. After a
+/// restart, accounting resumes from the last stored period (`AccountingState.resume`).
 public final class SessionPeriods {
-    /// Without a sign of its user or of work for so long, a session counts as idle.
-    public static final Duration USED_FOR = Duration.ofMinutes(5);
+    /// A session counts as idle after this long without user activity or computation.
+    public static final Duration IDLE_AFTER = Duration.ofMinutes(5);
 
     private final Prices prices;
     private final Function<Owner, Set<String>> groups;
 
-    /// @param groups of a user at this moment
+    /// @param groups returns a user's current groups
     public SessionPeriods(Prices prices, Function<Owner, Set<String>> groups) {
         this.prices = prices;
         this.groups = groups;
     }
 
-    /// Where the account of one session stands.
-    /// @param period     the present one
-    /// @param cpuMillis on the session's clock (`SessionObservation`), up to where they are in this and earlier
-    /// periods
-    public record Line(UsagePeriod period, long cpuMillis) {
-        /// @param written  its latest period
-        /// @param cpuMillis of all its periods
-        public static Line goingOn(UsagePeriod written, long cpuMillis) {
-            return new Line(written, cpuMillis);
+    /// The accounting state of one session.
+    /// @param period the current period
+    /// @param cpuMillis the value of the session's CPU counter (see `SessionObservation`) up to which CPU time has
+    ///     been assigned to periods
+    public record AccountingState(UsagePeriod period, long cpuMillis) {
+        /// Resumes accounting from the ledger.
+        /// @param written the session's latest stored period
+        /// @param cpuMillis the total CPU time of the session's periods
+        public static AccountingState resume(UsagePeriod written, long cpuMillis) {
+            return new AccountingState(written, cpuMillis);
         }
 
-        /// After a restart the clock may begin lower: it no longer has what processes used that have ended. What it
-        /// shows first is in the periods then. 0 is no measurement yet.
-        private Line by(SessionObservation seen) {
-            boolean beganLower = seen.cpuMillis() > 0 && seen.cpuMillis() < cpuMillis;
-            return beganLower ? new Line(period, seen.cpuMillis()) : this;
+        /// Resets the baseline if the CPU counter has decreased. After a restart, the counter no longer
+        /// includes processes that have exited, so its first value is treated as already accounted for. A value
+        /// of 0 means that there is no measurement yet.
+        private AccountingState rebaseCpuCounter(SessionObservation observation) {
+            boolean counterDecreased = observation.cpuMillis() > 0 && observation.cpuMillis() < cpuMillis;
+            return counterDecreased ? new AccountingState(period, observation.cpuMillis()) : this;
         }
     }
 
-    /// @param entries for the ledger, in their order; the last one is that of `line`
-    public record Step(Line line, List<UsagePeriod> entries) {
-        public Step {
+    /// The result of one observation.
+    /// @param entries the periods to write to the ledger, in order; the last is the current period of `accounting`
+    public record Update(AccountingState accounting, List<UsagePeriod> entries) {
+        public Update {
             entries = List.copyOf(entries);
         }
     }
 
-    /// @param before empty for a session of which nothing is written
-    /// @param opened since when this program looks: who was found to have ended then, ended when it was last seen
-    public Step look(Optional<Line> before, Session session, SessionObservation seen, Instant opened, Instant time) {
+    /// Updates a session's accounting state from a new observation.
+    /// @param before empty if the ledger has no period for the session
+    /// @param observingSince when this process started observing; a session that had already ended by then is
+    ///     billed until it was last seen
+    public Update observe(
+            Optional<AccountingState> before,
+            Session session,
+            SessionObservation observation,
+            Instant observingSince,
+            Instant time) {
         Instant now = millis(time);
-        Line line = before.orElseGet(() -> first(session, seen)).by(seen);
-        Instant until = session.state() instanceof Ended(var end, var at) ? ended(line, at, opened) : now;
-        Look look = new Look(session, seen, until, new ArrayList<>());
-        if (line.period().use() == Use.WAITING) line = since(seen.launched(), line, look, Use.BOOTING);
-        if (isBeforeReady(line.period().use())) line = since(seen.ready(), line, look, used(session));
-        // a warm one that was just claimed is asked once more whether it answers
+        AccountingState accounting =
+                before.orElseGet(() -> initialState(session, observation)).rebaseCpuCounter(observation);
+        Instant until =
+                session.state() instanceof Ended(var end, var at) ? billedEndTime(accounting, at, observingSince) : now;
+        Sample sample = new Sample(session, observation, until, new ArrayList<>());
+        if (accounting.period().use() == UsageCategory.WAITING)
+            accounting = switchAt(observation.launched(), accounting, sample, UsageCategory.BOOTING);
+        if (isBeforeReady(accounting.period().use()))
+            accounting = switchAt(observation.ready(), accounting, sample, initialUse(session));
+        // A warm session that was just claimed returns to the starting state for another readiness check.
         boolean isClaimed = session.state() instanceof Starting
-                && !isBeforeReady(line.period().use());
-        Use use = (isClaimed ? Optional.of(lately(session, seen, now)) : use(session, seen, now))
-                .orElse(line.period().use());
-        if (!line.period().owner().equals(session.owner().remembered())) line = next(line, look, until, use);
-        else if (use == Use.IDLE && line.period().use() == Use.USED)
-            line = next(line, look, least(millis(seen.lastUse().plus(USED_FOR)), until), use);
-        else if (use != line.period().use()) line = next(line, look, until, use);
-        line = grown(line, look, until);
-        look.entries().add(line.period());
-        return new Step(line, look.entries());
+                && !isBeforeReady(accounting.period().use());
+        UsageCategory use = (isClaimed
+                        ? Optional.of(useByRecentActivity(session, observation, now))
+                        : use(session, observation, now))
+                .orElse(accounting.period().use());
+        if (!accounting.period().owner().equals(session.owner().ledgerOwner()))
+            accounting = startNextPeriod(accounting, sample, until, use);
+        else if (use == UsageCategory.IDLE && accounting.period().use() == UsageCategory.USED)
+            accounting = startNextPeriod(
+                    accounting, sample, earlier(millis(observation.lastUse().plus(IDLE_AFTER)), until), use);
+        else if (use != accounting.period().use()) accounting = startNextPeriod(accounting, sample, until, use);
+        accounting = extend(accounting, sample, until);
+        sample.entries().add(accounting.period());
+        return new Update(accounting, sample.entries());
     }
 
-    /// @param until   as far as it tells
-    /// @param entries for the ledger so far
-    private record Look(Session session, SessionObservation seen, Instant until, List<UsagePeriod> entries) {}
+    /// The working state while one observation is processed.
+    /// @param until the end of the time that the observation covers
+    /// @param entries the ledger entries collected so far
+    private record Sample(Session session, SessionObservation observation, Instant until, List<UsagePeriod> entries) {}
 
-    /// A machine that died, or a program that ended while nobody looked: nobody pays for the time until it was noticed.
-    private static Instant ended(Line line, Instant at, Instant opened) {
-        boolean unseen = !at.isBefore(opened) && line.period().until().isBefore(opened);
-        return unseen ? line.period().until() : millis(at);
+    /// Returns the end time for billing. If the session ended unobserved, for example in a machine crash, the time
+    /// until the end was detected is not billed.
+    private static Instant billedEndTime(AccountingState accounting, Instant at, Instant observingSince) {
+        boolean unseen =
+                !at.isBefore(observingSince) && accounting.period().until().isBefore(observingSince);
+        return unseen ? accounting.period().until() : millis(at);
     }
 
-    private Line first(Session session, SessionObservation seen) {
+    private AccountingState initialState(Session session, SessionObservation observation) {
         Instant since = millis(session.since());
-        Use use = isLaunched(seen) && seen.launched().isEmpty() ? Use.BOOTING : Use.WAITING;
-        return new Line(period(session, seen, since, use), 0);
+        UsageCategory use = isLaunched(observation) && observation.launched().isEmpty()
+                ? UsageCategory.BOOTING
+                : UsageCategory.WAITING;
+        return new AccountingState(period(session, observation, since, use), 0);
     }
 
-    /// Of another use since that moment, when it has come.
-    private Line since(Optional<Instant> moment, Line line, Look look, Use use) {
-        Optional<Instant> border = moment.map(SessionPeriods::millis).filter(it -> !it.isAfter(look.until()));
-        return border.isPresent() ? next(line, look, border.get(), use) : line;
+    /// Starts a period of the given category at `moment`, if that time has been reached.
+    private AccountingState switchAt(
+            Optional<Instant> moment, AccountingState accounting, Sample sample, UsageCategory use) {
+        Optional<Instant> boundary = moment.map(SessionPeriods::millis).filter(it -> !it.isAfter(sample.until()));
+        return boundary.isPresent() ? startNextPeriod(accounting, sample, boundary.get(), use) : accounting;
     }
 
-    /// Ends the present period there and begins another. One that took no time leaves no trace.
-    private Line next(Line line, Look look, Instant border, Use use) {
-        Line over = grown(line, look, border);
+    /// Ends the current period at `boundary` and starts the next. A period of zero length is not recorded.
+    private AccountingState startNextPeriod(
+            AccountingState accounting, Sample sample, Instant boundary, UsageCategory use) {
+        AccountingState over = extend(accounting, sample, boundary);
         boolean lasted = over.period().until().isAfter(over.period().from());
-        if (lasted) look.entries().add(over.period());
-        return new Line(
-                period(look.session(), look.seen(), over.period().until(), use),
-                lasted ? over.cpuMillis() : line.cpuMillis());
+        if (lasted) sample.entries().add(over.period());
+        return new AccountingState(
+                period(sample.session(), sample.observation(), over.period().until(), use),
+                lasted ? over.cpuMillis() : accounting.cpuMillis());
     }
 
-    /// What it took since the last look is shared out evenly.
-    private Line grown(Line line, Look look, Instant until) {
-        UsagePeriod period = line.period();
-        SessionObservation seen = look.seen();
+    /// Extends the current period. The consumption since the last observation is spread evenly over time.
+    private AccountingState extend(AccountingState accounting, Sample sample, Instant until) {
+        UsagePeriod period = accounting.period();
+        SessionObservation observation = sample.observation();
         long millis = Math.max(0, Duration.between(period.until(), until).toMillis());
-        long whole =
-                Math.max(millis, Duration.between(period.until(), look.until()).toMillis());
-        long taken = Math.max(0, seen.cpuMillis() - line.cpuMillis());
+        long whole = Math.max(
+                millis, Duration.between(period.until(), sample.until()).toMillis());
+        long taken = Math.max(0, observation.cpuMillis() - accounting.cpuMillis());
         long cpu = whole == 0 ? taken : Math.round((double) taken * millis / whole);
-        long memory = Math.round(millis / 1000.0 * (seen.memoryBytes() / (double) (1 << 20)));
-        Drawn drawn = prices.more(period.drawn(), cpu, memory);
-        String launcher = seen.launcher().isEmpty() ? period.launcher() : seen.launcher();
-        return new Line(period.by(launcher).grown(until, drawn), line.cpuMillis() + cpu);
+        long memory = Math.round(millis / 1000.0 * (observation.memoryBytes() / (double) (1 << 20)));
+        ResourceConsumption drawn = prices.addConsumption(period.drawn(), cpu, memory);
+        String launcher = observation.launcher().isEmpty() ? period.launcher() : observation.launcher();
+        return new AccountingState(period.withLauncher(launcher).extend(until, drawn), accounting.cpuMillis() + cpu);
     }
 
-    private static Instant least(Instant a, Instant b) {
+    private static Instant earlier(Instant a, Instant b) {
         return a.isBefore(b) ? a : b;
     }
 
-    private UsagePeriod period(Session session, SessionObservation seen, Instant from, Use use) {
+    private UsagePeriod period(Session session, SessionObservation observation, Instant from, UsageCategory use) {
         return new UsagePeriod(
                 new UsagePeriod.Subject(session.id().value(), false),
                 from,
                 from,
                 use,
-                session.owner().remembered(),
+                session.owner().ledgerOwner(),
                 groups.apply(session.owner()),
                 session.app(),
                 session.node().value(),
-                seen.launcher(),
-                Drawn.NOTHING);
+                observation.launcher(),
+                ResourceConsumption.NOTHING);
     }
 
-    /// @return empty for one that has ended: it stays what it was
-    private static Optional<Use> use(Session session, SessionObservation seen, Instant now) {
+    /// @return empty if the session keeps its previous category, for example because it has ended
+    private static Optional<UsageCategory> use(Session session, SessionObservation observation, Instant now) {
         SessionState state = session.state();
         return switch (state) {
-            case Reserved reserved -> Optional.of(Use.WAITING);
-            case Starting starting -> Optional.of(isLaunched(seen) ? Use.BOOTING : Use.WAITING);
-            case Ready ready -> Optional.of(lately(session, seen, now));
-            case Draining draining when seen.ready().isEmpty() -> Optional.empty();
-            case Draining draining -> Optional.of(lately(session, seen, now));
+            case Reserved reserved -> Optional.of(UsageCategory.WAITING);
+            case Starting starting ->
+                Optional.of(isLaunched(observation) ? UsageCategory.BOOTING : UsageCategory.WAITING);
+            case Ready ready -> Optional.of(useByRecentActivity(session, observation, now));
+            case Draining draining when observation.ready().isEmpty() -> Optional.empty();
+            case Draining draining -> Optional.of(useByRecentActivity(session, observation, now));
             case Ended ended -> Optional.empty();
         };
     }
 
-    private static Use lately(Session session, SessionObservation seen, Instant now) {
-        Use use = used(session);
-        return use == Use.USED && !seen.lastUse().plus(USED_FOR).isAfter(now) ? Use.IDLE : use;
+    private static UsageCategory useByRecentActivity(Session session, SessionObservation observation, Instant now) {
+        UsageCategory use = initialUse(session);
+        return use == UsageCategory.USED
+                        && !observation.lastUse().plus(IDLE_AFTER).isAfter(now)
+                ? UsageCategory.IDLE
+                : use;
     }
 
-    /// What is ready for somebody is used at first. A service's copies are for everybody; whatever else no person
-    /// owns waits for one.
-    private static Use used(Session session) {
-        if (!(session.owner() instanceof OfApp(var app, var role))) return Use.USED;
+    /// Returns the initial category of a ready session. Sessions of users, service replicas and shared sessions
+    /// count as used. Sessions that are waiting for a user count as warm.
+    private static UsageCategory initialUse(Session session) {
+        if (!(session.owner() instanceof OfApp(var app, var role))) return UsageCategory.USED;
         return switch (role) {
-            case SERVICE, SHARED, STORAGE -> Use.USED;
-            case ITSELF, WARM -> Use.WARM;
+            case SERVICE, SHARED, STORAGE -> UsageCategory.USED;
+            case ITSELF, WARM -> UsageCategory.WARM;
         };
     }
 
-    private static boolean isLaunched(SessionObservation seen) {
-        return seen.launched().isPresent() || !seen.launcher().isEmpty();
+    private static boolean isLaunched(SessionObservation observation) {
+        return observation.launched().isPresent() || !observation.launcher().isEmpty();
     }
 
-    private static boolean isBeforeReady(Use use) {
-        return use == Use.WAITING || use == Use.BOOTING;
+    private static boolean isBeforeReady(UsageCategory use) {
+        return use == UsageCategory.WAITING || use == UsageCategory.BOOTING;
     }
 
     private static Instant millis(Instant time) {

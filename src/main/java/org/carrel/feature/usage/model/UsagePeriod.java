@@ -7,30 +7,29 @@ import java.time.Instant;
 import java.util.Set;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.user.Owner;
-import org.carrel.feature.usage.api.Drawn;
+import org.carrel.feature.usage.api.ResourceConsumption;
 
-/// An unbroken time in which one session or rented machine was of one use, and one user's: a row of the ledger.
-/// Its `subject` and `from` name it: entered again it replaces itself. The periods of one subject follow each other
-/// without a gap.
-/// @param subject id of the session, or token of the machine; 1 to 64 characters
-/// @param from    to the millisecond, like `until`
-/// @param until   as far as it is known: a period that goes on is entered again, longer
-/// @param groups  of its owner when it began
-/// @param app     for a machine its pool
-/// @param place   node of the session, or type of the machine
-/// @param drawn   in this time
+/// A ledger row: a continuous period during which a session or cloud instance had one usage category and one owner.
+/// Writing a row replaces any row with the same `subject` and `from`. The periods of one subject are contiguous.
+/// @param subject the session ID or instance token, 1 to 64 characters
+/// @param from the start, with millisecond precision like `until`
+/// @param until the end known so far; an ongoing period is rewritten with a later end
+/// @param groups the owner's groups when the period started
+/// @param app the session's app, or the instance's pool
+/// @param place the session's node, or the instance type
+/// @param drawn the resources consumed during the period
 public record UsagePeriod(
         Subject subject,
         Instant from,
         Instant until,
-        Use use,
+        UsageCategory use,
         Owner owner,
         Set<String> groups,
         AppId app,
         String place,
         String launcher,
-        Drawn drawn) {
-    /// @param machine a rented one, not a session
+        ResourceConsumption drawn) {
+    /// @param machine true for a cloud instance, false for a session
     public record Subject(String name, boolean machine) {
         public Subject {
             require(
@@ -44,21 +43,21 @@ public record UsagePeriod(
         require(!until.isBefore(from), "a usage period cannot end before it starts");
     }
 
-    /// The same, as far as it is known later. It never gets shorter.
-    UsagePeriod grown(Instant later, Drawn taken) {
+    /// Returns a copy with a later end and a new total consumption. The period is never shortened.
+    UsagePeriod extend(Instant later, ResourceConsumption consumption) {
         Instant end = later.isAfter(until) ? later : until;
-        return new UsagePeriod(subject, from, end, use, owner, groups, app, place, launcher, taken);
+        return new UsagePeriod(subject, from, end, use, owner, groups, app, place, launcher, consumption);
     }
 
-    UsagePeriod by(String other) {
+    UsagePeriod withLauncher(String other) {
         return other.equals(launcher)
                 ? this
                 : new UsagePeriod(subject, from, until, use, owner, groups, app, place, other, drawn);
     }
 
-    /// The same, when nothing more is known than that it goes on.
+    /// Returns a copy with a later end and the same consumption.
     public UsagePeriod until(Instant later) {
-        return grown(later, drawn);
+        return extend(later, drawn);
     }
 
     public Duration length() {

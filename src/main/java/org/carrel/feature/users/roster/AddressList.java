@@ -5,15 +5,15 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.carrel.feature.users.roster.Roster.UnreadableException;
 import org.carrel.domain.user.MailAddress;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.UserProfile;
+import org.carrel.feature.users.roster.Roster.UnreadableException;
 
-/// A class list without a header row: one user name on each line, or addresses as a mail program copies them, such as
-/// `Müller, Ada <ada@uni.example>; kim@uni.example`.
+/// Parses a class list that has no header row. The list has either one user name per line, or addresses copied from a
+/// mail program, such as `Müller, Ada <ada@uni.example>; kim@uni.example`.
 final class AddressList {
-    /// Every match consumes its word, so a long line takes linear time.
+    /// The quantifier is possessive, so that matching a long line takes linear time.
     private static final Pattern WORD = Pattern.compile("[^ <>(),;:|]++");
     private static final Pattern WRAPPED = Pattern.compile("[^<>@]*+<([^<>]++)>|mailto:(.++)");
     private static final String PUNCTUATION = " <>,;:|'";
@@ -38,7 +38,8 @@ final class AddressList {
         }
     }
 
-    /// The address in `Ada <ada@uni.example>` or `mailto:ada@uni.example`. Any other text is returned unchanged.
+    /// Extracts the address from `Ada <ada@uni.example>` or `mailto:ada@uni.example`. Any other text is returned
+    /// unchanged.
     static String unwrapped(String cell) {
         Matcher wrapped = WRAPPED.matcher(cell);
         return wrapped.matches() ? Objects.requireNonNullElse(wrapped.group(1), wrapped.group(2)) : cell;
@@ -66,7 +67,8 @@ final class AddressList {
         else people.add(entry(line, "", new UserProfile(RosterText.shortened(name), address, "")));
     }
 
-    /// Text between the addresses may be a person whose address is missing or mistyped.
+    /// Reports text between the addresses as skipped, because it may be a person whose address is missing or
+    /// mistyped.
     private static void skipText(int line, String text, RosterBuilder people) {
         String rest = trimmed(text);
         if (rest.chars().anyMatch(Character::isLetterOrDigit))

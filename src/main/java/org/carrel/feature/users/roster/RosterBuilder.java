@@ -11,28 +11,30 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.auth.Account;
-import org.carrel.feature.users.roster.Roster.Person;
-import org.carrel.feature.users.roster.Roster.Skipped;
-import org.carrel.feature.users.roster.Roster.UnreadableException;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.Transliteration;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.UserProfile;
+import org.carrel.feature.users.roster.Roster.Person;
+import org.carrel.feature.users.roster.Roster.Skipped;
+import org.carrel.feature.users.roster.Roster.UnreadableException;
 
-/// Gives each entry of a class list a user name, and decides whether two entries with one user name are one person.
+/// Assigns a user name to each entry of a class list, and decides whether entries with the same user name are the same
+/// person.
 final class RosterBuilder {
     static final String CHOOSE_NAME = "add a \"user\" column to choose a different name";
-    static final String TOO_MANY_GROUPS = "this user would be in more than " + RegisteredUser.GROUPS_MOST + " groups";
+    static final String TOO_MANY_GROUPS = "this user would be in more than " + RegisteredUser.MAX_GROUPS + " groups";
     private static final int MAX_NOTES = 5;
-    /// Such as `2.02612E+11` or `20261234.0`.
+    /// Matches numbers that a spreadsheet has reformatted, such as `2.02612E+11` or `20261234.0`.
     private static final Pattern REFORMATTED_NUMBER = Pattern.compile("[0-9]+([.,][0-9]+)?[Ee]\\+[0-9]+|[0-9]+[.,]0+");
 
     private final Map<UserId, Person> people = new LinkedHashMap<>();
     private final Map<UserId, Entry> firstEntries = new HashMap<>();
     private final List<Skipped> skipped = new ArrayList<>();
 
-    /// @param login   the user name that the list gives, or `""`
-    /// @param details all cells except the groups; they tell namesakes apart who have no login and no address
+    /// @param login the user name from the list, or `""`
+    /// @param details all cells except the groups. They distinguish people who have the same name and no login or
+    ///     address
     record Entry(
             int line, String login, UserProfile profile, Set<String> groups, List<String> details, List<String> notes) {
         boolean hasOnlyName() {
@@ -43,7 +45,7 @@ final class RosterBuilder {
             if (!login.isEmpty()) return login;
             if (!hasOnlyName())
                 return profile.email().substring(0, profile.email().lastIndexOf('@'));
-            boolean needsNumber = Transliteration.latin(profile.name()).isEmpty()
+            boolean needsNumber = Transliteration.toAscii(profile.name()).isEmpty()
                     && !profile.number().isEmpty();
             return needsNumber ? profile.number() : profile.name();
         }
@@ -51,7 +53,7 @@ final class RosterBuilder {
 
     void add(Entry entry) {
         String source = entry.userNameSource();
-        Optional<UserId> user = UserId.ofTyped(Transliteration.latin(source)).filter(it -> !Account.isReserved(it));
+        Optional<UserId> user = UserId.ofTyped(Transliteration.toAscii(source)).filter(it -> !Account.isReserved(it));
         if (REFORMATTED_NUMBER.matcher(source).matches())
             skip(
                     entry.line(),
@@ -75,14 +77,14 @@ final class RosterBuilder {
             skip(
                     entry.line(),
                     "a class list cannot create administrators; add " + user + " to the admin group after the import");
-        else if (person.groups().size() > RegisteredUser.GROUPS_MOST) skip(entry.line(), user + ": " + TOO_MANY_GROUPS);
+        else if (person.groups().size() > RegisteredUser.MAX_GROUPS) skip(entry.line(), user + ": " + TOO_MANY_GROUPS);
         else {
             firstEntries.put(user, first);
             people.put(user, person);
         }
     }
 
-    /// Some lists have one row for each group that a person is in.
+    /// Merges the entry with earlier rows for the same user, because some lists have one row per group membership.
     private Person combined(UserId user, Entry entry) {
         Person before = people.get(user);
         if (before == null)
@@ -111,20 +113,20 @@ final class RosterBuilder {
                 notes);
     }
 
-    void skip(int line, String why) {
-        skipped.add(new Skipped(line, why));
+    void skip(int line, String reason) {
+        skipped.add(new Skipped(line, reason));
     }
 
     static String invalidAddress(String text) {
         return RosterText.quoted(text) + " is not a valid email address";
     }
 
-    Roster build(String guessed, int headerLine, List<Roster.Column> columns) throws UnreadableException {
+    Roster build(String guessedEncoding, int headerLine, List<Roster.Column> columns) throws UnreadableException {
         if (people.isEmpty() && skipped.isEmpty()) throw new UnreadableException("The file does not list any people.");
-        if (people.size() > Roster.PEOPLE_MOST) throw Roster.tooMany();
-        if (skipped.size() > Roster.PEOPLE_MOST)
+        if (people.size() > Roster.MAX_PEOPLE) throw Roster.tooMany();
+        if (skipped.size() > Roster.MAX_PEOPLE)
             throw new UnreadableException("More than 10,000 entries cannot be imported. The first is on line "
                     + skipped.getFirst().line() + ": " + skipped.getFirst().why() + ".");
-        return new Roster(List.copyOf(people.values()), List.copyOf(skipped), guessed, headerLine, columns);
+        return new Roster(List.copyOf(people.values()), List.copyOf(skipped), guessedEncoding, headerLine, columns);
     }
 }

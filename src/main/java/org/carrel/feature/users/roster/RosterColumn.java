@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.user.Transliteration;
 
-/// What a column of a class list holds, by the title it has in exports of learning platforms and registries.
+/// The column types of a class list, each with the titles that learning platforms and student registries use for it.
 public enum RosterColumn {
     USER(
             "user",
@@ -35,7 +35,8 @@ public enum RosterColumn {
             "usuario",
             "nombre de usuario",
             "nome utente"),
-    /// Read as `USER`, unless the list also has a login: the ID is then internal to the platform.
+    /// This column is read as `USER`, unless the list also has a login column. In that case, the ID is internal to
+    /// the platform.
     USER_ID("user id", "uid", "benutzer-id"),
     NUMBER(
             "student id",
@@ -101,7 +102,8 @@ public enum RosterColumn {
             "apellido",
             "apellidos",
             "cognome"),
-    /// Beside a first name it is the last one, and the other way round.
+    /// The full name. If the list also has a column for only the first or only the last name, this column is read
+    /// as the other part.
     NAME(
             "name",
             "full name",
@@ -152,7 +154,7 @@ public enum RosterColumn {
     private static final Map<String, RosterColumn> BY_TITLE = new HashMap<>();
 
     static {
-        for (RosterColumn column : values()) for (String title : column.titles) BY_TITLE.put(plain(title), column);
+        for (RosterColumn column : values()) for (String title : column.titles) BY_TITLE.put(normalize(title), column);
     }
 
     private final List<String> titles;
@@ -161,20 +163,21 @@ public enum RosterColumn {
         this.titles = List.of(titles);
     }
 
-    static Optional<RosterColumn> titled(String title) {
+    static Optional<RosterColumn> fromTitle(String title) {
         if (title.length() > MAX_TITLE_LENGTH) return Optional.empty();
         // Moodle's upload format numbers its group columns.
         if (title.matches("group[0-9]+")) return Optional.of(GROUPS);
-        return Optional.ofNullable(BY_TITLE.get(plain(title)));
+        return Optional.ofNullable(BY_TITLE.get(normalize(title)));
     }
 
-    /// The name in the REST API, such as `first-name`.
-    public String word() {
+    /// Returns the column's name in the REST API, such as `first-name`.
+    public String apiName() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /// `E-Mail Adresse:` and `e-mail-adresse` are the same title, `Gruppe(n)` and `gruppen` too.
-    private static String plain(String title) {
-        return Transliteration.latin(title).replaceAll("[^a-z0-9]", "");
+    /// Normalizes a title so that, for example, `E-Mail Adresse:` equals `e-mail-adresse` and `Gruppe(n)` equals
+    /// `gruppen`.
+    private static String normalize(String title) {
+        return Transliteration.toAscii(title).replaceAll("[^a-z0-9]", "");
     }
 }

@@ -9,14 +9,14 @@ import java.util.regex.Pattern;
 import org.carrel.domain.user.Transliteration;
 import org.carrel.domain.user.UserProfile;
 
-/// The groups in a row: `Übung 1 (Mo, 10 Uhr), Tutoren` is `uebung-1-mo-10-uhr` and `Tutoren`. [RosterImport] decides
-/// about upper and lower case.
-/// @param unusable groups that are too long, or have no Latin letter and no digit
+/// The groups in one row of a class list. For example, `Übung 1 (Mo, 10 Uhr), Tutoren` yields `uebung-1-mo-10-uhr` and
+/// `Tutoren`. [RosterImport] normalizes the case later.
+/// @param unusable the group names that are too long, or contain no Latin letter or digit
 record RosterGroups(Set<String> names, List<String> unusable) {
     private static final Pattern VALID = Pattern.compile("[a-zA-Z0-9_][a-zA-Z0-9_.@-]{0,63}");
     /// A separator within brackets is part of the name.
     private static final Pattern ONE_GROUP = Pattern.compile("(?:\\([^()]{0,100}+\\)|\\[[^\\[\\]]{0,100}+]|[^,;|])++");
-    /// What exports write for a person who is in no group.
+    /// Matches the placeholders that exports use for a person who is in no group.
     private static final Pattern NO_GROUP = Pattern.compile(
             "(?i)|[-–]|#?n/a|no groups?|keine gruppen?|aucun groupe|pas de groupe|sin grupos?|no hay grupos");
 
@@ -36,6 +36,6 @@ record RosterGroups(Set<String> names, List<String> unusable) {
 
     private static String nameOf(String text) {
         if (VALID.matcher(text).matches()) return text;
-        return UserProfile.fits(text) ? Transliteration.latin(text) : "";
+        return UserProfile.fits(text) ? Transliteration.toAscii(text) : "";
     }
 }

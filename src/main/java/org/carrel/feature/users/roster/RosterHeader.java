@@ -9,18 +9,19 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.carrel.feature.users.roster.RosterTable.Row;
 import org.carrel.domain.user.MailAddress;
 import org.carrel.domain.user.RegisteredUser;
+import org.carrel.feature.users.roster.RosterTable.Row;
 
-/// Decides which column of a table is read as what.
-/// @param positions only `GROUPS` can have more than one
+/// Maps the columns of a class list to column types.
+/// @param positions the column indexes for each type. Only `GROUPS` can have more than one index
 record RosterHeader(Row row, Map<RosterColumn, List<Integer>> positions) {
-    /// An invitation must not go to the addresses in a column with such a title.
+    /// Matches the titles of columns that contain another person's address, which must not receive the invitation.
     private static final Pattern OTHER_PERSON = Pattern.compile(
             "(?i)parent|guardian|instructor|teacher|lecturer|advis[eo]r|supervisor|tutor|eltern|dozent|betreuer|enseignant");
 
-    /// The number of different things that the row's cells are titles of; 0 if the row cannot be a header.
+    /// Returns the number of distinct column types whose titles appear in the row, or 0 if the row cannot be a
+    /// header.
     static int score(Row row) {
         if (row.hasAddress()) return 0;
         Set<RosterColumn> known = byTitle(row).keySet();
@@ -34,13 +35,14 @@ record RosterHeader(Row row, Map<RosterColumn, List<Integer>> positions) {
             reassign(positions, RosterColumn.NAME, first ? RosterColumn.LAST_NAME : RosterColumn.FIRST_NAME);
         positions.replaceAll((column, candidates) -> candidates.stream()
                 .filter(at -> values(body, at).findAny().isPresent())
-                .limit(column == RosterColumn.GROUPS ? RegisteredUser.GROUPS_MOST : 1)
+                .limit(column == RosterColumn.GROUPS ? RegisteredUser.MAX_GROUPS : 1)
                 .toList());
         positions.values().removeIf(List::isEmpty);
         reassign(positions, RosterColumn.USER_ID, RosterColumn.USER);
         if (!positions.containsKey(RosterColumn.EMAIL))
             IntStream.range(0, row.cells().size())
-                    .filter(at -> holdsAddresses(row.cell(at), values(body, at).toList()))
+                    .filter(at ->
+                            containsAddresses(row.cell(at), values(body, at).toList()))
                     .findFirst()
                     .ifPresent(at -> positions.put(RosterColumn.EMAIL, List.of(at)));
         return new RosterHeader(row, positions);
@@ -59,7 +61,7 @@ record RosterHeader(Row row, Map<RosterColumn, List<Integer>> positions) {
         return has(column) ? of.cell(positionsOf(column).getFirst()) : "";
     }
 
-    /// For the preview. A column without a title is named by its position.
+    /// Returns the columns for the import preview. A column without a title is named by its position.
     List<Roster.Column> columns() {
         List<Roster.Column> columns = new ArrayList<>();
         for (int i = 0; i < row.cells().size(); i++) {
@@ -76,7 +78,7 @@ record RosterHeader(Row row, Map<RosterColumn, List<Integer>> positions) {
     private static Map<RosterColumn, List<Integer>> byTitle(Row row) {
         Map<RosterColumn, List<Integer>> positions = new EnumMap<>(RosterColumn.class);
         for (int at = 0; at < row.cells().size(); at++) {
-            Optional<RosterColumn> column = RosterColumn.titled(row.cell(at));
+            Optional<RosterColumn> column = RosterColumn.fromTitle(row.cell(at));
             if (column.isPresent())
                 positions.computeIfAbsent(column.get(), _ -> new ArrayList<>()).add(at);
         }
@@ -88,11 +90,11 @@ record RosterHeader(Row row, Map<RosterColumn, List<Integer>> positions) {
         if (moved != null) positions.putIfAbsent(to, moved);
     }
 
-    private static boolean holdsAddresses(String title, List<String> values) {
+    private static boolean containsAddresses(String title, List<String> values) {
         long addresses = values.stream().filter(MailAddress::isWellFormed).count();
-        // A column of logins doubles as the addresses only if that makes no row invalid.
+        // A login column is also used as the email column only if all its values are valid addresses.
         boolean enough =
-                RosterColumn.titled(title).isPresent() ? addresses == values.size() : 2 * addresses >= values.size();
+                RosterColumn.fromTitle(title).isPresent() ? addresses == values.size() : 2 * addresses >= values.size();
         return addresses > 0 && enough && !OTHER_PERSON.matcher(title).find();
     }
 

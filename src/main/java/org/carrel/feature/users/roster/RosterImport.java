@@ -12,27 +12,28 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.carrel.auth.UserDirectory;
 import org.carrel.auth.file.PasswordHash;
-import org.carrel.auth.registry.UserDesk;
-import org.carrel.feature.users.roster.Roster.Person;
+import org.carrel.auth.registry.UserService;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.UserProfile;
+import org.carrel.feature.users.roster.Roster.Person;
 
-/// One import of a class list. It adds users, and adds groups and profiles to existing users. It takes nothing away, so
-/// an import that was interrupted can be repeated.
+/// Imports a class list by creating users, and by adding groups and profiles to existing users. An import never removes
+/// anything, so it can be repeated after an interruption.
 public final class RosterImport {
-    private final UserDesk users;
-    private final UserDirectory file;
+    private final UserService users;
+    private final UserDirectory usersFile;
     private final Set<String> groupsForAll;
     private final Set<String> knownGroups;
     private final Map<String, String> spellings = new HashMap<>();
     private final Map<String, List<UserId>> usersByEmail = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
-    /// @param file        the users file, whose users cannot be changed here
-    /// @param knownGroups keep their spelling; all other groups in the list are converted to lower case
-    public RosterImport(UserDesk users, UserDirectory file, Set<String> groupsForAll, Set<String> knownGroups) {
+    /// @param usersFile the users file, whose users an import cannot change
+    /// @param knownGroups the groups that keep their spelling. All other groups in the list are converted to lower
+    ///     case
+    public RosterImport(UserService users, UserDirectory usersFile, Set<String> groupsForAll, Set<String> knownGroups) {
         this.users = users;
-        this.file = file;
+        this.usersFile = usersFile;
         this.groupsForAll = groupsForAll;
         this.knownGroups = new TreeSet<>(knownGroups);
         this.knownGroups.addAll(groupsForAll);
@@ -44,7 +45,7 @@ public final class RosterImport {
         }
     }
 
-    public enum What {
+    public enum Action {
         NEW,
         /// The user exists, and gets more groups or a different profile.
         CHANGED,
@@ -52,16 +53,18 @@ public final class RosterImport {
         SKIPPED
     }
 
-    /// @param groups and `profile` are those after the import
-    /// @param notes  why the person is skipped, or else what the reader of the preview should check
+    /// The planned or completed change for one person.
+    /// @param groups the user's groups after the import
+    /// @param profile the user's profile after the import
+    /// @param notes the reason why the person is skipped, or warnings to show in the preview
     public record Step(
-            Person person, UserId user, What what, Set<String> groups, UserProfile profile, List<String> notes) {
+            Person person, UserId user, Action what, Set<String> groups, UserProfile profile, List<String> notes) {
         public boolean changesUser() {
-            return what == What.NEW || what == What.CHANGED;
+            return what == Action.NEW || what == Action.CHANGED;
         }
 
-        private Step skipped(String why) {
-            return new Step(person, user, What.SKIPPED, person.groups(), person.profile(), List.of(why));
+        private Step skipped(String reason) {
+            return new Step(person, user, Action.SKIPPED, person.groups(), person.profile(), List.of(reason));
         }
     }
 
@@ -69,29 +72,29 @@ public final class RosterImport {
         List<UserId> sameEmail = usersByEmail.getOrDefault(person.profile().email(), List.of());
         UserId name = person.derived() && sameEmail.size() == 1 ? sameEmail.getFirst() : person.user();
         Step step = users.user(name).map(user -> update(person, user)).orElseGet(() -> create(person, sameEmail));
-        if (person.password().isEmpty() && file.find(name).isPresent())
+        if (person.password().isEmpty() && usersFile.find(name).isPresent())
             return step.skipped("this user is defined in the users file and can only be changed in that file");
-        return step.groups().size() > RegisteredUser.GROUPS_MOST ? step.skipped(RosterBuilder.TOO_MANY_GROUPS) : step;
+        return step.groups().size() > RegisteredUser.MAX_GROUPS ? step.skipped(RosterBuilder.TOO_MANY_GROUPS) : step;
     }
 
-    public Step carryOut(Person person) throws IOException, InterruptedException {
+    public Step apply(Person person) throws IOException, InterruptedException {
         Step step = plan(person);
         if (!step.changesUser()) return step;
         return switch (save(step)) {
-            case UserDesk.Outcome.Done(var user) -> {
+            case UserService.Outcome.Done(var user) -> {
                 users.profiles().set(user.id(), step.profile());
                 yield step;
             }
-            case UserDesk.Outcome.Refused(var why) -> step.skipped(why);
-            case UserDesk.Outcome.Unknown() -> step.skipped("this user was removed during the import");
+            case UserService.Outcome.Refused(var reason) -> step.skipped(reason);
+            case UserService.Outcome.Unknown() -> step.skipped("this user was removed during the import");
         };
     }
 
-    private UserDesk.Outcome save(Step step) throws IOException, InterruptedException {
-        if (step.what() == What.CHANGED) return users.groups(step.user(), step.groups());
+    private UserService.Outcome save(Step step) throws IOException, InterruptedException {
+        if (step.what() == Action.CHANGED) return users.setGroups(step.user(), step.groups());
         Optional<PasswordHash> password = step.person().password();
         return password.isPresent()
-                ? users.takeOver(step.user(), password.get(), step.groups())
+                ? users.importFromUsersFile(step.user(), password.get(), step.groups())
                 : users.add(step.user(), password, step.groups());
     }
 
@@ -99,13 +102,14 @@ public final class RosterImport {
         List<String> notes = new ArrayList<>(person.notes());
         if (!sameEmail.isEmpty())
             notes.add("the existing user " + sameEmail.getFirst() + " has the same email address");
-        return new Step(person, person.user(), What.NEW, groupsOf(person), person.profile(), notes);
+        return new Step(person, person.user(), Action.NEW, groupsOf(person), person.profile(), notes);
     }
 
     private Step update(Person person, RegisteredUser user) {
         UserProfile stored = users.profiles().of(user.id());
         Set<String> groups = groupsOf(person);
-        // The invitation is mailed to the stored address, so a namesake's address would hand over the account.
+        // The invitation is mailed to the stored address. Storing the address of another person with the same name
+        // would give that person the account.
         boolean isUnverified = user.isInvited()
                 && stored.email().isEmpty()
                 && !person.profile().email().isEmpty()
@@ -122,14 +126,15 @@ public final class RosterImport {
         else if (profile.contradicts(stored)) notes.add("replaces the stored details (" + stored.describe() + ")");
         else if (!same && person.derived() && !sharesIdentifier(person.profile(), stored))
             notes.add("matched to an existing user by name only; check that this is the same person");
-        Step step = new Step(person, user.user(), same ? What.SAME : What.CHANGED, groups, profile, notes);
-        if (!isSomebodyElse(person, stored)) return step;
+        Step step = new Step(person, user.user(), same ? Action.SAME : Action.CHANGED, groups, profile, notes);
+        if (!isDifferentPerson(person, stored)) return step;
         return step.skipped(user.user() + " is already the user name of a different person (" + stored.describe()
                 + "); " + (person.derived() ? RosterBuilder.CHOOSE_NAME : "choose a different user name"));
     }
 
-    /// People change their name or their address, so a difference counts only if nothing else identifies the person.
-    private static boolean isSomebodyElse(Person person, UserProfile stored) {
+    /// Returns whether the listed person differs from the existing user. Names and addresses can change, so a
+    /// mismatch counts only if nothing else identifies the person.
+    private static boolean isDifferentPerson(Person person, UserProfile stored) {
         UserProfile listed = person.profile();
         if (!listed.contradicts(stored) || sharesIdentifier(listed, stored)) return false;
         return person.derived() || !listed.agreesOn(UserProfile::name, stored);

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a class list changes, or has changed.
-/// @param guessed the encoding it was read in, where that isn't sure: names may be wrong
+/// The changes that importing a class list would make or has made.
+/// @param guessed the character encoding, if it had to be guessed; names may then be garbled
 /// @param headerLine the line of the header row, if the file has one
-/// @param invited    how many existing users in the list have no password yet, and get a new link
-/// @param unsent     how many emails this request had no time for; repeat the request to send them
+/// @param invited how many existing users in the list have no password yet and get a new link
+/// @param unsent how many emails this request had no time to send; repeat the request to send them
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RosterInfo(
         List<RosterLine> items,

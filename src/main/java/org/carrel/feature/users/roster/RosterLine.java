@@ -5,13 +5,14 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// @param line  of the file, from 1; 0: unknown
-/// @param name  as it stands there
-/// @param what  `new`, `changed`, `same` or `skipped`
-/// @param why   it is skipped
-/// @param link  by which a user who has no password chooses one
+/// The import result for one row of a class list.
+/// @param line the line number in the file, starting at 1, or 0 if unknown
+/// @param name the name as it appears in the file
+/// @param what `new`, `changed`, `same` or `skipped`
+/// @param why the reason why the row is skipped
+/// @param link the link with which a user who has no password can set one
 /// @param mailed whether the link was sent, by this request or in the last hour
-/// @param note  what to check about a row that is not skipped
+/// @param note a warning about a row that is not skipped
 /// @param expires when the link expires
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RosterLine(

@@ -8,9 +8,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.carrel.feature.users.roster.RosterTable.Row;
 import org.carrel.domain.user.MailAddress;
 import org.carrel.domain.user.UserProfile;
+import org.carrel.feature.users.roster.RosterTable.Row;
 
 /// Reads the rows of a table. Exports also have rows of totals, headings and test accounts, which are skipped.
 record RosterRows(RosterHeader header, RosterBuilder people) {
@@ -23,7 +23,8 @@ record RosterRows(RosterHeader header, RosterBuilder people) {
     void read(RosterTable table) {
         for (Row row : table.above())
             if (row.text().contains("@")
-                    || row.filled().size() >= header.row().filled().size())
+                    || row.nonEmptyCells().size()
+                            >= header.row().nonEmptyCells().size())
                 people.skip(row.line(), RosterText.quoted(row.text()) + " is above the header row");
         table.body().forEach(this::read);
     }
@@ -39,9 +40,9 @@ record RosterRows(RosterHeader header, RosterBuilder people) {
             return;
         }
         UserProfile profile = new UserProfile(name, email, number);
-        Optional<String> objection = objection(row, login, profile);
-        if (objection.isPresent()) {
-            people.skip(row.line(), objection.get());
+        Optional<String> skipReason = skipReason(row, login, profile);
+        if (skipReason.isPresent()) {
+            people.skip(row.line(), skipReason.get());
             return;
         }
         RosterGroups groups = RosterGroups.of(
@@ -50,7 +51,7 @@ record RosterRows(RosterHeader header, RosterBuilder people) {
                 new RosterBuilder.Entry(row.line(), login, profile, groups.names(), details(row), notes(row, groups)));
     }
 
-    private Optional<String> objection(Row row, String login, UserProfile profile) {
+    private Optional<String> skipReason(Row row, String login, UserProfile profile) {
         String text = RosterText.quoted(row.text());
         if (isHeader(row)) return Optional.of("the row is another header row");
         if (isTestAccount(login, profile.name())) return Optional.of(text + " is the learning platform's test student");
@@ -72,11 +73,11 @@ record RosterRows(RosterHeader header, RosterBuilder people) {
                         .allMatch(at -> row.cell(at)
                                         .equalsIgnoreCase(header.row().cell(at))
                                 || header.positions().size() > 1
-                                        && RosterColumn.titled(row.cell(at)).isPresent());
+                                        && RosterColumn.fromTitle(row.cell(at)).isPresent());
     }
 
     private static boolean isTestAccount(String login, String name) {
-        return login.endsWith("_previewuser") // Blackboard
+        return login.endsWith("_previewuser") // Blackboard uses this suffix.
                 || RANDOM_LOGIN.matcher(login).matches()
                         && name.toLowerCase(Locale.ROOT).contains("test");
     }
@@ -93,7 +94,7 @@ record RosterRows(RosterHeader header, RosterBuilder people) {
         if (login.isEmpty() && !profile.name().isEmpty())
             return profile.number().isEmpty() && label.matches("(.* )?[0-9][^ ]*( .*)?");
         return label.contains(" ")
-                && row.filled().size() == 1
+                && row.nonEmptyCells().size() == 1
                 && header.positions().size() > 1;
     }
 

@@ -18,14 +18,15 @@ record RosterTable(List<Row> above, Row header, List<Row> body) {
     private static final int MAX_COLUMNS = 2_000;
 
     /// A row that is not blank.
-    /// @param line        from 1, as an editor counts
-    /// @param mayHideRows whether a quoted cell has both line breaks and separators, as two stray quotes produce
+    /// @param line the line number in the file, starting at 1
+    /// @param mayHideRows whether a quoted cell contains both line breaks and separators, which suggests that two
+    ///     stray quotes enclose other rows
     record Row(int line, List<String> cells, boolean mayHideRows) {
         String cell(int column) {
             return column < cells.size() ? cells.get(column) : "";
         }
 
-        List<String> filled() {
+        List<String> nonEmptyCells() {
             return cells.stream().filter(cell -> !cell.isEmpty()).toList();
         }
 
@@ -34,7 +35,7 @@ record RosterTable(List<Row> above, Row header, List<Row> body) {
         }
 
         String text() {
-            return String.join(", ", filled());
+            return String.join(", ", nonEmptyCells());
         }
     }
 
@@ -54,7 +55,8 @@ record RosterTable(List<Row> above, Row header, List<Row> body) {
         return best;
     }
 
-    /// A quote that is never closed would swallow the rest of the file, so quotes then count as ordinary characters.
+    /// Parses the rows. If a quote is never closed, all quotes are treated as ordinary characters, so that the rest
+    /// of the file does not become one cell.
     private static List<Row> rows(String text, char separator) {
         return parse(text, separator, '"')
                 .or(() -> parse(text, separator, '\0'))
@@ -85,7 +87,7 @@ record RosterTable(List<Row> above, Row header, List<Row> body) {
                     (int) each.getStartingLineNumber(),
                     each.getFields().stream().map(RosterText::cleaned).toList(),
                     each.getFields().stream().anyMatch(cell -> cell.contains("\n") && cell.indexOf(separator) >= 0));
-            if (!row.filled().isEmpty()) rows.add(row);
+            if (!row.nonEmptyCells().isEmpty()) rows.add(row);
         }
         return rows;
     }

@@ -11,32 +11,32 @@ class WebProxyTest {
     private static final ServerAddress.Web LAB = web("https://r.lab.example");
 
     @Test
-    void it_is_found_where_other_programs_find_theirs() {
-        assertThat(found(Map.of("https_proxy", "http://proxy:8080"), LAB)).contains("proxy:8080");
-        assertThat(found(Map.of("HTTPS_PROXY", "proxy"), LAB)).contains("proxy:3128");
-        assertThat(found(Map.of("all_proxy", "http://proxy:1"), LAB)).contains("proxy:1");
-        assertThat(found(Map.of("http_proxy", "http://proxy:1"), LAB)).isEmpty();
-        assertThat(found(Map.of("http_proxy", "http://proxy:1"), web("http://r.lab.example")))
+    void reads_the_proxy_from_the_standard_environment_variables() {
+        assertThat(proxyFor(Map.of("https_proxy", "http://proxy:8080"), LAB)).contains("proxy:8080");
+        assertThat(proxyFor(Map.of("HTTPS_PROXY", "proxy"), LAB)).contains("proxy:3128");
+        assertThat(proxyFor(Map.of("all_proxy", "http://proxy:1"), LAB)).contains("proxy:1");
+        assertThat(proxyFor(Map.of("http_proxy", "http://proxy:1"), LAB)).isEmpty();
+        assertThat(proxyFor(Map.of("http_proxy", "http://proxy:1"), web("http://r.lab.example")))
                 .contains("proxy:1");
-        assertThat(found(Map.of("HTTP_PROXY", "http://proxy:1"), web("http://r.lab.example")))
+        assertThat(proxyFor(Map.of("HTTP_PROXY", "http://proxy:1"), web("http://r.lab.example")))
                 .as("may be a header of a request")
                 .isEmpty();
     }
 
     @Test
-    void hosts_in_no_proxy_are_asked_directly() {
+    void hosts_in_no_proxy_bypass_the_proxy() {
         for (String list : new String[] {"*", "lab.example", ".lab.example", "x.org, r.lab.example"})
-            assertThat(found(Map.of("https_proxy", "http://proxy:1", "no_proxy", list), LAB))
+            assertThat(proxyFor(Map.of("https_proxy", "http://proxy:1", "no_proxy", list), LAB))
                     .as(list)
                     .isEmpty();
         for (String list : new String[] {"b.example", "example.org", ""})
-            assertThat(found(Map.of("https_proxy", "http://proxy:1", "no_proxy", list), LAB))
+            assertThat(proxyFor(Map.of("https_proxy", "http://proxy:1", "no_proxy", list), LAB))
                     .as(list)
                     .isPresent();
     }
 
     @Test
-    void a_user_is_proved_to_it_and_a_password_never_shown() {
+    void uses_basic_authentication_and_never_displays_the_password() {
         WebProxy proxy = WebProxy.parse("http://ada:s3cret@proxy:8080");
         assertThat(proxy.authorization()).contains("Basic YWRhOnMzY3JldA==");
         assertThat(proxy.toString()).isEqualTo("proxy:8080");
@@ -45,7 +45,7 @@ class WebProxyTest {
                 .hasMessageNotContaining("s3cret");
     }
 
-    private static Optional<String> found(Map<String, String> environment, ServerAddress.Web target) {
+    private static Optional<String> proxyFor(Map<String, String> environment, ServerAddress.Web target) {
         return WebProxy.ofEnvironment(name -> Optional.ofNullable(environment.get(name)), target)
                 .map(WebProxy::toString);
     }

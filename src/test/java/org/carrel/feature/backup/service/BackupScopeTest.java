@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Which files of a node are in its backup.
+/// Tests which of a node's files are included in its backup.
 class BackupScopeTest {
     private static final Path SOURCES = Path.of("src/main/java/org/carrel");
 
@@ -75,7 +75,7 @@ class BackupScopeTest {
                 cluster: {key: site/key}
                 backup: {to: state/backups, recipient: %s}
                 apps: {site: {kind: shiny, path: site}}
-                """.formatted(AgeKey.make().publicText()));
+                """.formatted(AgeKey.generate().publicText()));
         assertThat(backedUp()).containsExactlyInAnyOrder("carrel.yaml", "site/app.R");
     }
 
@@ -115,16 +115,17 @@ class BackupScopeTest {
         assertThat(catalog.inputs().areValid()).isFalse();
     }
 
-    /// A path that a reader resolves by itself is not recorded; use `SectionReader.file` or `location`.
+    /// A path that a settings reader resolves by itself is not recorded for the backup. Use `SectionReader.file` or
+    /// `location` instead.
     @Test
     void only_the_section_reader_resolves_paths_of_the_settings() throws IOException {
         assertThat(sourcesMatching("config", "\\b(base|beside)\\s*\\.resolve\\("))
                 .containsExactly("SectionReader.java");
     }
 
-    /// A directory that is not a `StateDirectory` cannot be created once root has been given up.
+    /// A directory that is not a `StateDirectory` cannot be created after root privileges have been dropped.
     @Test
-    void the_server_names_no_state_directory_by_itself() throws IOException {
+    void the_server_resolves_no_state_subdirectory_directly() throws IOException {
         assertThat(sourcesMatching("server", "stateDirectory\\(\\)\\s*\\.resolve\\("))
                 .isEmpty();
     }
@@ -150,7 +151,8 @@ class BackupScopeTest {
     private void start(String yaml) throws IOException {
         Files.createDirectories(directory.resolve("state"));
         Path file = Files.writeString(directory.resolve("carrel.yaml"), "state-directory: state\n" + yaml);
-        Configuration configuration = Configuration.here(Optional.of(file), Map.of(), new KindRegistry(false).traits());
+        Configuration configuration =
+                Configuration.forThisProcess(Optional.of(file), Map.of(), new KindRegistry(false).traits());
         Loaded loaded = configuration.load();
         assertThat(loaded).as(loaded.report().pretty()).isInstanceOf(Loaded.Usable.class);
         settings = ((Loaded.Usable) loaded).settings();
@@ -158,7 +160,7 @@ class BackupScopeTest {
                 configuration, settings, _ -> Optional.empty(), _ -> Set.of(), InstantSource.system(), _ -> {});
     }
 
-    /// The regular files in the backup, relative to the test's directory.
+    /// Returns the regular files in the backup, relative to the test's directory.
     private List<String> backedUp() throws Exception {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         assertThat(new BackupScope(settings).files(catalog.inputs().paths()).write(bytes))

@@ -40,11 +40,11 @@ class FilesPartTest {
     }
 
     @Test
-    void files_come_back_with_names_rights_and_links() throws IOException {
+    void restores_names_permissions_and_links() throws IOException {
         byte[] tar = packed();
         Files.move(apps, directory.resolve("before"));
         FilesRestore restore = new FilesRestore(path -> false, ".old", false, _ -> true);
-        assertThat(restore.put(new ByteArrayInputStream(tar)).replaced()).isZero();
+        assertThat(restore.restore(new ByteArrayInputStream(tar)).replaced()).isZero();
         assertThat(apps.resolve(LONG + "/päge.R")).hasContent("shiny::runApp()\n");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(apps.resolve("run"))))
                 .isEqualTo("rwx--x---");
@@ -53,11 +53,11 @@ class FilesPartTest {
     }
 
     @Test
-    void another_file_that_is_there_is_kept_under_a_longer_name() throws IOException {
+    void a_differing_existing_file_is_kept_with_a_suffix() throws IOException {
         byte[] tar = packed();
         Files.writeString(apps.resolve("run"), "newer");
         assertThat(new FilesRestore(path -> false, ".old", false, _ -> true)
-                        .put(new ByteArrayInputStream(tar))
+                        .restore(new ByteArrayInputStream(tar))
                         .replaced())
                 .isEqualTo(1);
         assertThat(apps.resolve("run")).hasContent("#!/bin/sh\n");
@@ -66,16 +66,17 @@ class FilesPartTest {
     }
 
     @Test
-    void what_is_to_stay_stays() throws IOException {
+    void protected_paths_are_not_overwritten() throws IOException {
         byte[] tar = packed();
         Files.writeString(apps.resolve("run"), "newer");
-        new FilesRestore(path -> path.startsWith(apps), ".old", false, _ -> true).put(new ByteArrayInputStream(tar));
+        new FilesRestore(path -> path.startsWith(apps), ".old", false, _ -> true)
+                .restore(new ByteArrayInputStream(tar));
         assertThat(apps.resolve("run")).hasContent("newer");
     }
 
-    /// Root can read a file with mode 000, so the test uses a link to itself.
+    /// The unreadable path is a symbolic link to itself, because root can read even a file with mode 000.
     @Test
-    void a_path_that_cannot_be_read_is_named_and_costs_only_itself() throws IOException {
+    void an_unreadable_path_is_reported_and_the_rest_is_backed_up() throws IOException {
         Path loop = Files.createSymbolicLink(directory.resolve("loop"), Path.of("loop"));
         ByteArrayOutputStream tar = new ByteArrayOutputStream();
         assertThat(new FilesPart(List.of(loop, apps), _ -> false).write(tar))
@@ -83,20 +84,20 @@ class FilesPartTest {
                 .asString()
                 .startsWith("could not read " + loop);
         Files.delete(apps.resolve("run"));
-        new FilesRestore(_ -> false, ".old", false, _ -> true).put(new ByteArrayInputStream(tar.toByteArray()));
+        new FilesRestore(_ -> false, ".old", false, _ -> true).restore(new ByteArrayInputStream(tar.toByteArray()));
         assertThat(apps.resolve("run")).hasContent("#!/bin/sh\n");
     }
 
-    /// An administrator opens it without Carrel.
+    /// Administrators must be able to open the archive without Carrel.
     @Test
-    void tar_reads_it() throws Exception {
+    void the_tar_command_can_read_the_archive() throws Exception {
         Path file = Files.write(directory.resolve("files.tar"), packed());
         Process tar = new ProcessBuilder("tar", "tf", file.toString())
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(tar.getInputStream().readAllBytes());
-        assertThat(tar.waitFor()).as(said).isZero();
-        assertThat(said.lines()).hasSize(5).anyMatch(line -> line.endsWith("/link"));
+        String output = new String(tar.getInputStream().readAllBytes());
+        assertThat(tar.waitFor()).as(output).isZero();
+        assertThat(output.lines()).hasSize(5).anyMatch(line -> line.endsWith("/link"));
     }
 
     @Test
@@ -107,12 +108,12 @@ class FilesPartTest {
         Path link = Files.createSymbolicLink(apps.resolve(LONG), elsewhere);
         Files.delete(apps.resolve("run"));
         FilesRestore.Result result =
-                new FilesRestore(_ -> false, ".old", false, _ -> false).put(new ByteArrayInputStream(tar));
+                new FilesRestore(_ -> false, ".old", false, _ -> false).restore(new ByteArrayInputStream(tar));
         assertThat(result.refused()).containsExactly(link);
         assertThat(elsewhere).isEmptyDirectory();
         assertThat(apps.resolve("run")).exists();
 
-        new FilesRestore(_ -> false, ".old", false, _ -> true).put(new ByteArrayInputStream(tar));
+        new FilesRestore(_ -> false, ".old", false, _ -> true).restore(new ByteArrayInputStream(tar));
         assertThat(elsewhere.resolve("päge.R")).exists();
     }
 }

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.carrel.feature.backup.service.HomeRestore.SetAside;
+import org.carrel.auth.identity.Accounts;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.Lineage;
 import org.carrel.domain.home.StoredCopy.Kind;
@@ -28,9 +28,9 @@ import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.backup.service.HomeRestore.SetAside;
 import org.carrel.launch.process.Directories;
 import org.carrel.launch.process.ProcessLauncher;
-import org.carrel.auth.identity.Accounts;
 import org.carrel.launch.storage.HomeFiles;
 import org.carrel.launch.storage.StoredCopies;
 import org.carrel.support.AuthNode;
@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// One user has directories on several nodes, which are restored onto one machine.
+/// Tests restoring onto one machine when a user has home directories on several nodes.
 class HomeRestoreTest {
     private static final Owner ADA = new UserId("ada");
 
@@ -113,7 +113,7 @@ class HomeRestoreTest {
         return HomeLocations.EMPTY.with(ADA, new HomeLocations.Entry(new NodeName(node), 1));
     }
 
-    /// @param text of the only file; empty for an empty directory
+    /// @param text the content of the home directory's only file, or empty for an empty directory
     private void backUp(String node, String text) throws Exception {
         Files.createDirectories(home);
         if (!text.isEmpty()) Files.writeString(home.resolve("file"), text);
@@ -164,13 +164,13 @@ class HomeRestoreTest {
         TestClock clock = new TestClock();
         AuthNode node = new AuthNode(state.resolve("auth"), clock);
         UserId ada = new UserId("ada");
-        node.register.noteUsed(List.of(ada));
-        AccountId former = node.register.idOf(ada);
+        node.registry.noteUsed(List.of(ada));
+        AccountId former = node.registry.idOf(ada);
         backUp("n1", "thesis");
         made = clock.instant();
         clock.advance(Duration.ofDays(1));
         node.users.add(ada, Optional.empty(), Set.of());
-        accounts = node.register;
+        accounts = node.registry;
         restore(recordedOn("n1"), Set.of());
         assertThat(launcher.copies().find(ADA, Kind.HOME).label().account()).contains(former);
         assertThat(accounts.owns(ada, former)).isFalse();

@@ -10,176 +10,179 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.app.FrontRules;
-import org.carrel.feature.fronts.model.BalancerEffect.Ask;
-import org.carrel.feature.fronts.model.BalancerEffect.LeaveWord;
-import org.carrel.feature.fronts.model.BalancerEffect.TakeWordBack;
-import org.carrel.feature.fronts.model.BalancerEffect.TurnAway;
-import org.carrel.feature.fronts.model.BalancerEvent.Came;
-import org.carrel.feature.fronts.model.BalancerEvent.Copies;
-import org.carrel.feature.fronts.model.BalancerEvent.Gone;
-import org.carrel.feature.fronts.model.BalancerEvent.Left;
-import org.carrel.feature.fronts.model.BalancerEvent.Refused;
-import org.carrel.feature.fronts.model.BalancerEvent.Room;
-import org.carrel.feature.fronts.model.BalancerEvent.Seated;
-import org.carrel.feature.fronts.model.BalancerEvent.Tick;
 import org.carrel.domain.session.SessionId;
+import org.carrel.feature.fronts.model.BalancerEffect.Connect;
+import org.carrel.feature.fronts.model.BalancerEffect.Reject;
+import org.carrel.feature.fronts.model.BalancerEffect.Subscribe;
+import org.carrel.feature.fronts.model.BalancerEffect.Unsubscribe;
+import org.carrel.feature.fronts.model.BalancerEvent.CapacityAvailable;
+import org.carrel.feature.fronts.model.BalancerEvent.ClientArrived;
+import org.carrel.feature.fronts.model.BalancerEvent.ClientDisconnected;
+import org.carrel.feature.fronts.model.BalancerEvent.Connected;
+import org.carrel.feature.fronts.model.BalancerEvent.ConnectionClosed;
+import org.carrel.feature.fronts.model.BalancerEvent.Refused;
+import org.carrel.feature.fronts.model.BalancerEvent.ReplicasChanged;
+import org.carrel.feature.fronts.model.BalancerEvent.Tick;
 import org.junit.jupiter.api.Test;
 
-/// Two connections to a copy, three clients in line, ten seconds of patience.
+/// Tests the balancer with two connections per replica, a queue of three clients and a queue timeout of ten seconds.
 class BalancerStateTest {
     private static final SessionId A = new SessionId("a".repeat(16));
     private static final SessionId B = new SessionId("b".repeat(16));
     private static final SessionId C = new SessionId("c".repeat(16));
     private static final SessionId D = new SessionId("d".repeat(16));
 
-    private final BalancerState seating = seating(1);
+    private final BalancerState balancer = newBalancer(1);
     private Instant now = Instant.EPOCH;
 
-    private static BalancerState seating(long lot) {
+    private static BalancerState newBalancer(long seed) {
         return new BalancerState(
-                new FrontRules(6311, List.of(), 2, 3, Duration.ofSeconds(10), Optional.empty(), Optional.empty()), lot);
+                new FrontRules(6311, List.of(), 2, 3, Duration.ofSeconds(10), Optional.empty(), Optional.empty()),
+                seed);
     }
 
     private List<BalancerEffect> on(BalancerEvent event) {
-        return seating.on(event, now);
+        return balancer.on(event, now);
     }
 
-    /// @return the copy it is led to
-    private SessionId came(long client) {
-        List<BalancerEffect> effects = on(new Came(client));
-        assertThat(effects).hasSize(1).first().isInstanceOf(Ask.class);
-        Ask ask = (Ask) effects.getFirst();
+    /// Simulates a new client and returns the replica that the balancer selects.
+    private SessionId arrive(long client) {
+        List<BalancerEffect> effects = on(new ClientArrived(client));
+        assertThat(effects).hasSize(1).first().isInstanceOf(Connect.class);
+        Connect ask = (Connect) effects.getFirst();
         assertThat(ask.client()).isEqualTo(client);
-        return ask.copy();
+        return ask.replica();
     }
 
-    private void seated(long... clients) {
+    private void connect(long... clients) {
         for (long client : clients) {
-            came(client);
-            assertThat(on(new Seated(client))).isEmpty();
+            arrive(client);
+            assertThat(on(new Connected(client))).isEmpty();
         }
     }
 
     @Test
-    void clients_are_spread_evenly_and_each_in_turn() {
-        on(new Copies(Set.of(A, B, C)));
+    void clients_are_distributed_evenly_in_rotation() {
+        on(new ReplicasChanged(Set.of(A, B, C)));
         List<SessionId> first = new ArrayList<>();
-        for (long client = 0; client < 3; client++) first.add(came(client));
+        for (long client = 0; client < 3; client++) first.add(arrive(client));
         assertThat(first).containsExactlyInAnyOrder(A, B, C);
-        on(new Left(first.get(1)));
-        assertThat(came(3)).isEqualTo(first.get(1));
-        // one after the other: each time another copy
-        for (SessionId copy : first) on(new Left(copy));
-        assertThat(List.of(came(4), came(5), came(6))).containsExactlyInAnyOrder(A, B, C);
+        on(new ConnectionClosed(first.get(1)));
+        assertThat(arrive(3)).isEqualTo(first.get(1));
+        // Consecutive clients get different replicas.
+        for (SessionId replica : first) on(new ConnectionClosed(replica));
+        assertThat(List.of(arrive(4), arrive(5), arrive(6))).containsExactlyInAnyOrder(A, B, C);
     }
 
     @Test
-    void fronts_do_not_all_begin_with_the_same_copy() {
-        Set<SessionId> begun = new HashSet<>();
-        for (long lot = 0; lot < 20; lot++) {
-            BalancerState one = seating(lot * 0x9e3779b97f4a7c15L);
-            one.on(new Copies(Set.of(A, B, C)), now);
-            begun.add(((Ask) one.on(new Came(0), now).getFirst()).copy());
+    void fronts_do_not_all_start_with_the_same_replica() {
+        Set<SessionId> firstReplicas = new HashSet<>();
+        for (long seed = 0; seed < 20; seed++) {
+            BalancerState one = newBalancer(seed * 0x9e3779b97f4a7c15L);
+            one.on(new ReplicasChanged(Set.of(A, B, C)), now);
+            firstReplicas.add(((Connect) one.on(new ClientArrived(0), now).getFirst()).replica());
         }
-        assertThat(begun).containsExactlyInAnyOrder(A, B, C);
+        assertThat(firstReplicas).containsExactlyInAnyOrder(A, B, C);
     }
 
     @Test
-    void who_is_refused_is_tried_at_three_copies_and_then_stands_in_line() {
-        on(new Copies(Set.of(A, B, C, D)));
+    void a_refused_client_tries_three_replicas_and_is_then_queued() {
+        on(new ReplicasChanged(Set.of(A, B, C, D)));
         Set<SessionId> tried = new HashSet<>();
-        SessionId at = came(1);
-        for (int i = 1; i < BalancerState.TRIES; i++) {
+        SessionId at = arrive(1);
+        for (int i = 1; i < BalancerState.MAX_ATTEMPTS; i++) {
             tried.add(at);
-            at = ((Ask) on(new Refused(1, at, true)).getFirst()).copy();
+            at = ((Connect) on(new Refused(1, at, true)).getFirst()).replica();
             assertThat(tried).doesNotContain(at);
         }
         assertThat(on(new Refused(1, at, true)))
                 .containsExactlyInAnyOrder(
-                        new LeaveWord(A, Duration.ZERO),
-                        new LeaveWord(B, Duration.ZERO),
-                        new LeaveWord(C, Duration.ZERO),
-                        new LeaveWord(D, Duration.ZERO));
-        assertThat(seating.waiting()).isEqualTo(1);
-        assertThat(on(new Room(C)))
-                .contains(new Ask(1, C), new TakeWordBack(A), new TakeWordBack(B), new TakeWordBack(D))
+                        new Subscribe(A, Duration.ZERO),
+                        new Subscribe(B, Duration.ZERO),
+                        new Subscribe(C, Duration.ZERO),
+                        new Subscribe(D, Duration.ZERO));
+        assertThat(balancer.waiting()).isEqualTo(1);
+        assertThat(on(new CapacityAvailable(C)))
+                .contains(new Connect(1, C), new Unsubscribe(A), new Unsubscribe(B), new Unsubscribe(D))
                 .hasSize(4);
     }
 
     @Test
-    void who_was_first_in_line_and_is_refused_is_first_again() {
-        on(new Copies(Set.of(A)));
-        on(new Refused(1, came(1), true));
-        on(new Came(2));
-        on(new Came(3));
-        assertThat(on(new Room(A))).contains(new Ask(1, A));
-        assertThat(on(new Room(A))).contains(new Ask(2, A));
+    void a_refused_client_keeps_its_queue_position() {
+        on(new ReplicasChanged(Set.of(A)));
+        on(new Refused(1, arrive(1), true));
+        on(new ClientArrived(2));
+        on(new ClientArrived(3));
+        assertThat(on(new CapacityAvailable(A))).contains(new Connect(1, A));
+        assertThat(on(new CapacityAvailable(A))).contains(new Connect(2, A));
         on(new Refused(2, A, true));
         on(new Refused(1, A, true));
-        assertThat(on(new Room(A))).contains(new Ask(1, A));
-        assertThat(on(new Room(A))).contains(new Ask(2, A));
-        assertThat(on(new Left(A))).contains(new Ask(3, A));
+        assertThat(on(new CapacityAvailable(A))).contains(new Connect(1, A));
+        assertThat(on(new CapacityAvailable(A))).contains(new Connect(2, A));
+        assertThat(on(new ConnectionClosed(A))).contains(new Connect(3, A));
     }
 
     @Test
-    void whose_connection_ends_makes_room_for_the_first_in_line_at_once() {
-        on(new Copies(Set.of(A)));
-        seated(1, 2);
-        assertThat(on(new Came(3))).as("others can't make room here").isEmpty();
-        on(new Came(4));
-        assertThat(on(new Left(A))).containsExactly(new Ask(3, A));
-        assertThat(on(new Left(A))).containsExactly(new Ask(4, A));
-        assertThat(seating.waiting()).isZero();
+    void a_closed_connection_immediately_admits_the_first_queued_client() {
+        on(new ReplicasChanged(Set.of(A)));
+        connect(1, 2);
+        assertThat(on(new ClientArrived(3))).as("others can't make room here").isEmpty();
+        on(new ClientArrived(4));
+        assertThat(on(new ConnectionClosed(A))).containsExactly(new Connect(3, A));
+        assertThat(on(new ConnectionClosed(A))).containsExactly(new Connect(4, A));
+        assertThat(balancer.waiting()).isZero();
     }
 
     @Test
-    void a_copy_that_was_away_gets_clients_again_when_it_is_back() {
-        on(new Copies(Set.of(A)));
-        seated(1);
-        on(new Copies(Set.of()));
-        assertThat(on(new Came(2))).as("it waits").isEmpty();
-        assertThat(on(new Left(A))).as("nobody is led there").isEmpty();
-        assertThat(on(new Copies(Set.of(A)))).containsExactly(new LeaveWord(A, Duration.ZERO));
-        assertThat(on(new Room(A))).containsExactly(new Ask(2, A));
+    void a_replica_that_returns_gets_clients_again() {
+        on(new ReplicasChanged(Set.of(A)));
+        connect(1);
+        on(new ReplicasChanged(Set.of()));
+        assertThat(on(new ClientArrived(2))).as("it waits").isEmpty();
+        assertThat(on(new ConnectionClosed(A))).as("nobody is led there").isEmpty();
+        assertThat(on(new ReplicasChanged(Set.of(A)))).containsExactly(new Subscribe(A, Duration.ZERO));
+        assertThat(on(new CapacityAvailable(A))).containsExactly(new Connect(2, A));
     }
 
     @Test
-    void one_that_can_not_be_reached_rests_for_a_second() {
-        on(new Copies(Set.of(A, B)));
-        SessionId broken = came(1);
-        SessionId other = ((Ask) on(new Refused(1, broken, false)).getFirst()).copy();
+    void an_unreachable_replica_is_skipped_for_a_second() {
+        on(new ReplicasChanged(Set.of(A, B)));
+        SessionId broken = arrive(1);
+        SessionId other = ((Connect) on(new Refused(1, broken, false)).getFirst()).replica();
         assertThat(other).isNotEqualTo(broken);
-        assertThat(came(2)).isEqualTo(other);
-        assertThat(on(new Came(3))).as("no word where it rests").isEmpty();
-        now = now.plus(BalancerState.REST);
-        assertThat(on(new Tick())).containsExactly(new LeaveWord(broken, BalancerState.REST));
+        assertThat(arrive(2)).isEqualTo(other);
+        assertThat(on(new ClientArrived(3))).as("no word where it rests").isEmpty();
+        now = now.plus(BalancerState.UNREACHABLE_BACKOFF);
+        assertThat(on(new Tick())).containsExactly(new Subscribe(broken, BalancerState.UNREACHABLE_BACKOFF));
     }
 
     @Test
-    void the_line_is_bounded_and_so_is_the_wait() {
-        on(new Copies(Set.of(A)));
-        seated(0, 1);
+    void the_queue_length_and_the_wait_are_bounded() {
+        on(new ReplicasChanged(Set.of(A)));
+        connect(0, 1);
         for (long client = 2; client < 5; client++)
-            assertThat(on(new Came(client))).isEmpty();
-        assertThat(on(new Came(5))).containsExactly(new TurnAway(5));
-        on(new Gone(3));
+            assertThat(on(new ClientArrived(client))).isEmpty();
+        assertThat(on(new ClientArrived(5))).containsExactly(new Reject(5));
+        on(new ClientDisconnected(3));
         now = now.plus(Duration.ofSeconds(4));
-        assertThat(on(new Came(6))).as("there is a place in line again").isEmpty();
+        assertThat(on(new ClientArrived(6)))
+                .as("there is a place in line again")
+                .isEmpty();
         now = now.plus(Duration.ofSeconds(7));
-        assertThat(on(new Tick())).containsExactly(new TurnAway(2), new TurnAway(4));
-        assertThat(seating.waiting()).isEqualTo(1);
+        assertThat(on(new Tick())).containsExactly(new Reject(2), new Reject(4));
+        assertThat(balancer.waiting()).isEqualTo(1);
     }
 
     @Test
-    void who_hangs_up_while_a_copy_is_asked_leaves_nothing() {
-        on(new Copies(Set.of(A)));
-        on(new Refused(1, came(1), true));
-        on(new Room(A));
-        on(new Gone(1));
+    void a_client_that_disconnects_during_a_connection_attempt_leaks_nothing() {
+        on(new ReplicasChanged(Set.of(A)));
+        on(new Refused(1, arrive(1), true));
+        on(new CapacityAvailable(A));
+        on(new ClientDisconnected(1));
         assertThat(on(new Refused(1, A, true))).isEmpty();
-        assertThat(seating.waiting()).isZero();
-        // all there was is free again
-        seated(2, 3);
-        assertThat(on(new Came(4))).isEmpty();
+        assertThat(balancer.waiting()).isZero();
+        // Both connection slots are free again.
+        connect(2, 3);
+        assertThat(on(new ClientArrived(4))).isEmpty();
     }
 }

@@ -32,31 +32,31 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rosuda.REngine.REXPDouble;
 import org.rosuda.REngine.Rserve.RConnection;
 
-/// The programs that people have ask real Rserves through a front: the clients for Java, R and Perl, unchanged.
+/// Tests the unmodified Java, R and Perl clients against real Rserve servers through a TCP front.
 @Needs(Thing.RSERVE)
 @Timeout(300)
 class FrontClientsTest {
-    /// Numbers of 8 bytes to a client; it sends three quarters of them back. The long form has 40 million, 320 MB. From
-    /// 16 MB on QAP writes lengths in another way.
+    /// The number of doubles that a client receives. It sends three quarters as many back. The long run uses 40
+    /// million (320 MB). QAP uses a different length encoding for 16 MB and more.
     private static final int RECEIVED = Integer.getInteger("carrel.doubles", 4_000_000);
 
     private static final int SENT = RECEIVED / 4 * 3;
 
-    /// the long form has 10,000
-    private static final int BRIEF = Integer.getInteger("carrel.connections", 300);
+    /// The number of short-lived connections. The long run uses 10,000.
+    private static final int SHORT_CONNECTIONS = Integer.getInteger("carrel.connections", 300);
 
     private static final int AT_ONCE = 200;
 
     @TempDir
     Path state;
 
-    /// A program of its own, as users' are: such vectors don't fit beside all other tests.
+    /// A client that runs in a separate JVM, because its vectors do not fit in the heap that all tests share.
     static final class JavaClient {
-        public static void main(String[] words) throws Exception {
-            RConnection r = new RConnection("127.0.0.1", Integer.parseInt(words[0]));
-            double[] received = r.eval("as.double(1:" + words[1] + ")").asDoubles();
+        public static void main(String[] arguments) throws Exception {
+            RConnection r = new RConnection("127.0.0.1", Integer.parseInt(arguments[0]));
+            double[] received = r.eval("as.double(1:" + arguments[1] + ")").asDoubles();
             System.out.printf("%d %.0f%n", received.length, received[received.length - 1]);
-            double[] sent = new double[Integer.parseInt(words[2])];
+            double[] sent = new double[Integer.parseInt(arguments[2])];
             Arrays.fill(sent, 2);
             r.assign("x", new REXPDouble(sent));
             System.out.printf("%.0f%n", r.eval("sum(x)").asDouble());
@@ -66,16 +66,16 @@ class FrontClientsTest {
 
     @Test
     void the_java_client_receives_and_sends_large_vectors() throws Exception {
-        try (RserveBench bench = new RserveBench(state, 1, RserveBench.rules())) {
+        try (RserveFrontFixture bench = new RserveFrontFixture(state, 1, RserveFrontFixture.rules())) {
             Process client = ChildJvm.start(JavaClient.class, Map.of(), port(bench), "" + RECEIVED, "" + SENT);
-            assertThat(said(client)).containsExactly(RECEIVED + " " + RECEIVED, "" + 2 * SENT);
-            carried(bench.counts());
+            assertThat(outputLines(client)).containsExactly(RECEIVED + " " + RECEIVED, "" + 2 * SENT);
+            assertBytesCounted(bench.counts());
         }
     }
 
     @Test
     @Needs(Thing.RSCLIENT)
-    void the_client_of_r_itself_receives_and_sends_large_vectors() throws Exception {
+    void the_r_client_receives_and_sends_large_vectors() throws Exception {
         String program = """
                 library(RSclient)
                 words <- as.integer(commandArgs(TRUE))
@@ -88,23 +88,23 @@ class FrontClientsTest {
                 writeLines(format(RS.eval(rs, sum(x)) == sum(x)))
                 RS.close(rs)
                 """;
-        try (RserveBench bench = new RserveBench(state, 1, RserveBench.rules())) {
-            assertThat(said(run("Rscript", "client.R", program, port(bench), "" + RECEIVED, "" + SENT)))
+        try (RserveFrontFixture bench = new RserveFrontFixture(state, 1, RserveFrontFixture.rules())) {
+            assertThat(outputLines(run("Rscript", "client.R", program, port(bench), "" + RECEIVED, "" + SENT)))
                     .contains("" + RECEIVED, "" + RECEIVED, "TRUE")
                     .doesNotContain("FALSE");
-            carried(bench.counts());
+            assertBytesCounted(bench.counts());
         }
     }
 
-    private static void carried(FrontCounts counts) {
-        assertThat(counts.toClients()).isGreaterThan(8L * RECEIVED);
-        assertThat(counts.fromClients()).isGreaterThan(8L * SENT);
+    private static void assertBytesCounted(FrontCounts counts) {
+        assertThat(counts.bytesToClients()).isGreaterThan(8L * RECEIVED);
+        assertThat(counts.bytesFromClients()).isGreaterThan(8L * SENT);
     }
 
-    /// That of WeBWorK, which asks for values and fetches the files that R has drawn.
+    /// WeBWorK uses this client to evaluate expressions and to fetch the plots that R has created.
     @Test
     @Needs(Thing.PERL_RSERVE)
-    void the_client_of_perl_gets_values_and_files() throws Exception {
+    void the_perl_client_gets_values_and_files() throws Exception {
         String program = """
                 use strict;
                 use warnings;
@@ -116,21 +116,22 @@ class FrontClientsTest {
                 print length($r->get_file('drawn')), "\\n";
                 $r->close;
                 """;
-        try (RserveBench bench = new RserveBench(state, 1, RserveBench.rules())) {
-            assertThat(said(run("perl", "client.pl", program, port(bench)))).containsExactly("42", "1000", "300000");
+        try (RserveFrontFixture bench = new RserveFrontFixture(state, 1, RserveFrontFixture.rules())) {
+            assertThat(outputLines(run("perl", "client.pl", program, port(bench))))
+                    .containsExactly("42", "1000", "300000");
         }
     }
 
-    private Process run(String interpreter, String name, String program, String... words) throws IOException {
+    private Process run(String interpreter, String name, String program, String... arguments) throws IOException {
         Path file = Files.writeString(state.resolve(name), program);
         List<String> command = new ArrayList<>(List.of(interpreter, file.toString()));
-        command.addAll(List.of(words));
+        command.addAll(List.of(arguments));
         return new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
     }
 
-    private static List<String> said(Process client) throws Exception {
+    private static List<String> outputLines(Process client) throws Exception {
         try {
             client.getOutputStream().close();
             List<String> lines = new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
@@ -143,16 +144,16 @@ class FrontClientsTest {
         }
     }
 
-    private static String port(RserveBench bench) {
+    private static String port(RserveFrontFixture bench) {
         return Integer.toString(bench.address().getPort());
     }
 
     @Test
-    void connections_that_come_and_go_all_get_their_answer() throws Exception {
-        try (RserveBench bench = new RserveBench(state, 2, RserveBench.rules());
+    void all_short_lived_connections_get_their_response() throws Exception {
+        try (RserveFrontFixture bench = new RserveFrontFixture(state, 2, RserveFrontFixture.rules());
                 ExecutorService clients = Executors.newFixedThreadPool(8)) {
             List<Future<Integer>> all = new ArrayList<>();
-            for (int i = 0; i < BRIEF; i++) {
+            for (int i = 0; i < SHORT_CONNECTIONS; i++) {
                 int number = i;
                 all.add(clients.submit(() -> {
                     RConnection r = new RConnection("127.0.0.1", bench.address().getPort());
@@ -161,15 +162,16 @@ class FrontClientsTest {
                     return answer;
                 }));
             }
-            for (int i = 0; i < BRIEF; i++) assertThat(all.get(i).get()).isEqualTo(i + 1);
+            for (int i = 0; i < SHORT_CONNECTIONS; i++)
+                assertThat(all.get(i).get()).isEqualTo(i + 1);
             Await.until("all are closed", () -> bench.counts().open() == 0);
-            assertThat(bench.counts().of(Ended.CLIENT)).isEqualTo(BRIEF);
+            assertThat(bench.counts().closedCount(FrontCloseReason.CLIENT)).isEqualTo(SHORT_CONNECTIONS);
         }
     }
 
-    /// Why there is a gate: Rserve takes its clients one by one, from a backlog of 16.
+    /// Shows why the front throttles new connections: Rserve accepts clients one at a time, with a backlog of 16.
     @Test
-    void of_200_at_once_a_bare_rserve_forgets_some_and_the_front_none() throws Exception {
+    void plain_rserve_drops_some_of_200_concurrent_connections_but_the_front_drops_none() throws Exception {
         int port = FreePort.next();
         Path configuration = Files.writeString(state.resolve("bare.conf"), """
                 port %d
@@ -181,24 +183,24 @@ class FrontClientsTest {
                 .start();
         try (Crowd crowd = new Crowd(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
             Await.until("it greets", crowd::isGreetedNow);
-            crowd.comes();
+            crowd.connectAll();
             Await.until("it greets who comes later", () -> crowd.greeted() > 0 && crowd.isGreetedNow());
             assertThat(crowd.greeted()).as("greeted by the bare one").isLessThan(AT_ONCE);
         } finally {
             bare.destroyForcibly().waitFor();
         }
-        FrontRules usual = RserveBench.rules();
-        FrontRules wide =
-                new FrontRules(usual.port(), List.of(), AT_ONCE, 10, usual.patience(), usual.idle(), usual.maxLife());
-        try (RserveBench bench = new RserveBench(state, 1, wide);
+        FrontRules defaults = RserveFrontFixture.rules();
+        FrontRules wide = new FrontRules(
+                defaults.port(), List.of(), AT_ONCE, 10, defaults.queueTimeout(), defaults.idle(), defaults.maxLife());
+        try (RserveFrontFixture bench = new RserveFrontFixture(state, 1, wide);
                 Crowd crowd = new Crowd(bench.address())) {
-            crowd.comes();
+            crowd.connectAll();
             Await.until("all are greeted", Duration.ofMinutes(2), () -> crowd.greeted() == AT_ONCE);
             assertThat(bench.counts().served()).as("greeted by R").isEqualTo(AT_ONCE);
         }
     }
 
-    /// Clients that come at the same moment, and stay.
+    /// A group of clients that connect simultaneously and stay connected.
     private static final class Crowd implements AutoCloseable {
         private final InetSocketAddress address;
         private final List<Socket> sockets = new ArrayList<>();
@@ -209,7 +211,7 @@ class FrontClientsTest {
             this.address = address;
         }
 
-        void comes() {
+        void connectAll() {
             CountDownLatch go = new CountDownLatch(1);
             for (int i = 0; i < AT_ONCE; i++) {
                 Socket socket = new Socket();
@@ -235,9 +237,9 @@ class FrontClientsTest {
             }
         }
 
-        private boolean isGreeted(Socket socket, int patienceMillis) throws IOException {
-            socket.setSoTimeout(patienceMillis);
-            socket.connect(address, patienceMillis);
+        private boolean isGreeted(Socket socket, int timeoutMillis) throws IOException {
+            socket.setSoTimeout(timeoutMillis);
+            socket.connect(address, timeoutMillis);
             return socket.getInputStream().readNBytes(32).length == 32;
         }
 

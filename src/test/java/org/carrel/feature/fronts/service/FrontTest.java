@@ -17,7 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.carrel.domain.app.FrontRules;
-import org.carrel.session.kind.Qap;
+import org.carrel.session.kind.RawRserveClient;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.tier.DefaultTier;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.rosuda.REngine.Rserve.RConnection;
 
-/// Real Rserves behind a real front.
+/// Tests a real TCP front with real Rserve servers.
 @Needs(Needs.Thing.RSERVE)
 @Timeout(120)
 class FrontTest {
@@ -34,8 +34,8 @@ class FrontTest {
     Path state;
 
     @Test
-    void the_java_client_works_through_it_and_connections_are_spread() throws Exception {
-        try (RserveBench bench = new RserveBench(state, 2, RserveBench.rules())) {
+    void the_java_client_works_through_the_front_and_connections_are_balanced() throws Exception {
+        try (RserveFrontFixture bench = new RserveFrontFixture(state, 2, RserveFrontFixture.rules())) {
             Map<Integer, Integer> byParent = new HashMap<>();
             List<RConnection> open = new ArrayList<>();
             for (int i = 0; i < 10; i++) {
@@ -56,7 +56,7 @@ class FrontTest {
                     .contains(1.0);
             open.forEach(RConnection::close);
             Await.until("all are closed", () -> bench.counts().open() == 0);
-            assertThat(bench.counts().of(Ended.CLIENT)).isEqualTo(10);
+            assertThat(bench.counts().closedCount(FrontCloseReason.CLIENT)).isEqualTo(10);
         }
     }
 
@@ -68,28 +68,28 @@ class FrontTest {
 
     @Test
     @DefaultTier
-    void four_hundred_at_once_are_all_served_by_one_rserve_and_none_is_turned_away() throws Exception {
-        FrontRules usual = RserveBench.rules();
-        FrontRules wide =
-                new FrontRules(usual.port(), List.of(), 400, 10, usual.patience(), usual.idle(), usual.maxLife());
-        try (RserveBench bench = new RserveBench(state, 1, wide)) {
+    void one_rserve_serves_400_concurrent_clients_without_rejecting_any() throws Exception {
+        FrontRules defaults = RserveFrontFixture.rules();
+        FrontRules wide = new FrontRules(
+                defaults.port(), List.of(), 400, 10, defaults.queueTimeout(), defaults.idle(), defaults.maxLife());
+        try (RserveFrontFixture bench = new RserveFrontFixture(state, 1, wide)) {
             assertThat(together(400, () -> {
-                        try (Qap qap = Qap.connect(bench.address())) {
-                            return qap.number("1 + 1");
+                        try (RawRserveClient qap = RawRserveClient.connect(bench.address())) {
+                            return qap.evalNumber("1 + 1");
                         }
                     }))
                     .hasSize(400)
                     .containsOnly(2.0);
-            assertThat(bench.counts().elsewhere()).isZero();
+            assertThat(bench.counts().retries()).isZero();
         }
     }
 
-    /// All begin at the same moment.
-    private static <T> List<T> together(int many, Callable<T> task) throws Exception {
+    /// Starts `count` runs of the task simultaneously and returns their results.
+    private static <T> List<T> together(int count, Callable<T> task) throws Exception {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             CountDownLatch go = new CountDownLatch(1);
             List<Future<T>> running = new ArrayList<>();
-            for (int i = 0; i < many; i++)
+            for (int i = 0; i < count; i++)
                 running.add(threads.submit(() -> {
                     go.await();
                     return task.call();
@@ -102,95 +102,97 @@ class FrontTest {
     }
 
     @Test
-    void commands_for_the_whole_server_are_refused_and_the_connection_goes_on() throws Exception {
-        try (RserveBench bench = new RserveBench(state, 1, RserveBench.rules());
-                Qap qap = Qap.connect(bench.address())) {
-            for (int command : List.of(Qap.SHUTDOWN, 0x30, 0x42, 0x44, 0x45)) {
-                qap.send(command, Qap.string("x"));
-                Qap.Answer answer = qap.answer();
+    void server_wide_commands_are_rejected_and_the_connection_stays_open() throws Exception {
+        try (RserveFrontFixture bench = new RserveFrontFixture(state, 1, RserveFrontFixture.rules());
+                RawRserveClient qap = RawRserveClient.connect(bench.address())) {
+            for (int command : List.of(RawRserveClient.SHUTDOWN, 0x30, 0x42, 0x44, 0x45)) {
+                qap.send(command, RawRserveClient.string("x"));
+                RawRserveClient.Response answer = qap.readResponse();
                 assertThat(answer.isOk()).isFalse();
                 assertThat(answer.status()).as("disabled").isEqualTo(0x61);
             }
-            assertThat(qap.number("40 + 2")).isEqualTo(42);
+            assertThat(qap.evalNumber("40 + 2")).isEqualTo(42);
             assertThat(bench.counts().refusedCommands()).isEqualTo(5);
             assertThat(bench.ready()).hasSize(1);
         }
     }
 
     @Test
-    void a_message_that_is_too_long_is_refused_and_half_a_header_keeps_nobody_else_waiting() throws Exception {
-        try (RserveBench bench = new RserveBench(state, 1, RserveBench.rules());
-                Qap half = Qap.connect(bench.address());
-                Qap large = Qap.connect(bench.address());
-                Qap other = Qap.connect(bench.address())) {
+    void an_oversized_message_is_rejected_and_a_partial_header_blocks_nobody() throws Exception {
+        try (RserveFrontFixture bench = new RserveFrontFixture(state, 1, RserveFrontFixture.rules());
+                RawRserveClient half = RawRserveClient.connect(bench.address());
+                RawRserveClient large = RawRserveClient.connect(bench.address());
+                RawRserveClient other = RawRserveClient.connect(bench.address())) {
             half.write(ByteBuffer.wrap(new byte[] {3, 0, 0}));
-            large.write(Qap.header(Qap.EVAL, 1L << 40));
-            assertThat(large.answer().status()).isEqualTo(0x4b);
+            large.write(RawRserveClient.header(RawRserveClient.EVAL, 1L << 40));
+            assertThat(large.readResponse().status()).isEqualTo(0x4b);
             assertThat(large.isAtEnd()).isTrue();
-            assertThat(other.number("1")).isEqualTo(1);
+            assertThat(other.evalNumber("1")).isEqualTo(1);
         }
     }
 
     @Test
-    void beyond_what_a_copy_takes_clients_stand_in_line_and_when_that_is_full_are_refused_in_the_servers_words()
-            throws Exception {
-        FrontRules usual = RserveBench.rules();
-        FrontRules narrow =
-                new FrontRules(usual.port(), List.of(), 2, 1, usual.patience(), usual.idle(), usual.maxLife());
-        try (RserveBench bench = new RserveBench(state, 1, narrow);
-                Qap first = Qap.connect(bench.address());
-                Qap second = Qap.connect(bench.address())) {
+    void excess_clients_are_queued_and_get_an_rserve_error_when_the_queue_is_full() throws Exception {
+        FrontRules defaults = RserveFrontFixture.rules();
+        FrontRules narrow = new FrontRules(
+                defaults.port(), List.of(), 2, 1, defaults.queueTimeout(), defaults.idle(), defaults.maxLife());
+        try (RserveFrontFixture bench = new RserveFrontFixture(state, 1, narrow);
+                RawRserveClient first = RawRserveClient.connect(bench.address());
+                RawRserveClient second = RawRserveClient.connect(bench.address())) {
             ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
             Future<Double> third = threads.submit(() -> {
-                try (Qap qap = Qap.connect(bench.address())) {
-                    return qap.number("3");
+                try (RawRserveClient qap = RawRserveClient.connect(bench.address())) {
+                    return qap.evalNumber("3");
                 }
             });
             Await.until("the third stands in line", () -> bench.counts().waiting() == 1);
-            try (Qap fourth = Qap.connect(bench.address())) {
+            try (RawRserveClient fourth = RawRserveClient.connect(bench.address())) {
                 assertThat(fourth.eval("4").status()).as("unavailable").isEqualTo(0x62);
                 assertThat(fourth.isAtEnd()).isTrue();
             }
             first.close();
             assertThat(third.get(20, TimeUnit.SECONDS)).isEqualTo(3);
             threads.close();
-            assertThat(second.number("2")).isEqualTo(2);
-            assertThat(bench.counts().of(Ended.UNAVAILABLE)).isEqualTo(1);
+            assertThat(second.evalNumber("2")).isEqualTo(2);
+            assertThat(bench.counts().closedCount(FrontCloseReason.UNAVAILABLE)).isEqualTo(1);
         }
     }
 
     @Test
     void a_full_front_closes_an_idle_connection_for_a_queued_client_and_never_a_busy_one() throws Exception {
-        FrontRules defaults = RserveBench.rules();
+        FrontRules defaults = RserveFrontFixture.rules();
         FrontRules full = new FrontRules(
-                        defaults.port(), List.of(), 2, 1, defaults.patience(), defaults.idle(), defaults.maxLife())
+                        defaults.port(), List.of(), 2, 1, defaults.queueTimeout(), defaults.idle(), defaults.maxLife())
                 .withIdleWhenFull(Duration.ofSeconds(1));
-        try (RserveBench bench = new RserveBench(state, 1, full);
-                Qap busy = Qap.connect(bench.address())) {
-            busy.send(Qap.EVAL, Qap.string("while (!file.exists(file.path(tempdir(), 'done'))) Sys.sleep(0.1)"));
-            try (Qap idle = Qap.connect(bench.address());
-                    Qap queued = Qap.connect(bench.address())) {
+        try (RserveFrontFixture bench = new RserveFrontFixture(state, 1, full);
+                RawRserveClient busy = RawRserveClient.connect(bench.address())) {
+            busy.send(
+                    RawRserveClient.EVAL,
+                    RawRserveClient.string("while (!file.exists(file.path(tempdir(), 'done'))) Sys.sleep(0.1)"));
+            try (RawRserveClient idle = RawRserveClient.connect(bench.address());
+                    RawRserveClient queued = RawRserveClient.connect(bench.address())) {
                 assertThat(queued.eval("file.create(file.path(tempdir(), 'done'))")
                                 .isOk())
                         .isTrue();
                 assertThat(idle.isAtEnd()).isTrue();
-                assertThat(busy.answer().isOk()).isTrue();
-                assertThat(bench.counts().of(Ended.DISPLACED)).isEqualTo(1);
+                assertThat(busy.readResponse().isOk()).isTrue();
+                assertThat(bench.counts().closedCount(FrontCloseReason.DISPLACED))
+                        .isEqualTo(1);
             }
         }
     }
 
     @Test
-    void who_finds_everything_taken_by_another_gateways_clients_is_served_when_one_of_them_leaves() throws Exception {
-        FrontRules usual = RserveBench.rules();
-        FrontRules one =
-                new FrontRules(usual.port(), List.of(), 1, 10, usual.patience(), usual.idle(), usual.maxLife());
-        try (RserveBench bench = new RserveBench(state, 1, one);
+    void a_queued_client_is_served_when_a_client_of_another_gateway_disconnects() throws Exception {
+        FrontRules defaults = RserveFrontFixture.rules();
+        FrontRules one = new FrontRules(
+                defaults.port(), List.of(), 1, 10, defaults.queueTimeout(), defaults.idle(), defaults.maxLife());
+        try (RserveFrontFixture bench = new RserveFrontFixture(state, 1, one);
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-                Qap first = Qap.connect(bench.another(one))) {
+                RawRserveClient first = RawRserveClient.connect(bench.openAnotherFront(one))) {
             Future<Double> second = threads.submit(() -> {
-                try (Qap qap = Qap.connect(bench.address())) {
-                    return qap.number("2");
+                try (RawRserveClient qap = RawRserveClient.connect(bench.address())) {
+                    return qap.evalNumber("2");
                 }
             });
             Await.until("it stands in line", () -> bench.counts().waiting() == 1);
@@ -200,22 +202,22 @@ class FrontTest {
     }
 
     @Test
-    void one_address_has_only_so_many_and_may_come_again_when_one_of_them_is_closed() throws Exception {
-        FrontRules usual = RserveBench.rules();
-        FrontRules two = usual.of(2, usual.stall());
-        try (RserveBench bench = new RserveBench(state, 1, two);
-                Qap first = Qap.connect(bench.address());
-                Qap second = Qap.connect(bench.address())) {
-            try (Qap third = Qap.connect(bench.address())) {
+    void limits_connections_per_address_and_accepts_a_new_one_after_a_close() throws Exception {
+        FrontRules defaults = RserveFrontFixture.rules();
+        FrontRules two = defaults.withClientLimits(2, defaults.stall());
+        try (RserveFrontFixture bench = new RserveFrontFixture(state, 1, two);
+                RawRserveClient first = RawRserveClient.connect(bench.address());
+                RawRserveClient second = RawRserveClient.connect(bench.address())) {
+            try (RawRserveClient third = RawRserveClient.connect(bench.address())) {
                 assertThat(third.eval("3").status()).as("unavailable").isEqualTo(0x62);
                 assertThat(third.isAtEnd()).isTrue();
             }
-            assertThat(bench.counts().of(Ended.PER_CLIENT)).isEqualTo(1);
-            assertThat(second.number("2")).isEqualTo(2);
+            assertThat(bench.counts().closedCount(FrontCloseReason.PER_CLIENT)).isEqualTo(1);
+            assertThat(second.evalNumber("2")).isEqualTo(2);
             first.close();
             Await.until("one is closed", () -> bench.counts().open() == 1);
             Await.until("there is room again", () -> {
-                try (Qap fourth = Qap.connect(bench.address())) {
+                try (RawRserveClient fourth = RawRserveClient.connect(bench.address())) {
                     return fourth.eval("4").isOk();
                 }
             });
@@ -223,64 +225,71 @@ class FrontTest {
     }
 
     @Test
-    void who_takes_nothing_of_an_answer_is_freed_with_its_r_and_who_reads_slowly_is_not() throws Exception {
-        FrontRules usual = RserveBench.rules();
-        FrontRules brief = usual.of(usual.perClient(), Duration.ofSeconds(4));
-        try (RserveBench bench = new RserveBench(state, 1, brief);
-                Qap stalled = Qap.connect(bench.address());
-                Qap other = Qap.connect(bench.address())) {
-            double child = stalled.number("as.numeric(Sys.getpid())");
-            stalled.send(Qap.EVAL, Qap.string("numeric(8e6)"));
-            Await.until("it is ended", () -> bench.counts().of(Ended.STALLED) == 1);
+    void a_stalled_reader_is_disconnected_and_its_r_process_killed_but_a_slow_reader_is_not() throws Exception {
+        FrontRules defaults = RserveFrontFixture.rules();
+        FrontRules brief = defaults.withClientLimits(defaults.perClient(), Duration.ofSeconds(4));
+        try (RserveFrontFixture bench = new RserveFrontFixture(state, 1, brief);
+                RawRserveClient stalled = RawRserveClient.connect(bench.address());
+                RawRserveClient other = RawRserveClient.connect(bench.address())) {
+            double child = stalled.evalNumber("as.numeric(Sys.getpid())");
+            stalled.send(RawRserveClient.EVAL, RawRserveClient.string("numeric(8e6)"));
+            Await.until("it is ended", () -> bench.counts().closedCount(FrontCloseReason.STALLED) == 1);
             Await.until(
                     "its R has ended",
                     () -> ProcessHandle.of((long) child)
                             .filter(ProcessHandle::isAlive)
                             .isEmpty());
-            assertThat(other.number("2")).isEqualTo(2);
-            assertThat(other.number("{ x <- numeric(8e6); sum(x) }")).isZero();
-            other.send(Qap.EVAL, Qap.string("numeric(8e6)"));
-            assertThat(other.answer(64 << 10, Duration.ofMillis(6)).isOk()).isTrue();
-            assertThat(bench.counts().of(Ended.STALLED)).isEqualTo(1);
+            assertThat(other.evalNumber("2")).isEqualTo(2);
+            assertThat(other.evalNumber("{ x <- numeric(8e6); sum(x) }")).isZero();
+            other.send(RawRserveClient.EVAL, RawRserveClient.string("numeric(8e6)"));
+            assertThat(other.readResponse(64 << 10, Duration.ofMillis(6)).isOk())
+                    .isTrue();
+            assertThat(bench.counts().closedCount(FrontCloseReason.STALLED)).isEqualTo(1);
         }
     }
 
     @Test
-    void who_asks_nothing_for_too_long_is_closed_and_who_waits_for_an_answer_is_not() throws Exception {
-        FrontRules usual = RserveBench.rules();
+    void an_idle_client_is_disconnected_but_one_waiting_for_a_response_is_not() throws Exception {
+        FrontRules defaults = RserveFrontFixture.rules();
         FrontRules brief = new FrontRules(
-                usual.port(), List.of(), 10, 10, usual.patience(), Optional.of(Duration.ofSeconds(4)), usual.maxLife());
-        try (RserveBench bench = new RserveBench(state, 1, brief);
-                Qap idle = Qap.connect(bench.address());
-                Qap busy = Qap.connect(bench.address())) {
-            assertThat(busy.number("{ Sys.sleep(7); 5 }")).isEqualTo(5);
+                defaults.port(),
+                List.of(),
+                10,
+                10,
+                defaults.queueTimeout(),
+                Optional.of(Duration.ofSeconds(4)),
+                defaults.maxLife());
+        try (RserveFrontFixture bench = new RserveFrontFixture(state, 1, brief);
+                RawRserveClient idle = RawRserveClient.connect(bench.address());
+                RawRserveClient busy = RawRserveClient.connect(bench.address())) {
+            assertThat(busy.evalNumber("{ Sys.sleep(7); 5 }")).isEqualTo(5);
             assertThat(idle.isAtEnd()).isTrue();
-            assertThat(bench.counts().of(Ended.IDLE)).isGreaterThanOrEqualTo(1);
+            assertThat(bench.counts().closedCount(FrontCloseReason.IDLE)).isGreaterThanOrEqualTo(1);
         }
     }
 
     @Test
-    void a_copy_that_dies_takes_its_own_connections_along_and_new_ones_go_elsewhere() throws Exception {
-        try (RserveBench bench = new RserveBench(state, 2, RserveBench.rules())) {
-            Qap one = Qap.connect(bench.address());
-            Qap other = Qap.connect(bench.address());
+    void a_dying_replica_closes_only_its_own_connections_and_new_ones_go_elsewhere() throws Exception {
+        try (RserveFrontFixture bench = new RserveFrontFixture(state, 2, RserveFrontFixture.rules())) {
+            RawRserveClient one = RawRserveClient.connect(bench.address());
+            RawRserveClient other = RawRserveClient.connect(bench.address());
             String parents = "as.numeric(strsplit(readLines('/proc/self/stat'), ' ')[[1]][4])";
             assertThat(one.eval(parents).isOk()).isTrue();
             bench.agent.stop(bench.ready().getFirst().id(), new org.carrel.domain.session.End.Stopped("a test"));
             Await.until("one of them is closed", () -> bench.counts().open() == 1);
-            Qap survivor = isAlive(one) ? one : other;
-            assertThat(survivor.number("1")).isEqualTo(1);
-            try (Qap fresh = Qap.connect(bench.address())) {
-                assertThat(fresh.number("2")).isEqualTo(2);
+            RawRserveClient survivor = isAlive(one) ? one : other;
+            assertThat(survivor.evalNumber("1")).isEqualTo(1);
+            try (RawRserveClient fresh = RawRserveClient.connect(bench.address())) {
+                assertThat(fresh.evalNumber("2")).isEqualTo(2);
             }
             one.close();
             other.close();
         }
     }
 
-    private static boolean isAlive(Qap qap) {
+    private static boolean isAlive(RawRserveClient qap) {
         try {
-            return qap.number("1") == 1;
+            return qap.evalNumber("1") == 1;
         } catch (java.io.IOException gone) {
             return false;
         }

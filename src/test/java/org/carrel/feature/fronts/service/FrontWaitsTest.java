@@ -16,7 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.carrel.domain.app.FrontRules;
-import org.carrel.session.kind.Qap;
+import org.carrel.session.kind.RawRserveClient;
 import org.carrel.support.Needs;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
@@ -32,7 +32,8 @@ class FrontWaitsTest {
     private static final int RSERVES = 3;
     private static final int SEATS = 10;
     private static final double LOAD = 0.85;
-    /// of one connection. R sleeps, and long, so that processors count little
+    /// The mean duration of a connection. R sleeps for this long, so that CPU speed has little effect on the
+    /// result.
     private static final double SERVICE_SECONDS = 10;
 
     @TempDir
@@ -41,11 +42,13 @@ class FrontWaitsTest {
     @Test
     void three_fronts_let_clients_wait_at_most_twice_as_long_as_a_central_queue() throws Exception {
         long seconds = Long.getLong("carrel.front.waits");
-        try (RserveBench spread = new RserveBench(Files.createDirectory(state.resolve("a")), RSERVES, rules());
-                RserveBench central = new RserveBench(Files.createDirectory(state.resolve("b")), RSERVES, rules());
+        try (RserveFrontFixture spread =
+                        new RserveFrontFixture(Files.createDirectory(state.resolve("a")), RSERVES, rules());
+                RserveFrontFixture central =
+                        new RserveFrontFixture(Files.createDirectory(state.resolve("b")), RSERVES, rules());
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<InetSocketAddress> fronts =
-                    List.of(spread.address(), spread.another(rules()), spread.another(rules()));
+                    List.of(spread.address(), spread.openAnotherFront(rules()), spread.openAnotherFront(rules()));
             List<Future<Long>> ofThree = new ArrayList<>();
             List<Future<Long>> ofOne = new ArrayList<>();
             SplittableRandom random = new SplittableRandom(1);
@@ -67,24 +70,30 @@ class FrontWaitsTest {
                     three.size(),
                     figures(three),
                     figures(one),
-                    (double) at(three, 0.99) / at(one, 0.99));
-            assertThat(at(three, 0.99)).isLessThanOrEqualTo(2 * at(one, 0.99));
+                    (double) percentile(three, 0.99) / percentile(one, 0.99));
+            assertThat(percentile(three, 0.99)).isLessThanOrEqualTo(2 * percentile(one, 0.99));
         }
     }
 
     private static FrontRules rules() throws IOException {
-        FrontRules usual = RserveBench.rules();
+        FrontRules defaults = RserveFrontFixture.rules();
         return new FrontRules(
-                        usual.port(), List.of(), SEATS, 1000, Duration.ofMinutes(5), usual.idle(), usual.maxLife())
-                .of(FrontRules.MOST, usual.stall());
+                        defaults.port(),
+                        List.of(),
+                        SEATS,
+                        1000,
+                        Duration.ofMinutes(5),
+                        defaults.idle(),
+                        defaults.maxLife())
+                .withClientLimits(FrontRules.MAX_CONNECTIONS, defaults.stall());
     }
 
-    /// @return nanoseconds until it is greeted
+    /// Runs one client and returns how many nanoseconds it waited for the server's greeting.
     private static long wait(InetSocketAddress front, double work) throws IOException {
-        long began = System.nanoTime();
-        try (Qap qap = Qap.connect(front)) {
-            long waited = System.nanoTime() - began;
-            assertThat(qap.number("{ Sys.sleep(" + work + "); 1 }")).isEqualTo(1);
+        long startNanos = System.nanoTime();
+        try (RawRserveClient qap = RawRserveClient.connect(front)) {
+            long waited = System.nanoTime() - startNanos;
+            assertThat(qap.evalNumber("{ Sys.sleep(" + work + "); 1 }")).isEqualTo(1);
             return waited;
         }
     }
@@ -100,11 +109,12 @@ class FrontWaitsTest {
         return waits;
     }
 
-    private static long at(List<Long> sorted, double part) {
+    private static long percentile(List<Long> sorted, double part) {
         return sorted.get((int) (sorted.size() * part));
     }
 
     private static String figures(List<Long> sorted) {
-        return at(sorted, 0.5) / 1_000_000 + ", " + at(sorted, 0.9) / 1_000_000 + ", " + at(sorted, 0.99) / 1_000_000;
+        return percentile(sorted, 0.5) / 1_000_000 + ", " + percentile(sorted, 0.9) / 1_000_000 + ", "
+                + percentile(sorted, 0.99) / 1_000_000;
     }
 }

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import org.carrel.session.kind.Qap;
+import org.carrel.session.kind.RawRserveClient;
 import org.junit.jupiter.api.Test;
 
 class QapStreamTest {
@@ -18,7 +18,7 @@ class QapStreamTest {
     private record Seen(int command, long length, int id) {}
 
     @Test
-    void however_it_is_cut_what_goes_on_is_the_same_without_what_is_dropped() {
+    void forwards_all_but_the_dropped_messages_however_the_input_is_split() {
         for (int seed = 0; seed < 300; seed++) {
             Random random = new Random(seed);
             ByteArrayOutputStream whole = new ByteArrayOutputStream();
@@ -32,7 +32,7 @@ class QapStreamTest {
                 int command = random.nextInt(4) == 0 ? DROPPED : random.nextInt(64);
                 byte[] body = bytes(random, random.nextInt(4) == 0 ? 0 : random.nextInt(60));
                 messages.add(new Seen(command, body.length, 0));
-                byte[] header = Qap.header(command, body.length).array();
+                byte[] header = RawRserveClient.header(command, body.length).array();
                 whole.writeBytes(header);
                 whole.writeBytes(body);
                 if (command == DROPPED) continue;
@@ -71,10 +71,10 @@ class QapStreamTest {
     }
 
     @Test
-    void a_length_of_64_bits_is_told_whole_and_waited_for() {
+    void reports_a_64_bit_length_in_full_and_waits_for_the_body() {
         List<Seen> seen = new ArrayList<>();
         QapStream stream = new QapStream(0, (command, length, id) -> seen.add(new Seen(command, length, id)));
-        stream.read(Unpooled.wrappedBuffer(Qap.header(3, -1L)), ByteBuf::release);
+        stream.read(Unpooled.wrappedBuffer(RawRserveClient.header(3, -1L)), ByteBuf::release);
         stream.read(Unpooled.wrappedBuffer(new byte[1000]), ByteBuf::release);
         assertThat(seen).containsExactly(new Seen(3, -1L, 0));
     }

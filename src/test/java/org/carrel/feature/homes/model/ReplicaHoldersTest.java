@@ -6,23 +6,23 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.feature.homes.model.ReplicaHolders.Candidate;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.homes.model.ReplicaHolders.Candidate;
 import org.junit.jupiter.api.Test;
 
 class ReplicaHoldersTest {
     private static final UserId ADA = new UserId("ada");
 
-    private static Candidate node(String name, boolean answers, boolean hasRoom, long has) {
+    private static Candidate node(String name, boolean reachable, boolean hasRoom, long replicaSecond) {
         return new Candidate(
                 new NodeName(name),
-                answers,
+                reachable,
                 hasRoom,
-                has == 0 ? Optional.empty() : Optional.of(Instant.ofEpochSecond(has)));
+                replicaSecond == 0 ? Optional.empty() : Optional.of(Instant.ofEpochSecond(replicaSecond)));
     }
 
     @Test
-    void a_replica_stays_where_it_is_and_the_newest_counts() {
+    void prefers_the_node_with_the_newest_replica() {
         for (String holder : List.of("n2", "n3", "n4"))
             assertThat(ReplicaHolders.choose(
                             ADA,
@@ -31,13 +31,13 @@ class ReplicaHoldersTest {
     }
 
     @Test
-    void a_holder_that_is_silent_for_a_short_time_is_waited_for() {
+    void waits_for_a_briefly_unreachable_replica_node() {
         assertThat(ReplicaHolders.choose(ADA, List.of(node("n2", false, true, 1), node("n3", true, true, 0))))
                 .isEmpty();
     }
 
     @Test
-    void a_full_holder_gives_it_to_one_with_room() {
+    void moves_the_replica_from_a_full_node_to_one_with_space() {
         assertThat(ReplicaHolders.choose(ADA, List.of(node("n2", true, false, 1), node("n3", true, true, 0))))
                 .contains(new NodeName("n3"));
         assertThat(ReplicaHolders.choose(ADA, List.of(node("n2", true, false, 1))))

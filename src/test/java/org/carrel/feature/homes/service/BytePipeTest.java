@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class BytePipeTest {
     @Test
-    void more_than_it_holds_comes_through_in_order() throws Exception {
+    void transfers_more_than_its_capacity_in_order() throws Exception {
         byte[] bytes = new byte[3 * BytePipe.CAPACITY + 17];
         new Random(1).nextBytes(bytes);
         try (BytePipe pipe = new BytePipe();
@@ -37,7 +37,7 @@ class BytePipeTest {
     }
 
     @Test
-    void silence_is_not_the_end() throws IOException {
+    void distinguishes_a_read_timeout_from_the_end_of_the_stream() throws IOException {
         BytePipe pipe = new BytePipe();
         assertThat(pipe.read(10, Duration.ZERO))
                 .hasValueSatisfying(none -> assertThat(none).isEmpty());

@@ -4,20 +4,20 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
-import org.carrel.feature.homes.model.CopyFate.Ownership;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.base.http.Feed;
+import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
-import org.carrel.base.http.Feed;
-import org.carrel.auth.identity.Accounts;
+import org.carrel.feature.homes.model.StoredCopyDecision.Ownership;
 import org.carrel.launch.storage.StoredCopies;
-import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.Views;
-import org.carrel.cluster.store.ReplicatedStore;
 
-/// Opens the parts of this package that need neither threads nor files to the state simulator.
+/// Gives the state simulator access to the parts of this package that need neither threads nor files.
 public final class HomeAccess {
     private static final Views NO_SESSIONS = new Views() {
         @Override
@@ -35,7 +35,7 @@ public final class HomeAccess {
 
     private final StoredCopies copies;
     private final LocalHomes homes;
-    private final HomeCaretaker caretaker;
+    private final HomeReconciler caretaker;
 
     public interface Installation {
         void run() throws IOException;
@@ -46,18 +46,19 @@ public final class HomeAccess {
         this.copies = copies;
         registry = new HomeRegistry(me, store, accounts);
         homes = new LocalHomes(registry, key -> Optional.of(key.owner()));
-        caretaker = new HomeCaretaker(
-                new HomeCaretaker.Parts(me, Optional.of(homes), Optional.empty(), accounts, copies, NO_SESSIONS, clock),
+        caretaker = new HomeReconciler(
+                new HomeReconciler.Parts(
+                        me, Optional.of(homes), Optional.empty(), accounts, copies, NO_SESSIONS, clock),
                 Duration.ofDays(1));
     }
 
     /// Does everything except returning files to another node.
     public void runCaretaker() throws IOException, InterruptedException {
-        caretaker.look();
+        caretaker.runRound();
     }
 
-    public void beginSession(UserId user) {
-        homes.began(HomeLab.notebook(user));
+    public void startSession(UserId user) {
+        homes.recordStart(HomeClusterFixture.notebook(user));
     }
 
     public void replaceDirectory(Owner user, Installation installation) throws IOException, InterruptedException {
@@ -73,6 +74,6 @@ public final class HomeAccess {
     }
 
     public Optional<UserId> heirOf(StoredCopy held) {
-        return registry.owners().heirOf(held).map(UserId.class::cast);
+        return registry.owners().recipientOf(held).map(UserId.class::cast);
     }
 }

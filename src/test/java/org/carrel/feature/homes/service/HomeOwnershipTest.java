@@ -2,7 +2,7 @@ package org.carrel.feature.homes.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.carrel.feature.homes.service.HomeLab.ADA;
+import static org.carrel.feature.homes.service.HomeClusterFixture.ADA;
 import static org.carrel.support.Needs.Thing.RSYNC;
 
 import java.io.IOException;
@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.homes.service.HomeLab.Machine;
-import org.carrel.feature.homes.service.HomeDesk.Answer;
+import org.carrel.feature.homes.service.HomeClusterFixture.Machine;
+import org.carrel.feature.homes.service.HomeService.Answer;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,17 +23,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A home belongs to an account, and not to a name.
+/// Tests that a home directory belongs to an account rather than to a user name.
 @Needs(RSYNC)
 class HomeOwnershipTest {
     private static final UserId BEN = new UserId("ben");
 
-    private HomeLab lab;
+    private HomeClusterFixture lab;
     private Machine n1;
 
     @BeforeEach
     void open(@TempDir Path root) throws IOException {
-        lab = new HomeLab(root);
+        lab = new HomeClusterFixture(root);
         n1 = lab.node(1);
     }
 
@@ -43,11 +43,11 @@ class HomeOwnershipTest {
     }
 
     private Machine replicatedSecret() throws Exception {
-        n1.work("exam", "draft");
+        n1.writeInSession("exam", "draft");
         lab.replicate(n1);
-        n1.work("exam", "answers");
+        n1.writeInSession("exam", "answers");
         lab.replicate(n1);
-        return lab.holder();
+        return lab.replicaNode();
     }
 
     @Test
@@ -61,9 +61,9 @@ class HomeOwnershipTest {
         lab.settle();
         assertThat(List.of(n1.home(), third.home(), holder.replicaDirectory())).allMatch(Files::notExists);
         assertThat(n1.registry.of(ADA)).isEmpty();
-        assertThat(HomeLab.files(n1.home().getParent()))
+        assertThat(HomeClusterFixture.files(n1.home().getParent()))
                 .anyMatch(file -> file.matches("\\.aside\\.ada\\..*/exam=answers"));
-        assertThat(HomeLab.files(holder.home().getParent()))
+        assertThat(HomeClusterFixture.files(holder.home().getParent()))
                 .anyMatch(file -> file.matches("\\.aside\\.ada\\..*/exam=draft"));
         for (Machine machine : lab.nodes()) assertThat(machine.problems()).isEmpty();
     }
@@ -73,10 +73,11 @@ class HomeOwnershipTest {
         replicatedSecret();
         lab.users.replace("ada");
         lab.settle();
-        n1.work("hello", "new");
+        n1.writeInSession("hello", "new");
         lab.settle();
         assertThat(lab.filesOf(ADA)).containsExactly("hello=new");
-        assertThat(HomeLab.files(lab.holder().replicaDirectory())).containsExactly("files/hello=new");
+        assertThat(HomeClusterFixture.files(lab.replicaNode().replicaDirectory()))
+                .containsExactly("files/hello=new");
     }
 
     @Test
@@ -93,29 +94,29 @@ class HomeOwnershipTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void a_node_that_was_off_during_the_removal_gives_the_newcomer_nothing(boolean hasLabel) throws Exception {
-        n1.work("exam", "answers");
+        n1.writeInSession("exam", "answers");
         if (!hasLabel) Files.delete(n1.home().resolveSibling(".labels/ada"));
-        lab.meet();
+        lab.syncNodes();
         lab.cutOff(n1);
         lab.users.replace("ada");
-        lab.node(2).work("hello", "new");
+        lab.node(2).writeInSession("hello", "new");
         lab.settle();
 
         n1 = n1.restart();
         lab.settle();
         assertThat(n1.home()).doesNotExist();
-        assertThat(n1.move(true).why()).isEmpty();
+        assertThat(n1.move(true).reason()).isEmpty();
         lab.settle();
         assertThat(lab.filesOf(ADA)).containsExactly("hello=new");
     }
 
     @Test
     void a_restored_backup_gives_the_newcomer_nothing() throws Exception {
-        n1.work("exam", "answers");
+        n1.writeInSession("exam", "answers");
         byte[] backup = n1.backUpHome();
         lab.users.replace("ada");
         lab.settle();
-        n1.work("hello", "new");
+        n1.writeInSession("hello", "new");
         lab.settle();
 
         n1 = n1.replaceDisk();
@@ -129,9 +130,9 @@ class HomeOwnershipTest {
     @ValueSource(ints = {1, 2})
     void two_accounts_with_one_name_from_a_partition_each_keep_their_own_files(int nodeOfLoser) throws Exception {
         lab.cutOff(n1);
-        lab.node(nodeOfLoser).work("diary", "of the account that loses the name");
+        lab.node(nodeOfLoser).writeInSession("diary", "of the account that loses the name");
         lab.users.rename("ada", "ada-2");
-        lab.node(3 - nodeOfLoser).work("diary", "of the account that keeps the name");
+        lab.node(3 - nodeOfLoser).writeInSession("diary", "of the account that keeps the name");
 
         lab.reconnect(n1);
         lab.settle();
@@ -154,7 +155,7 @@ class HomeOwnershipTest {
     @ValueSource(ints = {1, 2})
     void a_hand_over_adds_the_files_once_to_an_existing_home(int node) throws Exception {
         replicatedSecret();
-        lab.node(node).work(BEN, "own", "of ben");
+        lab.node(node).writeInSession(BEN, "own", "of ben");
         lab.users.remove("ada");
         lab.settle();
         lab.users.handOver("ada", "ben");
@@ -164,39 +165,39 @@ class HomeOwnershipTest {
 
     @Test
     void the_files_of_an_account_that_no_node_knows_are_set_aside_after_a_while() throws Exception {
-        n1.work("exam", "answers");
+        n1.writeInSession("exam", "answers");
         lab.users.forget("ada");
-        n1.caretaker.look();
+        n1.caretaker.runRound();
         assertThat(n1.home()).as("the account may still arrive").exists();
         lab.clock.advance(Duration.ofMinutes(3));
-        n1.caretaker.look();
+        n1.caretaker.runRound();
         assertThat(n1.home()).doesNotExist();
     }
 
     @Test
     void shared_homes_are_set_aside_once_and_handed_over() throws Exception {
-        HomeCaretaker first = onSharedHomes();
-        HomeCaretaker second = onSharedHomes();
+        HomeReconciler first = onSharedHomes();
+        HomeReconciler second = onSharedHomes();
         Files.writeString(Files.createDirectories(n1.home()).resolve("exam"), "answers");
-        first.look();
+        first.runRound();
         StoredCopy asSecondSawIt = n1.launcher.copies().find(ADA, StoredCopy.Kind.HOME);
 
         lab.users.replace("ada");
-        first.look();
-        n1.work("hello", "new");
+        first.runRound();
+        n1.writeInSession("hello", "new");
         assertThat(n1.launcher.copies().hold(asSecondSawIt, true)).isFalse();
-        second.look();
-        assertThat(HomeLab.files(n1.home())).containsExactly("hello=new");
+        second.runRound();
+        assertThat(HomeClusterFixture.files(n1.home())).containsExactly("hello=new");
 
         lab.users.handOver("ada");
-        second.look();
-        first.look();
-        assertThat(HomeLab.files(n1.home())).containsExactly("from n1/exam=answers", "hello=new");
+        second.runRound();
+        first.runRound();
+        assertThat(HomeClusterFixture.files(n1.home())).containsExactly("from n1/exam=answers", "hello=new");
     }
 
-    private HomeCaretaker onSharedHomes() {
-        return new HomeCaretaker(
-                new HomeCaretaker.Parts(
+    private HomeReconciler onSharedHomes() {
+        return new HomeReconciler(
+                new HomeReconciler.Parts(
                         n1.name,
                         Optional.empty(),
                         Optional.empty(),

@@ -1,8 +1,8 @@
 package org.carrel.feature.homes.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.carrel.feature.homes.service.HomeLab.ADA;
-import static org.carrel.feature.homes.service.HomeLab.NOTEBOOK;
+import static org.carrel.feature.homes.service.HomeClusterFixture.ADA;
+import static org.carrel.feature.homes.service.HomeClusterFixture.NOTEBOOK;
 import static org.carrel.support.Needs.Thing.RSYNC;
 
 import java.io.IOException;
@@ -14,8 +14,8 @@ import java.util.List;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.placement.HomeLocations;
-import org.carrel.feature.homes.service.HomeLab.Machine;
-import org.carrel.feature.homes.service.HomeDesk.Answer;
+import org.carrel.feature.homes.service.HomeClusterFixture.Machine;
+import org.carrel.feature.homes.service.HomeService.Answer;
 import org.carrel.launch.storage.StoredCopies;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.AfterEach;
@@ -25,15 +25,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A missing, empty or older home never replaces a newer replica, and no set of files is lost when there are two.
+/// Tests that a missing, empty or older home directory never replaces a newer replica, and that no files are lost when
+/// two copies diverge.
 @Needs(RSYNC)
 class HomeRecoveryTest {
-    private HomeLab lab;
+    private HomeClusterFixture lab;
     private Machine n1;
 
     @BeforeEach
     void open(@TempDir Path root) throws IOException {
-        lab = new HomeLab(root);
+        lab = new HomeClusterFixture(root);
         n1 = lab.node(1);
     }
 
@@ -43,9 +44,9 @@ class HomeRecoveryTest {
     }
 
     private Machine replicated(String file, String text) throws Exception {
-        n1.work(file, text);
+        n1.writeInSession(file, text);
         lab.replicate(n1);
-        return lab.holder();
+        return lab.replicaNode();
     }
 
     @Test
@@ -58,14 +59,14 @@ class HomeRecoveryTest {
         assertThat(n1.registry.of(ADA)).as("the store has not caught up").isEmpty();
         assertThat(n1.homes.awaitChecked(NOTEBOOK)).isFalse();
 
-        lab.meet();
+        lab.syncNodes();
         n1.round();
         assertThat(n1.homes.awaitChecked(NOTEBOOK)).isTrue();
-        assertThat(n1.homes.obstacle(NOTEBOOK).orElseThrow()).contains("is on " + holder.name);
+        assertThat(n1.homes.homeProblem(NOTEBOOK).orElseThrow()).contains("is on " + holder.name);
         assertThat(n1.problems()).singleElement().asString().contains("ada", "recovered from the replica");
         lab.settle();
         assertThat(lab.filesOf(ADA)).containsExactly("thesis=dear");
-        assertThat(lab.holder().replicaDirectory().resolve("files/thesis")).hasContent("dear");
+        assertThat(lab.replicaNode().replicaDirectory().resolve("files/thesis")).hasContent("dear");
     }
 
     @Test
@@ -79,7 +80,7 @@ class HomeRecoveryTest {
     @Test
     void an_empty_home_in_use_does_not_replace_its_replica() throws Exception {
         Machine holder = replicated("thesis", "dear");
-        n1.beginSession();
+        n1.startSession();
         Files.delete(n1.home().resolve("thesis"));
         lab.replicate(n1);
         assertThat(n1.registry.isHere(ADA)).isTrue();
@@ -90,8 +91,8 @@ class HomeRecoveryTest {
     void a_directory_that_a_session_created_in_place_of_a_lost_home_does_not_replace_the_replica() throws Exception {
         replicated("thesis", "dear");
         Files.move(n1.home(), n1.disk.resolve("lost"));
-        n1.beginSession();
-        n1.work("new", "written since");
+        n1.startSession();
+        n1.writeInSession("new", "written since");
         lab.settle();
         assertThat(lab.filesOf(ADA)).containsExactly("from n1/thesis=dear", "new=written since");
     }
@@ -99,13 +100,12 @@ class HomeRecoveryTest {
     /// A backup of an earlier version has no label.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_home_from_an_older_backup_gives_way_to_the_replica_and_its_own_files_are_returned(boolean hasLabel)
-            throws Exception {
-        n1.work("deleted on tuesday", "only in the backup");
+    void the_replica_replaces_a_home_from_an_older_backup_whose_files_are_returned(boolean hasLabel) throws Exception {
+        n1.writeInSession("deleted on tuesday", "only in the backup");
         replicated("thesis", "monday");
         byte[] backup = n1.backUpHome();
         Files.delete(n1.home().resolve("deleted on tuesday"));
-        n1.work("chapter2", "new");
+        n1.writeInSession("chapter2", "new");
         replicated("thesis", "tuesday");
 
         n1 = n1.replaceDisk();
@@ -141,25 +141,24 @@ class HomeRecoveryTest {
         n1.isDiskFull = false;
         Machine holder = replicated("thesis", "thursday");
         lab.settle();
-        assertThat(HomeLab.files(n1.home())).containsExactly("thesis=thursday");
+        assertThat(HomeClusterFixture.files(n1.home())).containsExactly("thesis=thursday");
         assertThat(holder.replicaDirectory().resolve("files/thesis")).hasContent("thursday");
     }
 
     @Test
     void a_home_from_a_backup_that_is_newer_than_the_replica_stays_the_home() throws Exception {
         Machine holder = replicated("thesis", "monday");
-        n1.work("thesis", "tuesday");
+        n1.writeInSession("thesis", "tuesday");
         byte[] backup = n1.backUpHome();
         n1 = n1.replaceDisk();
         n1.restoreHome(backup);
         lab.settle();
-        assertThat(HomeLab.files(n1.home())).containsExactly("thesis=tuesday");
+        assertThat(HomeClusterFixture.files(n1.home())).containsExactly("thesis=tuesday");
         assertThat(holder.replicaDirectory().resolve("files/thesis")).hasContent("tuesday");
     }
 
     @Test
-    void a_newer_replica_that_was_unreachable_is_returned_after_the_older_home_has_overtaken_its_generation()
-            throws Exception {
+    void a_newer_unreachable_replica_is_returned_even_after_the_home_passes_its_generation() throws Exception {
         replicated("thesis", "monday");
         byte[] backup = n1.backUpHome();
         Machine holder = replicated("thesis", "tuesday");
@@ -178,9 +177,9 @@ class HomeRecoveryTest {
         replicated("thesis", "monday");
         HomeLabel monday = n1.launcher.copies().find(ADA, Kind.HOME).label();
         Machine holder = replicated("thesis", "tuesday");
-        assertThat(holder.replicas.receive(new ReplicaDesk.Offer(ADA, monday, false), n1.id))
+        assertThat(holder.replicas.receive(new ReplicaService.Offer(ADA, monday, false), n1.id))
                 .isInstanceOfSatisfying(
-                        Answer.Refused.class, no -> assertThat(no.why()).contains("is newer"));
+                        Answer.Refused.class, no -> assertThat(no.reason()).contains("is newer"));
     }
 
     @Test
@@ -189,9 +188,9 @@ class HomeRecoveryTest {
         n1 = n1.replaceDisk();
         lab.cutOff(holder);
         lab.settle();
-        assertThat(n1.homes.obstacle(NOTEBOOK).orElseThrow()).contains("is missing on n1");
+        assertThat(n1.homes.homeProblem(NOTEBOOK).orElseThrow()).contains("is missing on n1");
         assertThat(n1.problems()).singleElement().asString().contains("ada", "not responding");
-        assertThat(lab.other(n1, holder).move(true).why()).contains("is missing on n1");
+        assertThat(lab.other(n1, holder).move(true).reason()).contains("is missing on n1");
 
         lab.reconnect(holder);
         lab.settle();
@@ -204,10 +203,10 @@ class HomeRecoveryTest {
         n1 = n1.replaceDisk();
         lab.cutOff(holder);
         lab.settle();
-        assertThat(n1.move(false).why()).isEmpty();
+        assertThat(n1.move(false).reason()).isEmpty();
         lab.settle();
-        assertThat(n1.homes.obstacle(NOTEBOOK)).isEmpty();
-        n1.work("new", "meanwhile");
+        assertThat(n1.homes.homeProblem(NOTEBOOK)).isEmpty();
+        n1.writeInSession("new", "meanwhile");
         lab.settle();
 
         lab.reconnect(holder);
@@ -217,31 +216,31 @@ class HomeRecoveryTest {
 
     @Test
     void a_missing_home_without_a_replica_is_reported_and_blocks_nobody() throws Exception {
-        n1.work("thesis", "never replicated");
-        lab.meet();
+        n1.writeInSession("thesis", "never replicated");
+        lab.syncNodes();
         n1 = n1.replaceDisk();
         lab.settle();
         assertThat(n1.problems()).containsExactly("the files of ada are missing on n1 and have no replica");
-        assertThat(n1.homes.obstacle(NOTEBOOK)).isEmpty();
+        assertThat(n1.homes.homeProblem(NOTEBOOK)).isEmpty();
     }
 
     @Test
     void a_first_home_that_is_about_to_be_created_is_not_taken_for_a_missing_home() throws Exception {
         lab.cutOff(lab.node(3));
-        n1.homes.began(NOTEBOOK);
+        n1.homes.recordStart(NOTEBOOK);
         lab.settle();
         assertThat(n1.problems()).isEmpty();
-        assertThat(n1.homes.obstacle(NOTEBOOK)).isEmpty();
+        assertThat(n1.homes.homeProblem(NOTEBOOK)).isEmpty();
     }
 
     @Test
-    void of_two_first_homes_from_a_partition_the_user_gets_both_and_administrators_are_told() throws Exception {
+    void the_user_keeps_both_homes_created_during_a_partition_and_administrators_are_alerted() throws Exception {
         Machine n2 = lab.node(2);
         lab.cutOff(n1);
-        n1.work("left", "written on n1");
-        n2.work("right", "written on n2");
+        n1.writeInSession("left", "written on n1");
+        n2.writeInSession("right", "written on n2");
         lab.replicate(n2);
-        n2.work("right", "written on n2 and never replicated");
+        n2.writeInSession("right", "written on n2 and never replicated");
 
         lab.reconnect(n1);
         lab.settle();
@@ -252,13 +251,13 @@ class HomeRecoveryTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void after_a_move_without_files_the_old_node_returns_its_files(boolean hasReplica) throws Exception {
-        n1.work("thesis", "dear");
+        n1.writeInSession("thesis", "dear");
         if (hasReplica) lab.replicate(n1);
-        lab.meet();
+        lab.syncNodes();
         lab.cutOff(n1);
         Machine n3 = lab.node(3);
-        assertThat(n3.move(false).why()).isEmpty();
-        n3.work("new", "meanwhile");
+        assertThat(n3.move(false).reason()).isEmpty();
+        n3.writeInSession("new", "meanwhile");
         lab.settle();
 
         n1 = n1.restart();
@@ -270,8 +269,8 @@ class HomeRecoveryTest {
     @Test
     void a_home_of_an_earlier_version_is_returned_too() throws Exception {
         Files.writeString(Files.createDirectories(n1.home()).resolve("thesis"), "dear");
-        n1.registry.learn(HomeLocations.EMPTY.with(ADA, new HomeLocations.Entry(n1.name, 1)));
-        lab.meet();
+        n1.registry.merge(HomeLocations.EMPTY.with(ADA, new HomeLocations.Entry(n1.name, 1)));
+        lab.syncNodes();
         lab.cutOff(n1);
         lab.node(3).move(false);
         n1 = n1.restart();
@@ -293,18 +292,18 @@ class HomeRecoveryTest {
     void a_move_takes_the_files_of_a_home_that_the_target_does_not_know_yet() throws Exception {
         Machine n3 = lab.node(3);
         n3.round();
-        n3.work("thesis", "dear");
-        assertThat(n1.move(true).state()).isEqualTo(HomeDesk.Move.State.DONE);
-        assertThat(HomeLab.files(n1.home())).containsExactly("thesis=dear");
+        n3.writeInSession("thesis", "dear");
+        assertThat(n1.move(true).state()).isEqualTo(HomeService.Move.State.DONE);
+        assertThat(HomeClusterFixture.files(n1.home())).containsExactly("thesis=dear");
     }
 
     @Test
     void a_move_is_refused_if_an_unreachable_node_may_have_the_home() throws Exception {
         lab.cutOff(lab.node(3));
-        lab.node(3).work("thesis", "dear");
-        assertThat(n1.desk.fetch(ADA, true))
+        lab.node(3).writeInSession("thesis", "dear");
+        assertThat(n1.homeService.fetch(ADA, true))
                 .isInstanceOfSatisfying(
-                        Answer.Refused.class, no -> assertThat(no.why()).contains("n3, which is not responding"));
+                        Answer.Refused.class, no -> assertThat(no.reason()).contains("n3, which is not responding"));
         assertThat(n1.registry.of(ADA)).isEmpty();
     }
 
@@ -312,14 +311,14 @@ class HomeRecoveryTest {
     void a_move_of_a_home_that_has_just_gone_missing_fails() throws Exception {
         replicated("thesis", "dear");
         Files.move(n1.home(), n1.disk.resolve("lost"));
-        assertThat(lab.node(3).move(true).why()).contains("is missing on n1");
+        assertThat(lab.node(3).move(true).reason()).contains("is missing on n1");
         assertThat(n1.registry.isHere(ADA)).isTrue();
     }
 
     @Test
     void files_that_cannot_be_returned_are_reported_and_returned_later() throws Exception {
-        n1.work("thesis", "dear");
-        lab.meet();
+        n1.writeInSession("thesis", "dear");
+        lab.syncNodes();
         Machine n3 = lab.node(3);
         n3.move(false);
         n3.freeSpace = () -> 1;
@@ -339,9 +338,9 @@ class HomeRecoveryTest {
     @Test
     void a_home_is_not_replicated_while_it_is_being_moved() throws Exception {
         Machine holder = replicated("thesis", "monday");
-        n1.work("thesis", "tuesday");
+        n1.writeInSession("thesis", "tuesday");
         HomeLabel before = holder.replica().orElseThrow().label();
-        assertThat(n1.desk.open(ADA, lab.other(n1, holder).name)).isInstanceOf(Answer.Done.class);
+        assertThat(n1.homeService.open(ADA, lab.other(n1, holder).name)).isInstanceOf(Answer.Done.class);
         lab.replicate(n1);
         assertThat(holder.replica().orElseThrow().label())
                 .as("a newer replica would undo the move")
@@ -366,7 +365,7 @@ class HomeRecoveryTest {
         replicated("thesis", "dear");
         n1 = n1.restart();
         lab.settle();
-        assertThat(lab.node(3).move(true).why()).isEmpty();
+        assertThat(lab.node(3).move(true).reason()).isEmpty();
         Path stray = directoryOfAnAppWithoutFiles();
         lab.settle();
         assertThat(stray).exists();

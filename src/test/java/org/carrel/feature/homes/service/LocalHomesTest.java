@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.auth.identity.Accounts;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocation;
@@ -14,7 +15,6 @@ import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
-import org.carrel.auth.identity.Accounts;
 import org.carrel.support.MemoryDisk;
 import org.carrel.support.Stores;
 import org.carrel.support.TestClock;
@@ -44,34 +44,34 @@ class LocalHomesTest {
     @Test
     void the_first_session_with_files_makes_a_home_that_outlives_a_restart() throws Exception {
         LocalHomes homes = open(N1, false);
-        homes.began(PLOT);
+        homes.recordStart(PLOT);
         assertThat(homes.of(NOTEBOOK)).isEqualTo(new HomeLocation.Local(Optional.empty()));
-        homes.began(NOTEBOOK);
+        homes.recordStart(NOTEBOOK);
         assertThat(homes.of(NOTEBOOK)).isEqualTo(new HomeLocation.Local(Optional.of(N1)));
         assertThat(open(N1, false).of(NOTEBOOK)).isEqualTo(new HomeLocation.Local(Optional.of(N1)));
         assertThat(homes.of(PLOT)).isEqualTo(HomeLocation.SHARED);
     }
 
     @Test
-    void what_is_known_of_another_machine_is_known_after_a_restart_while_it_is_silent() throws Exception {
-        open(N1, false).registry().learn(HomeLocations.EMPTY.with(ADA, new HomeLocations.Entry(N2, 3)));
+    void remembers_a_home_on_an_unreachable_node_after_a_restart() throws Exception {
+        open(N1, false).registry().merge(HomeLocations.EMPTY.with(ADA, new HomeLocations.Entry(N2, 3)));
         LocalHomes again = open(N1, false);
         assertThat(again.of(NOTEBOOK)).isEqualTo(new HomeLocation.Local(Optional.of(N2)));
-        assertThat(again.obstacle(NOTEBOOK).orElseThrow()).contains("the home directory of ada is on n2");
-        assertThat(again.obstacle(PLOT)).isEmpty();
+        assertThat(again.homeProblem(NOTEBOOK).orElseThrow()).contains("the home directory of ada is on n2");
+        assertThat(again.homeProblem(PLOT)).isEmpty();
     }
 
     @Test
-    void homes_go_with_a_new_name_but_not_with_a_copied_card() throws Exception {
-        open(N1, false).began(NOTEBOOK);
+    void homes_follow_a_renamed_node_but_not_a_cloned_disk() throws Exception {
+        open(N1, false).recordStart(NOTEBOOK);
         assertThat(open(N2, true).of(NOTEBOOK)).isEqualTo(new HomeLocation.Local(Optional.of(N1)));
         open(N1, true);
         assertThat(open(N2, false).of(NOTEBOOK)).isEqualTo(new HomeLocation.Local(Optional.of(N2)));
     }
 
     @Test
-    void a_machine_takes_over_the_homes_of_others_and_still_may_have_a_new_name() throws Exception {
-        open(N1, false).registry().learn(HomeLocations.EMPTY.with(ADA, new HomeLocations.Entry(N2, 3)));
+    void a_node_can_take_over_the_homes_of_other_nodes_and_then_be_renamed() throws Exception {
+        open(N1, false).registry().merge(HomeLocations.EMPTY.with(ADA, new HomeLocations.Entry(N2, 3)));
         HomeRegistry.takeOver(directory, Set.of(N2));
         assertThat(open(N1, false).of(NOTEBOOK)).isEqualTo(new HomeLocation.Local(Optional.of(N1)));
         NodeName fresh = new NodeName("fresh");
@@ -82,21 +82,22 @@ class LocalHomesTest {
     void no_more_homes_are_recorded_than_the_limit() throws Exception {
         LocalHomes homes = open(N1, false);
         Map<Owner, HomeLocations.Entry> many = new HashMap<>();
-        for (int i = 0; i < HomeLocations.MOST; i++) many.put(new UserId("u" + i), new HomeLocations.Entry(N2, 1));
-        homes.registry().learn(new HomeLocations(many));
-        homes.began(NOTEBOOK);
-        assertThat(homes.registry().all().entries()).hasSize(HomeLocations.MOST);
+        for (int i = 0; i < HomeLocations.MAX_ENTRIES; i++)
+            many.put(new UserId("u" + i), new HomeLocations.Entry(N2, 1));
+        homes.registry().merge(new HomeLocations(many));
+        homes.recordStart(NOTEBOOK);
+        assertThat(homes.registry().all().entries()).hasSize(HomeLocations.MAX_ENTRIES);
     }
 
     @Test
-    void nothing_with_files_begins_while_they_leave() throws Exception {
+    void no_session_with_files_starts_while_the_home_is_being_moved() throws Exception {
         LocalHomes homes = open(N1, false);
-        homes.began(NOTEBOOK);
+        homes.recordStart(NOTEBOOK);
         assertThat(homes.close(ADA, "it is being moved to n2")).isTrue();
         assertThat(homes.close(ADA, "it is being recovered")).isFalse();
-        assertThat(homes.obstacle(NOTEBOOK).orElseThrow()).contains("being moved to n2");
-        assertThat(homes.obstacle(PLOT)).isEmpty();
+        assertThat(homes.homeProblem(NOTEBOOK).orElseThrow()).contains("being moved to n2");
+        assertThat(homes.homeProblem(PLOT)).isEmpty();
         homes.reopen(ADA);
-        assertThat(homes.obstacle(NOTEBOOK)).isEmpty();
+        assertThat(homes.homeProblem(NOTEBOOK)).isEmpty();
     }
 }

@@ -1,8 +1,8 @@
 package org.carrel.feature.homes.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.carrel.feature.homes.service.HomeLab.ADA;
-import static org.carrel.feature.homes.service.HomeLab.NOTEBOOK;
+import static org.carrel.feature.homes.service.HomeClusterFixture.ADA;
+import static org.carrel.feature.homes.service.HomeClusterFixture.NOTEBOOK;
 import static org.carrel.support.Needs.Thing.RSYNC;
 
 import java.io.IOException;
@@ -18,14 +18,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
+import org.carrel.base.AlertSource;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.homes.service.HomeLab.Machine;
-import org.carrel.feature.homes.service.HomeDesk.Answer;
-import org.carrel.feature.homes.service.ReplicaDesk.Offer;
-import org.carrel.feature.homes.service.ReplicaDesk.Replica;
+import org.carrel.feature.homes.service.HomeClusterFixture.Machine;
+import org.carrel.feature.homes.service.HomeService.Answer;
+import org.carrel.feature.homes.service.ReplicaService.Offer;
+import org.carrel.feature.homes.service.ReplicaService.Replica;
 import org.carrel.launch.storage.ReplicaFiles;
-import org.carrel.base.Troubles;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.AfterEach;
@@ -35,15 +35,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// When homes are replicated, and how users continue when a node fails.
+/// Tests when home directories are replicated, and how users continue after a node fails.
 @Needs(RSYNC)
 class ReplicationTest {
-    private HomeLab lab;
+    private HomeClusterFixture lab;
     private Machine n1;
 
     @BeforeEach
     void open(@TempDir Path root) throws IOException {
-        lab = new HomeLab(root);
+        lab = new HomeClusterFixture(root);
         n1 = lab.node(1);
     }
 
@@ -53,76 +53,76 @@ class ReplicationTest {
     }
 
     private Machine replicatedNote(String text) throws Exception {
-        n1.work("note", text);
+        n1.writeInSession("note", text);
         lab.replicate(n1);
-        return lab.holder();
+        return lab.replicaNode();
     }
 
     @Test
     void the_user_of_a_dead_node_continues_and_loses_nothing_when_it_returns() throws Exception {
-        n1.work("note", "first");
-        byte[] large = new byte[3 * ReplicaDesk.PIECE + 17];
+        n1.writeInSession("note", "first");
+        byte[] large = new byte[3 * ReplicaService.MAX_PIECE_BYTES + 17];
         new Random(1).nextBytes(large);
         Files.write(n1.home().resolve("large"), large);
         lab.replicate(n1);
-        Machine second = lab.holder();
+        Machine second = lab.replicaNode();
         assertThat(second.replica().orElseThrow())
                 .extracting(Replica::home, Replica::at, Replica::missing)
                 .containsExactly(n1.name, lab.clock.instant(), "");
         assertThat(second.replicas.restore(ADA))
                 .isInstanceOfSatisfying(
-                        Answer.Refused.class, no -> assertThat(no.why()).contains("which is reachable"));
+                        Answer.Refused.class, no -> assertThat(no.reason()).contains("which is reachable"));
 
-        n1.work("note", "written just before the end");
+        n1.writeInSession("note", "written just before the end");
         lab.cutOff(n1);
         assertThat(second.replicas.restore(ADA)).isInstanceOf(Answer.Done.class);
         assertThat(second.home().resolve("large")).hasBinaryContent(large);
-        assertThat(second.homes.obstacle(NOTEBOOK)).isEmpty();
+        assertThat(second.homes.homeProblem(NOTEBOOK)).isEmpty();
 
         lab.reconnect(n1);
         assertThat(n1.registry.of(ADA)).contains(second.name);
         n1.round();
         assertThat(n1.home()).doesNotExist();
         assertThat(second.home().resolve("note")).hasContent("first");
-        assertThat(second.replicas.kept().restored()).isEmpty();
-        assertThat(second.replicas.kept().returned()).singleElement().satisfies(returned -> {
+        assertThat(second.replicas.inventory().restored()).isEmpty();
+        assertThat(second.replicas.inventory().returned()).singleElement().satisfies(returned -> {
             assertThat(returned.folder()).startsWith("from n1 ");
-            assertThat(HomeLab.files(second.home().resolve(returned.folder())))
+            assertThat(HomeClusterFixture.files(second.home().resolve(returned.folder())))
                     .containsExactly("note=written just before the end");
         });
     }
 
-    /// The second node dies as well, or hands the home on.
+    /// The second node either fails too, or its home directory is moved.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void the_files_of_the_first_node_follow_the_home_to_a_third_node(boolean dies) throws Exception {
         Machine second = replicatedNote("first");
         Machine third = lab.other(n1, second);
-        n1.work("note", "written just before the end");
+        n1.writeInSession("note", "written just before the end");
         lab.cutOff(n1);
         assertThat(second.replicas.restore(ADA)).isInstanceOf(Answer.Done.class);
         lab.replicate(second);
         if (dies) {
             lab.cutOff(second);
             assertThat(third.replicas.restore(ADA)).isInstanceOf(Answer.Done.class);
-        } else assertThat(third.move(true).why()).isEmpty();
+        } else assertThat(third.move(true).reason()).isEmpty();
 
         lab.reconnect(n1);
         n1.round();
         assertThat(n1.home()).doesNotExist();
-        assertThat(HomeLab.files(third.home()))
+        assertThat(HomeClusterFixture.files(third.home()))
                 .containsExactly("from n1/note=written just before the end", "note=first");
     }
 
     @Test
     void the_old_files_stay_in_place_while_a_session_works_with_them() throws Exception {
         Machine second = replicatedNote("first");
-        n1.beginSession();
+        n1.startSession();
         lab.cutOff(n1);
         second.replicas.restore(ADA);
         lab.reconnect(n1);
         lab.settle();
-        n1.work("note", "written by the old session");
+        n1.writeInSession("note", "written by the old session");
         n1.endSession();
         lab.settle();
         assertThat(lab.filesOf(ADA)).containsExactly("from n1/note=written by the old session", "note=first");
@@ -139,59 +139,59 @@ class ReplicationTest {
     }
 
     @Test
-    void a_second_click_changes_nothing() throws Exception {
+    void a_concurrent_second_restore_is_rejected() throws Exception {
         Machine second = replicatedNote("dear");
         lab.cutOff(n1);
         ReplicaFiles files = second.launcher.replicas().orElseThrow();
         List<Answer<?>> clicks = new ArrayList<>();
-        AtomicReference<OwnReplicas> desk = new AtomicReference<>();
+        AtomicReference<LocalReplicaService> service = new AtomicReference<>();
         InvocationHandler clickingAgain = (_, method, arguments) -> {
-            if (method.getName().equals("restore")) clicks.add(desk.get().restore(ADA));
+            if (method.getName().equals("restore")) clicks.add(service.get().restore(ADA));
             return method.invoke(files, arguments);
         };
         ReplicaFiles slow = (ReplicaFiles) Proxy.newProxyInstance(
                 ReplicaFiles.class.getClassLoader(), new Class<?>[] {ReplicaFiles.class}, clickingAgain);
-        desk.set(new OwnReplicas(
+        service.set(new LocalReplicaService(
                 second.homes,
                 second.id,
                 second.launcher.copies(),
                 slow,
                 second.disk.resolve("home"),
-                HomeLab.LIMITS,
+                HomeClusterFixture.LIMITS,
                 second.board,
                 lab.clock));
-        clicks.add(desk.get().restore(ADA));
+        clicks.add(service.get().restore(ADA));
         assertThat(clicks).hasExactlyElementsOfTypes(Answer.Refused.class, Answer.Done.class);
         assertThat(second.home().resolve("note")).hasContent("dear");
     }
 
     @Test
     void a_transfer_that_failed_once_is_retried_in_the_next_round() throws Exception {
-        n1.work("note", "dear");
+        n1.writeInSession("note", "dear");
         // The other nodes refuse the transfer, because they do not know the home yet.
         n1.round();
         assertThat(n1.problems()).singleElement().asString().startsWith("could not replicate the files of ada");
-        lab.meet();
+        lab.syncNodes();
         n1.round();
-        assertThat(lab.holder().replica()).isPresent();
+        assertThat(lab.replicaNode().replica()).isPresent();
         assertThat(n1.problems()).isEmpty();
     }
 
     @Test
-    void only_a_first_transfer_waits_for_starting_sessions_and_for_a_minute_at_most() throws Exception {
-        n1.work("note", "dear");
-        n1.beginSession();
+    void only_a_first_transfer_waits_for_starting_sessions_for_up_to_a_minute() throws Exception {
+        n1.writeInSession("note", "dear");
+        n1.startSession();
         lab.replicate(n1);
         lab.clock.advance(Duration.ofSeconds(59));
         n1.round();
         for (Machine machine : lab.nodes()) assertThat(machine.replica()).isEmpty();
         lab.clock.advance(Duration.ofSeconds(1));
         n1.round();
-        Machine holder = lab.holder();
+        Machine holder = lab.replicaNode();
 
         n1.endSession();
         n1.round();
-        n1.beginSession();
+        n1.startSession();
         lab.replicate(n1);
         assertThat(holder.replica().orElseThrow().at()).isEqualTo(lab.clock.instant());
     }
@@ -200,7 +200,7 @@ class ReplicationTest {
     void a_session_that_starts_and_ends_between_two_rounds_is_replicated() throws Exception {
         Machine holder = replicatedNote("one");
         lab.replicate(n1);
-        n1.work("note", "two");
+        n1.writeInSession("note", "two");
         lab.replicate(n1);
         assertThat(holder.replicaDirectory().resolve("files/note")).hasContent("two");
     }
@@ -219,9 +219,9 @@ class ReplicationTest {
     @Test
     void an_idle_home_gets_a_new_replica_when_the_replica_was_lost_with_a_disk() throws Exception {
         replicatedNote("dear").replaceDisk();
-        lab.meet();
+        lab.syncNodes();
         n1.round();
-        assertThat(lab.holder().replicaDirectory().resolve("files/note")).hasContent("dear");
+        assertThat(lab.replicaNode().replicaDirectory().resolve("files/note")).hasContent("dear");
     }
 
     @Test
@@ -269,15 +269,16 @@ class ReplicationTest {
         Machine holder = replicatedNote("good");
         replicatedNote("damaged");
         replicatedNote("damaged again");
-        assertThat(HomeLab.files(holder.replicaDirectory().resolve("snapshots")))
+        assertThat(HomeClusterFixture.files(holder.replicaDirectory().resolve("snapshots")))
                 .map(file -> file.substring(file.indexOf('/') + 1))
                 .containsExactly("note=good", "note=damaged");
         lab.clock.advance(Duration.ofDays(6));
         n1.round();
-        assertThat(HomeLab.files(holder.replicaDirectory())).anyMatch(file -> file.endsWith("note=good"));
+        assertThat(HomeClusterFixture.files(holder.replicaDirectory())).anyMatch(file -> file.endsWith("note=good"));
         lab.clock.advance(Duration.ofDays(3));
         holder.replicas.stored().pruneAll();
-        assertThat(HomeLab.files(holder.replicaDirectory())).allMatch(file -> file.endsWith("note=damaged again"));
+        assertThat(HomeClusterFixture.files(holder.replicaDirectory()))
+                .allMatch(file -> file.endsWith("note=damaged again"));
     }
 
     @Test
@@ -286,15 +287,16 @@ class ReplicationTest {
         Machine holder = replicatedNote("small");
         for (Machine machine : lab.nodes()) machine.freeSpace = () -> 20.5;
         Files.write(n1.home().resolve("large"), new byte[(int) (2 * DiskReserve.LARGE_TRANSFER_BYTES)]);
-        n1.work("note", "changed");
-        n1.work(ben, "note", "of ben");
+        n1.writeInSession("note", "changed");
+        n1.writeInSession(ben, "note", "of ben");
         lab.replicate(n1);
         assertThat(n1.problems()).singleElement().asString().contains("the files of ada to", "do not fit");
         Await.until("the cleanup", () -> holder.replicas.stored().tryLock(ADA));
         holder.replicas.stored().unlock(ADA);
-        assertThat(HomeLab.files(holder.replicaDirectory())).containsExactly("files/note=small");
+        assertThat(HomeClusterFixture.files(holder.replicaDirectory())).containsExactly("files/note=small");
         int replicasOfBen = 0;
-        for (Machine machine : lab.nodes()) if (machine.replicas.kept().of(ben).isPresent()) replicasOfBen++;
+        for (Machine machine : lab.nodes())
+            if (machine.replicas.inventory().of(ben).isPresent()) replicasOfBen++;
         assertThat(replicasOfBen).isOne();
 
         Files.delete(n1.home().resolve("large"));
@@ -305,7 +307,7 @@ class ReplicationTest {
 
     @Test
     void a_home_that_no_node_takes_is_reported() throws Exception {
-        n1.work("note", "dear");
+        n1.writeInSession("note", "dear");
         lab.cutOff(n1);
         n1.round();
         assertThat(n1.problems())
@@ -326,26 +328,26 @@ class ReplicationTest {
                 .containsExactly("the files of ada on n1 have no replica on any node that is responding");
         lab.clock.advance(Duration.ofMinutes(10));
         lab.settle();
-        assertThat(lab.holder()).isNotSameAs(holder);
+        assertThat(lab.replicaNode()).isNotSameAs(holder);
         assertThat(n1.problems()).isEmpty();
     }
 
     @Test
     void every_node_shows_the_problems_of_the_others() throws Exception {
         Machine n2 = lab.node(2);
-        Troubles atN2 = new OtherNodesHomeProblems(n2.registry, n2.board, n2::at);
+        AlertSource atN2 = new OtherNodesHomeProblems(n2.registry, n2.board, n2::at);
         n1.replicas.start(n1.replicator);
-        n1.work("note", "dear");
+        n1.writeInSession("note", "dear");
         for (Machine machine : lab.nodes()) machine.freeSpace = () -> 10;
         lab.replicate(n1);
-        assertThat(atN2.present())
+        assertThat(atN2.activeAlerts())
                 .singleElement()
-                .extracting(Troubles.Trouble::what)
+                .extracting(AlertSource.Alert::what)
                 .asString()
                 .contains("ada", "n3: less than 20%");
         lab.cutOff(n1);
-        assertThat(atN2.present())
-                .extracting(Troubles.Trouble::what)
+        assertThat(atN2.activeAlerts())
+                .extracting(AlertSource.Alert::what)
                 .containsExactly(
                         "the files of ada are on n1, which is not responding, and no other node has a replica");
     }
@@ -368,9 +370,9 @@ class ReplicationTest {
     @Test
     void a_home_that_moved_to_the_node_with_its_replica_gets_another_replica() throws Exception {
         Machine second = replicatedNote("dear");
-        assertThat(second.move(true).why()).isEmpty();
+        assertThat(second.move(true).reason()).isEmpty();
         lab.settle();
-        assertThat(lab.holder()).isNotSameAs(second);
+        assertThat(lab.replicaNode()).isNotSameAs(second);
         assertThat(lab.filesOf(ADA)).containsExactly("note=dear");
     }
 }

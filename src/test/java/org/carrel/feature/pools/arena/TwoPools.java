@@ -8,28 +8,28 @@ import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.service.Pools;
 import org.carrel.support.FakePools;
 
-/// Two pools, as a cluster shows them.
+/// Presents two fake pools through one interface, as a cluster does.
 record TwoPools(FakePools one, FakePools other) implements Pools {
     private FakePools named(String pool) throws IOException {
         return other.all().pools().getFirst().rules().name().equals(pool) ? other : one;
     }
 
     @Override
-    public Heard all() throws IOException {
-        Heard first = one.all();
+    public Listing all() throws IOException {
+        Listing first = one.all();
         List<Pool> both =
                 Stream.of(first, other.all()).flatMap(it -> it.pools().stream()).toList();
-        return new Heard(both, first.silent());
+        return new Listing(both, first.unreachable());
     }
 
     @Override
-    public Wanted want(String pool, UserId user) throws IOException {
-        return named(pool).want(pool, user);
+    public Wanted requestMachine(String pool, UserId user) throws IOException {
+        return named(pool).requestMachine(pool, user);
     }
 
     @Override
-    public void giveBack(String pool, UserId user) throws IOException {
-        named(pool).giveBack(pool, user);
+    public void releaseMachine(String pool, UserId user) throws IOException {
+        named(pool).releaseMachine(pool, user);
     }
 
     @Override

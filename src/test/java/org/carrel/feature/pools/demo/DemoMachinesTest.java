@@ -10,11 +10,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import org.carrel.feature.pools.engine.MachineEngine.Found;
 import org.carrel.feature.pools.model.Generation;
 import org.carrel.feature.pools.model.PoolEvent;
-import org.carrel.feature.pools.model.RentedMachine.Standing;
+import org.carrel.feature.pools.model.RentedMachine.Status;
 import org.carrel.feature.pools.model.SlotToken;
-import org.carrel.feature.pools.engine.MachineEngine.Found;
 import org.carrel.support.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,12 +26,12 @@ class DemoMachinesTest {
     Path directory;
 
     @Test
-    void one_token_is_one_machine_with_a_page_until_it_is_ended() throws Exception {
+    void each_token_launches_one_machine_that_serves_a_page_until_it_is_terminated() throws Exception {
         try (DemoMachines engine = new DemoMachines("key", directory.resolve("m"), InstantSource.system());
                 HttpClient http = HttpClient.newHttpClient()) {
             for (int i = 0; i < 2; i++)
                 assertThat(engine.launch(FIRST, Optional.empty(), Instant.now()))
-                        .isEqualTo(new PoolEvent.Launched(FIRST, Standing.RUNNING));
+                        .isEqualTo(new PoolEvent.Launched(FIRST, Status.RUNNING));
             assertThat(engine.list()).hasSize(1);
             Found machine = engine.list().getFirst();
             assertThat(machine.agent()).isPresent();
@@ -43,9 +43,9 @@ class DemoMachinesTest {
             assertThat(http.send(asked, HttpResponse.BodyHandlers.ofString()).body())
                     .contains("It is assigned to you, &lt;ada>", "/files?a=b");
             engine.terminate(FIRST);
-            assertThat(engine.list().getFirst().machine().standing()).isEqualTo(Standing.ENDED);
+            assertThat(engine.list().getFirst().machine().standing()).isEqualTo(Status.ENDED);
             assertThat(engine.launch(FIRST, Optional.empty(), Instant.now()))
-                    .isEqualTo(new PoolEvent.Launched(FIRST, Standing.ENDED));
+                    .isEqualTo(new PoolEvent.Launched(FIRST, Status.ENDED));
             Await.until("nothing answers there", () -> {
                 try {
                     http.send(asked, HttpResponse.BodyHandlers.discarding());

@@ -1,84 +1,84 @@
 package org.carrel.feature.pools.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.carrel.feature.pools.model.PoolDesk.ADA;
-import static org.carrel.feature.pools.model.PoolDesk.BEN;
-import static org.carrel.feature.pools.model.PoolDesk.UNUSED;
+import static org.carrel.feature.pools.model.PoolStateFixture.ADA;
+import static org.carrel.feature.pools.model.PoolStateFixture.BEN;
+import static org.carrel.feature.pools.model.PoolStateFixture.UNUSED;
 
 import java.time.Duration;
 import java.util.Optional;
-import org.carrel.domain.idle.UseSignals;
+import org.carrel.domain.idle.ActivitySignals;
 import org.junit.jupiter.api.Test;
 
 class OwnershipRecordTest {
     private static final Duration BOOT = Duration.ofMinutes(2);
-    private OwnershipRecord book = OwnershipRecord.FRESH.ready(BOOT, Optional.empty());
+    private OwnershipRecord ownership = OwnershipRecord.FRESH.ready(BOOT, Optional.empty());
 
     @Test
-    void the_first_claim_wins_and_every_other_is_told_whose_it_is() {
-        assertThat(told(1, new MachineOrder.Claim(ADA))).hasValue(new Ownership.Held(ADA));
-        assertThat(told(1, new MachineOrder.Claim(BEN))).hasValue(new Ownership.Held(ADA));
-        assertThat(told(1, new MachineOrder.Claim(ADA))).hasValue(new Ownership.Held(ADA));
+    void the_first_claim_wins_and_later_claims_get_the_owner() {
+        assertThat(send(1, new MachineOrder.Claim(ADA))).hasValue(new Ownership.Held(ADA));
+        assertThat(send(1, new MachineOrder.Claim(BEN))).hasValue(new Ownership.Held(ADA));
+        assertThat(send(1, new MachineOrder.Claim(ADA))).hasValue(new Ownership.Held(ADA));
     }
 
     @Test
-    void nobody_gets_one_that_is_not_ready_or_that_was_let_go() {
-        book = OwnershipRecord.FRESH;
-        assertThat(told(1, new MachineOrder.Claim(ADA))).hasValue(new Ownership.Preparing());
-        told(1, new MachineOrder.Retire(Optional.empty(), Duration.ZERO, false));
-        assertThat(told(1, new MachineOrder.Claim(ADA))).hasValue(new Ownership.Retired());
+    void an_unready_or_retired_machine_cannot_be_claimed() {
+        ownership = OwnershipRecord.FRESH;
+        assertThat(send(1, new MachineOrder.Claim(ADA))).hasValue(new Ownership.Preparing());
+        send(1, new MachineOrder.Retire(Optional.empty(), Duration.ZERO, false));
+        assertThat(send(1, new MachineOrder.Claim(ADA))).hasValue(new Ownership.Retired());
     }
 
     @Test
     void a_manager_of_an_earlier_epoch_is_refused() {
-        told(5, new MachineOrder.Ask());
-        assertThat(told(4, new MachineOrder.Claim(ADA))).isEmpty();
-        assertThat(book.whose()).isEqualTo(new Ownership.Free());
+        send(5, new MachineOrder.Query());
+        assertThat(send(4, new MachineOrder.Claim(ADA))).isEmpty();
+        assertThat(ownership.whose()).isEqualTo(new Ownership.Free());
     }
 
     @Test
-    void one_that_was_used_meanwhile_is_not_let_go() {
-        told(1, new MachineOrder.Claim(ADA));
+    void a_recently_used_machine_is_not_retired() {
+        send(1, new MachineOrder.Claim(ADA));
         MachineOrder.Retire idle = new MachineOrder.Retire(Optional.of(ADA), Duration.ofMinutes(5), false);
-        assertThat(told(1, idle, new UseSignals(Duration.ofHours(1), Duration.ofMinutes(4), 0, false, 0)))
+        assertThat(send(1, idle, new ActivitySignals(Duration.ofHours(1), Duration.ofMinutes(4), 0, false, 0)))
                 .hasValue(new Ownership.Held(ADA));
-        assertThat(told(1, idle, new UseSignals(Duration.ofHours(1), Duration.ofMinutes(5), 0, false, 0)))
+        assertThat(send(1, idle, new ActivitySignals(Duration.ofHours(1), Duration.ofMinutes(5), 0, false, 0)))
                 .hasValue(new Ownership.Retired());
     }
 
     @Test
-    void one_that_was_free_and_is_somebodys_now_is_not_let_go() {
-        told(1, new MachineOrder.Claim(ADA));
-        assertThat(told(1, new MachineOrder.Retire(Optional.empty(), Duration.ZERO, false)))
+    void a_machine_that_was_claimed_in_the_meantime_is_not_retired() {
+        send(1, new MachineOrder.Claim(ADA));
+        assertThat(send(1, new MachineOrder.Retire(Optional.empty(), Duration.ZERO, false)))
                 .hasValue(new Ownership.Held(ADA));
     }
 
     @Test
-    void one_that_gets_ready_late_is_nobodys() {
-        Duration late = OwnershipRecord.READY_WITHIN.plusSeconds(1);
+    void a_machine_that_becomes_ready_too_late_is_retired() {
+        Duration late = OwnershipRecord.READY_TIMEOUT.plusSeconds(1);
         assertThat(OwnershipRecord.FRESH.ready(late, Optional.empty()).whose()).isEqualTo(new Ownership.Retired());
     }
 
     @Test
-    void one_that_was_switched_off_is_free_again_when_it_is_started() {
-        assertThat(told(1, new MachineOrder.Retire(Optional.empty(), Duration.ZERO, true)))
+    void a_stopped_machine_is_free_again_after_it_boots() {
+        assertThat(send(1, new MachineOrder.Retire(Optional.empty(), Duration.ZERO, true)))
                 .hasValue(new Ownership.Resting());
-        assertThat(told(1, new MachineOrder.Claim(ADA))).hasValue(new Ownership.Resting());
-        assertThat(book.booted().ready(BOOT, Optional.empty()).whose()).isEqualTo(new Ownership.Free());
+        assertThat(send(1, new MachineOrder.Claim(ADA))).hasValue(new Ownership.Resting());
+        assertThat(ownership.booted().ready(BOOT, Optional.empty()).whose()).isEqualTo(new Ownership.Free());
     }
 
     @Test
-    void one_that_was_launched_for_somebody_is_theirs() {
+    void a_machine_launched_for_a_user_belongs_to_that_user() {
         assertThat(OwnershipRecord.FRESH.ready(BOOT, Optional.of(ADA)).whose()).isEqualTo(new Ownership.Held(ADA));
     }
 
-    private Optional<Ownership> told(long epoch, MachineOrder machineOrder) {
-        return told(epoch, machineOrder, UNUSED);
+    private Optional<Ownership> send(long epoch, MachineOrder machineOrder) {
+        return send(epoch, machineOrder, UNUSED);
     }
 
-    private Optional<Ownership> told(long epoch, MachineOrder machineOrder, UseSignals use) {
-        OwnershipRecord.Step step = book.on(epoch, machineOrder, use);
-        book = step.next();
-        return step.told();
+    private Optional<Ownership> send(long epoch, MachineOrder machineOrder, ActivitySignals use) {
+        OwnershipRecord.Step step = ownership.on(epoch, machineOrder, use);
+        ownership = step.next();
+        return step.response();
     }
 }

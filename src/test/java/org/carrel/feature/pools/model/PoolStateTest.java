@@ -1,10 +1,10 @@
 package org.carrel.feature.pools.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.carrel.feature.pools.model.PoolDesk.ADA;
-import static org.carrel.feature.pools.model.PoolDesk.BEN;
-import static org.carrel.feature.pools.model.PoolDesk.NOON;
-import static org.carrel.feature.pools.model.PoolDesk.rules;
+import static org.carrel.feature.pools.model.PoolStateFixture.ADA;
+import static org.carrel.feature.pools.model.PoolStateFixture.BEN;
+import static org.carrel.feature.pools.model.PoolStateFixture.NOON;
+import static org.carrel.feature.pools.model.PoolStateFixture.rules;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -12,314 +12,319 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.app.ExpectedUsers;
+import org.carrel.domain.idle.ActivitySignals;
 import org.carrel.domain.idle.IdlePolicy;
-import org.carrel.domain.idle.UseSignals;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.pools.model.PoolEffect.Given;
+import org.carrel.feature.pools.model.PoolEffect.GrantAccess;
 import org.carrel.feature.pools.model.PoolEffect.Launch;
+import org.carrel.feature.pools.model.PoolEffect.RecordWait;
 import org.carrel.feature.pools.model.PoolEffect.Terminate;
-import org.carrel.feature.pools.model.PoolEffect.Waited;
 import org.carrel.feature.pools.model.PoolEvent.Refusal;
 import org.carrel.feature.pools.model.PoolRules.Binding;
 import org.carrel.feature.pools.model.PoolRules.Cost;
 import org.carrel.feature.pools.model.PoolRules.Pace;
-import org.carrel.feature.pools.model.RentedMachine.Standing;
+import org.carrel.feature.pools.model.RentedMachine.Status;
 import org.junit.jupiter.api.Test;
 
 class PoolStateTest {
     @Test
-    void nothing_is_launched_before_the_engine_was_heard() {
-        PoolDesk desk = new PoolDesk(rules(5, 2));
-        assertThat(desk.pass(Duration.ofMinutes(1)).all(Launch.class)).isEmpty();
-        assertThat(desk.list().all(Launch.class)).hasSize(2);
+    void launches_nothing_before_the_provider_has_listed_its_machines() {
+        PoolStateFixture pool = new PoolStateFixture(rules(5, 2));
+        assertThat(pool.advance(Duration.ofMinutes(1)).effectsOf(Launch.class)).isEmpty();
+        assertThat(pool.list().effectsOf(Launch.class)).hasSize(2);
     }
 
     @Test
-    void the_page_says_how_many_are_warm_and_why() {
-        PoolDesk desk = new PoolDesk(rules(5, 3));
-        desk.list();
-        assertThat(desk.state.plan().sentence()).isEqualTo("3 kept warm because min-free is 3 (0 ready, 3 starting)");
+    void the_plan_explains_the_number_of_warm_machines() {
+        PoolStateFixture pool = new PoolStateFixture(rules(5, 3));
+        pool.list();
+        assertThat(pool.state.plan().sentence()).isEqualTo("3 kept warm because min-free is 3 (0 ready, 3 starting)");
     }
 
     @Test
     void two_managers_launch_the_same_machines() {
-        PoolDesk one = new PoolDesk(rules(5, 3));
-        PoolDesk other = new PoolDesk(rules(5, 3));
+        PoolStateFixture one = new PoolStateFixture(rules(5, 3));
+        PoolStateFixture other = new PoolStateFixture(rules(5, 3));
         other.now = one.now.plusSeconds(40);
         assertThat(tokens(one.list())).isEqualTo(tokens(other.list())).hasSize(3);
     }
 
     @Test
-    void whoever_counts_from_the_beginning_arrives_where_the_others_are() {
-        PoolDesk desk = new PoolDesk(rules(1, 1));
-        SlotToken first = tokens(desk.list()).getFirst();
-        desk.on(new PoolEvent.Launched(first, Standing.ENDED));
-        assertThat(tokens(desk))
+    void advances_to_the_next_generation_if_a_tokens_machine_has_ended() {
+        PoolStateFixture pool = new PoolStateFixture(rules(1, 1));
+        SlotToken first = tokens(pool.list()).getFirst();
+        pool.on(new PoolEvent.Launched(first, Status.ENDED));
+        assertThat(tokens(pool))
                 .containsExactly(new SlotToken("r", 1, first.generation().next()));
     }
 
     @Test
-    void machines_that_the_engine_has_forgotten_are_known_from_the_ledger() {
-        PoolDesk desk = new PoolDesk(rules(2, 2));
-        Generation third = generation(desk, 1).next().next();
+    void the_ledger_supplies_machines_that_the_provider_no_longer_lists() {
+        PoolStateFixture pool = new PoolStateFixture(rules(2, 2));
+        Generation third = generation(pool, 1).next().next();
         SlotToken over = new SlotToken("r", 1, third);
-        SlotToken rests = new SlotToken("r", 2, generation(desk, 2));
+        SlotToken rests = new SlotToken("r", 2, generation(pool, 2));
         Instant morning = NOON.minus(Duration.ofHours(3));
-        desk.successor(List.of(
+        pool.replaceManager(List.of(
                 new PoolEffect.Run(over, morning, morning.plusSeconds(900)),
                 new PoolEffect.Run(rests, morning, morning.plusSeconds(900))));
-        desk.engine.put(rests, desk.machine(rests, Standing.STOPPED, new RentedMachine.Notes(true, Optional.empty())));
-        assertThat(tokens(desk.list())).containsExactly(new SlotToken("r", 1, third.next()));
-        assertThat(desk.all(PoolEffect.Start.class)).containsExactly(new PoolEffect.Start(rests));
+        pool.engine.put(rests, pool.machine(rests, Status.STOPPED, new RentedMachine.Notes(true, Optional.empty())));
+        assertThat(tokens(pool.list())).containsExactly(new SlotToken("r", 1, third.next()));
+        assertThat(pool.effectsOf(PoolEffect.Start.class)).containsExactly(new PoolEffect.Start(rests));
     }
 
     @Test
-    void nobody_waits_for_a_machine_that_was_launched_with_other_settings() {
-        PoolDesk desk = new PoolDesk(rules(3, 1));
-        SlotToken first = tokens(desk.list()).getFirst();
-        assertThat(tokens(desk.on(new PoolEvent.Refused(first, Refusal.OTHERWISE))))
+    void skips_a_slot_that_was_launched_with_other_settings() {
+        PoolStateFixture pool = new PoolStateFixture(rules(3, 1));
+        SlotToken first = tokens(pool.list()).getFirst();
+        assertThat(tokens(pool.on(new PoolEvent.Refused(first, Refusal.OTHERWISE))))
                 .extracting(SlotToken::slot)
                 .containsExactly(2);
     }
 
     @Test
-    void a_launch_without_an_answer_is_asked_for_again_by_the_same_token() {
-        PoolDesk desk = new PoolDesk(rules(1, 1));
-        List<SlotToken> first = tokens(desk.list());
-        assertThat(tokens(desk.on(new PoolEvent.Refused(first.getFirst(), Refusal.UNANSWERED))))
+    void an_unanswered_launch_is_retried_with_the_same_token() {
+        PoolStateFixture pool = new PoolStateFixture(rules(1, 1));
+        List<SlotToken> first = tokens(pool.list());
+        assertThat(tokens(pool.on(new PoolEvent.Refused(first.getFirst(), Refusal.UNANSWERED))))
                 .isEqualTo(first);
     }
 
     @Test
-    void nothing_is_launched_in_a_slot_whose_round_has_just_turned() {
-        PoolDesk desk = new PoolDesk(rules(1, 1));
+    void launches_nothing_in_a_slot_whose_round_has_just_changed() {
+        PoolStateFixture pool = new PoolStateFixture(rules(1, 1));
         EngineGuarantees engine = EngineGuarantees.EC2;
-        while (engine.roundOf(1, desk.now) == engine.roundOf(1, NOON)) desk.now = desk.now.plusSeconds(1);
-        assertThat(desk.list().all(Launch.class)).isEmpty();
-        desk.now = desk.now.plus(engine.lag());
-        assertThat(desk.list().all(Launch.class)).hasSize(1);
+        while (engine.roundOf(1, pool.now) == engine.roundOf(1, NOON)) pool.now = pool.now.plusSeconds(1);
+        assertThat(pool.list().effectsOf(Launch.class)).isEmpty();
+        pool.now = pool.now.plus(engine.lag());
+        assertThat(pool.list().effectsOf(Launch.class)).hasSize(1);
     }
 
     @Test
-    void a_machine_is_a_users_when_the_agent_inside_says_so() {
-        PoolDesk desk = new PoolDesk(rules(5, 2));
-        SlotToken first = desk.warm().getFirst();
-        desk.on(new PoolEvent.Wanted(ADA));
-        assertThat(desk.orders(first)).containsExactly(new MachineOrder.Claim(ADA));
-        assertThat(desk.all(Launch.class)).as("refilled behind").hasSize(1);
-        assertThat(desk.all(Given.class)).isEmpty();
-        desk.told(first, new Ownership.Held(ADA));
-        assertThat(desk.all(Given.class)).containsExactly(new Given(ADA, first, Duration.ZERO));
+    void a_machine_is_assigned_once_its_agent_confirms_the_claim() {
+        PoolStateFixture pool = new PoolStateFixture(rules(5, 2));
+        SlotToken first = pool.warm().getFirst();
+        pool.on(new PoolEvent.Requested(ADA));
+        assertThat(pool.orders(first)).containsExactly(new MachineOrder.Claim(ADA));
+        assertThat(pool.effectsOf(Launch.class)).as("refilled behind").hasSize(1);
+        assertThat(pool.effectsOf(GrantAccess.class)).isEmpty();
+        pool.report(first, new Ownership.Held(ADA));
+        assertThat(pool.effectsOf(GrantAccess.class)).containsExactly(new GrantAccess(ADA, first, Duration.ZERO));
     }
 
     @Test
-    void who_claims_one_that_another_manager_gave_away_gets_the_next() {
-        PoolDesk desk = new PoolDesk(rules(5, 2));
-        List<SlotToken> warm = desk.warm();
-        desk.on(new PoolEvent.Wanted(ADA)).told(warm.getFirst(), new Ownership.Held(BEN));
-        assertThat(desk.all(Given.class)).isEmpty();
-        assertThat(desk.orders(warm.getLast())).containsExactly(new MachineOrder.Claim(ADA));
+    void claims_the_next_machine_if_another_manager_assigned_the_first() {
+        PoolStateFixture pool = new PoolStateFixture(rules(5, 2));
+        List<SlotToken> warm = pool.warm();
+        pool.on(new PoolEvent.Requested(ADA)).report(warm.getFirst(), new Ownership.Held(BEN));
+        assertThat(pool.effectsOf(GrantAccess.class)).isEmpty();
+        assertThat(pool.orders(warm.getLast())).containsExactly(new MachineOrder.Claim(ADA));
     }
 
     @Test
-    void the_ledger_hears_once_of_who_came_and_whether_they_waited_in_vain() {
-        PoolDesk desk = new PoolDesk(rules(1, 1));
-        SlotToken only = desk.warm().getFirst();
-        Instant came = desk.now;
-        desk.on(new PoolEvent.Wanted(ADA)).on(new PoolEvent.Wanted(BEN));
-        desk.now = came.plusSeconds(2);
-        assertThat(desk.told(only, new Ownership.Held(ADA)).all(Waited.class))
-                .containsExactly(new Waited(ADA, came, came.plusSeconds(2), true));
-        desk.now = came.plusSeconds(20);
-        assertThat(desk.on(new PoolEvent.Wanted(BEN)).all(Waited.class)).isEmpty();
-        assertThat(desk.pass(Duration.ofMinutes(1)).all(Waited.class))
-                .containsExactly(new Waited(BEN, came, came.plusSeconds(20), false));
-        assertThat(desk.on(new PoolEvent.Wanted(ADA)).all(Waited.class)).isEmpty();
-        assertThat(desk.pass(Duration.ofMinutes(1)).all(Waited.class))
+    void records_each_wait_and_its_outcome_once_in_the_ledger() {
+        PoolStateFixture pool = new PoolStateFixture(rules(1, 1));
+        SlotToken only = pool.warm().getFirst();
+        Instant came = pool.now;
+        pool.on(new PoolEvent.Requested(ADA)).on(new PoolEvent.Requested(BEN));
+        pool.now = came.plusSeconds(2);
+        assertThat(pool.report(only, new Ownership.Held(ADA)).effectsOf(RecordWait.class))
+                .containsExactly(new RecordWait(ADA, came, came.plusSeconds(2), true));
+        pool.now = came.plusSeconds(20);
+        assertThat(pool.on(new PoolEvent.Requested(BEN)).effectsOf(RecordWait.class))
+                .isEmpty();
+        assertThat(pool.advance(Duration.ofMinutes(1)).effectsOf(RecordWait.class))
+                .containsExactly(new RecordWait(BEN, came, came.plusSeconds(20), false));
+        assertThat(pool.on(new PoolEvent.Requested(ADA)).effectsOf(RecordWait.class))
+                .isEmpty();
+        assertThat(pool.advance(Duration.ofMinutes(1)).effectsOf(RecordWait.class))
                 .as("has one already")
                 .isEmpty();
     }
 
     @Test
-    void who_comes_back_to_their_machine_is_no_arrival_for_a_successor_that_knows_nothing() {
-        PoolDesk desk = new PoolDesk(rules(5, 1));
-        SlotToken first = desk.warm().getFirst();
-        desk.on(new PoolEvent.Wanted(ADA)).told(first, new Ownership.Held(ADA));
-        desk.successor(List.of());
-        desk.on(new PoolEvent.Wanted(ADA)).list();
-        UseSignals used = new UseSignals(Duration.ofHours(1), Duration.ZERO, 1, false, 0);
-        assertThat(desk.told(first, new Ownership.Held(ADA), used).all(Given.class))
+    void a_new_manager_does_not_count_a_returning_user_as_an_arrival() {
+        PoolStateFixture pool = new PoolStateFixture(rules(5, 1));
+        SlotToken first = pool.warm().getFirst();
+        pool.on(new PoolEvent.Requested(ADA)).report(first, new Ownership.Held(ADA));
+        pool.replaceManager(List.of());
+        pool.on(new PoolEvent.Requested(ADA)).list();
+        ActivitySignals used = new ActivitySignals(Duration.ofHours(1), Duration.ZERO, 1, false, 0);
+        assertThat(pool.report(first, new Ownership.Held(ADA), used).effectsOf(GrantAccess.class))
                 .hasSize(1);
-        assertThat(desk.all(Waited.class)).isEmpty();
+        assertThat(pool.effectsOf(RecordWait.class)).isEmpty();
     }
 
     @Test
     void the_same_user_gets_the_same_machine_also_from_a_successor() {
-        PoolDesk desk = new PoolDesk(rules(5, 1));
-        SlotToken first = desk.warm().getFirst();
-        desk.on(new PoolEvent.Wanted(ADA)).told(first, new Ownership.Held(ADA));
-        desk.successor(List.of());
-        desk.list().on(new PoolEvent.Wanted(ADA));
-        assertThat(desk.told(first, new Ownership.Held(ADA)).all(Given.class))
-                .extracting(Given::token)
+        PoolStateFixture pool = new PoolStateFixture(rules(5, 1));
+        SlotToken first = pool.warm().getFirst();
+        pool.on(new PoolEvent.Requested(ADA)).report(first, new Ownership.Held(ADA));
+        pool.replaceManager(List.of());
+        pool.list().on(new PoolEvent.Requested(ADA));
+        assertThat(pool.report(first, new Ownership.Held(ADA)).effectsOf(GrantAccess.class))
+                .extracting(GrantAccess::token)
                 .containsExactly(first);
     }
 
     @Test
-    void a_manager_that_stood_still_ends_nothing_for_a_silence_of_before() {
-        PoolDesk desk = new PoolDesk(rules(5, 1));
-        SlotToken first = desk.warm().getFirst();
-        for (int i = 0; i < 4; i++) desk.pass(Duration.ofSeconds(40)).on(new PoolEvent.Silent(first));
-        desk.pass(Duration.ofSeconds(40));
-        desk.now = desk.now.plusSeconds(900); // somebody else gave it away meanwhile
-        assertThat(desk.on(new PoolEvent.Silent(first)).all(Terminate.class)).isEmpty();
+    void a_paused_manager_does_not_terminate_machines_based_on_old_failures() {
+        PoolStateFixture pool = new PoolStateFixture(rules(5, 1));
+        SlotToken first = pool.warm().getFirst();
+        for (int i = 0; i < 4; i++) pool.advance(Duration.ofSeconds(40)).on(new PoolEvent.TimedOut(first));
+        pool.advance(Duration.ofSeconds(40));
+        // Another manager may have assigned the machine during this pause.
+        pool.now = pool.now.plusSeconds(900);
+        assertThat(pool.on(new PoolEvent.TimedOut(first)).effectsOf(Terminate.class))
+                .isEmpty();
     }
 
-    /// Whoever works on a machine may be root there, and answer for its agent.
+    /// A user may have root access to the machine and can then impersonate its agent.
     @Test
-    void a_machine_that_was_somebodys_is_nobody_elses_whatever_it_says() {
-        PoolDesk desk = new PoolDesk(rules(5, 1));
-        SlotToken bens = desk.warm().getFirst();
-        desk.on(new PoolEvent.Wanted(BEN)).told(bens, new Ownership.Held(BEN));
-        desk.told(bens, new Ownership.Free());
-        assertThat(desk.on(new PoolEvent.Wanted(ADA)).orders(bens)).isEmpty();
-        assertThat(desk.told(bens, new Ownership.Held(ADA)).all(Terminate.class))
+    void a_used_machine_is_never_reassigned_whatever_its_agent_reports() {
+        PoolStateFixture pool = new PoolStateFixture(rules(5, 1));
+        SlotToken bens = pool.warm().getFirst();
+        pool.on(new PoolEvent.Requested(BEN)).report(bens, new Ownership.Held(BEN));
+        pool.report(bens, new Ownership.Free());
+        assertThat(pool.on(new PoolEvent.Requested(ADA)).orders(bens)).isEmpty();
+        assertThat(pool.report(bens, new Ownership.Held(ADA)).effectsOf(Terminate.class))
                 .hasSize(1);
-        assertThat(desk.all(Given.class)).isEmpty();
+        assertThat(pool.effectsOf(GrantAccess.class)).isEmpty();
     }
 
     @Test
-    void what_an_administrator_ends_while_it_boots_says_nothing_against_the_image() {
-        PoolDesk desk = new PoolDesk(rules(2, 1));
-        desk.list();
-        SlotToken first = desk.launched().getFirst();
-        desk.on(new PoolEvent.Retire(1, true));
-        assertThat(desk.all(Terminate.class)).hasSize(1);
-        assertThat(desk.all(PoolEffect.Tag.class))
+    void terminating_a_booting_machine_does_not_count_as_an_image_failure() {
+        PoolStateFixture pool = new PoolStateFixture(rules(2, 1));
+        pool.list();
+        SlotToken first = pool.completeLaunches().getFirst();
+        pool.on(new PoolEvent.Retire(1, true));
+        assertThat(pool.effectsOf(Terminate.class)).hasSize(1);
+        assertThat(pool.effectsOf(PoolEffect.Tag.class))
                 .containsExactly(new PoolEffect.Tag(first, new RentedMachine.Notes(true, Optional.empty())));
     }
 
-    /// It may have been launched for a user, whom another manager lets in as soon as it answers.
+    /// The machine may have been launched for a user, whom another manager will admit as soon as the machine
+    /// responds.
     @Test
-    void one_that_is_retired_while_it_boots_is_given_the_time_to_boot() {
-        PoolDesk desk = new PoolDesk(rules(2, 1));
-        desk.list();
-        SlotToken first = desk.launched().getFirst();
-        desk.on(new PoolEvent.Retire(1, false));
+    void a_machine_retired_while_booting_is_given_time_to_boot() {
+        PoolStateFixture pool = new PoolStateFixture(rules(2, 1));
+        pool.list();
+        SlotToken first = pool.completeLaunches().getFirst();
+        pool.on(new PoolEvent.Retire(1, false));
         for (int i = 0; i < 9; i++)
-            assertThat(desk.on(new PoolEvent.Silent(first)).all(Terminate.class))
+            assertThat(pool.on(new PoolEvent.TimedOut(first)).effectsOf(Terminate.class))
                     .isEmpty();
-        desk.pass(Duration.ofMinutes(12));
-        for (int i = 0; i < 5; i++) desk.on(new PoolEvent.Silent(first));
-        assertThat(desk.state.slots().iterator().next().state().word()).isEqualTo("terminating");
+        pool.advance(Duration.ofMinutes(12));
+        for (int i = 0; i < 5; i++) pool.on(new PoolEvent.TimedOut(first));
+        assertThat(pool.state.slots().iterator().next().state().word()).isEqualTo("terminating");
     }
 
     @Test
-    void a_successor_goes_on_with_the_idle_time_of_its_predecessor() {
-        PoolDesk desk = new PoolDesk(rules(5, 1));
-        SlotToken first = desk.warm().getFirst();
-        desk.successor(List.of());
-        desk.list();
+    void the_idle_time_continues_after_a_manager_change() {
+        PoolStateFixture pool = new PoolStateFixture(rules(5, 1));
+        SlotToken first = pool.warm().getFirst();
+        pool.replaceManager(List.of());
+        pool.list();
         Duration idle = IdlePolicy.DEFAULT.after().orElseThrow();
-        desk.told(first, new Ownership.Held(ADA), unusedFor(idle.minusMinutes(1)));
-        assertThat(desk.orders(first)).isEmpty();
-        desk.told(first, new Ownership.Held(ADA), unusedFor(idle));
-        assertThat(desk.orders(first)).containsExactly(new MachineOrder.Retire(Optional.of(ADA), idle, false));
-        desk.told(first, new Ownership.Retired());
-        assertThat(desk.all(Terminate.class))
+        pool.report(first, new Ownership.Held(ADA), unusedFor(idle.minusMinutes(1)));
+        assertThat(pool.orders(first)).isEmpty();
+        pool.report(first, new Ownership.Held(ADA), unusedFor(idle));
+        assertThat(pool.orders(first)).containsExactly(new MachineOrder.Retire(Optional.of(ADA), idle, false));
+        pool.report(first, new Ownership.Retired());
+        assertThat(pool.effectsOf(Terminate.class))
                 .containsExactly(new Terminate(first, "the session has been idle for 2 h"));
     }
 
     @Test
-    void machines_are_warm_before_a_class_comes_and_none_goes_while_it_is_expected() {
+    void machines_are_warm_before_a_class_and_are_kept_during_it() {
         ExpectedUsers statistics =
                 new ExpectedUsers("Statistics 1", NOON.plusSeconds(1200), NOON.plusSeconds(3600), 20);
-        PoolDesk desk = new PoolDesk(rules(30, 1, List.of(statistics), Cost.NONE));
-        assertThat(desk.list().all(Launch.class)).hasSize(1);
-        desk.launched();
-        desk.pass(Duration.ofMinutes(11));
-        assertThat(desk.all(Launch.class)).hasSize(19);
-        assertThat(desk.state.plan().because()).isEqualTo("20 users are expected for Statistics 1, starting in 9 min");
-        for (SlotToken token : desk.launched()) desk.told(token, new Ownership.Free());
-        desk.told(new SlotToken("r", 2, generation(desk, 2)), new Ownership.Held(ADA));
-        desk.pass(Duration.ofMinutes(10));
-        assertThat(desk.state.plan().because())
+        PoolStateFixture pool = new PoolStateFixture(rules(30, 1, List.of(statistics), Cost.NONE));
+        assertThat(pool.list().effectsOf(Launch.class)).hasSize(1);
+        pool.completeLaunches();
+        pool.advance(Duration.ofMinutes(11));
+        assertThat(pool.effectsOf(Launch.class)).hasSize(19);
+        assertThat(pool.state.plan().because()).isEqualTo("20 users are expected for Statistics 1, starting in 9 min");
+        for (SlotToken token : pool.completeLaunches()) pool.report(token, new Ownership.Free());
+        pool.report(new SlotToken("r", 2, generation(pool, 2)), new Ownership.Held(ADA));
+        pool.advance(Duration.ofMinutes(10));
+        assertThat(pool.state.plan().because())
                 .isEqualTo("20 users are expected for Statistics 1; 1 of them have arrived");
-        assertThat(desk.pass(Duration.ofMinutes(30)).all(PoolEffect.Tell.class))
-                .noneMatch(tell -> tell.order() instanceof MachineOrder.Retire);
+        assertThat(pool.advance(Duration.ofMinutes(30)).effectsOf(PoolEffect.SendOrder.class))
+                .noneMatch(effect -> effect.order() instanceof MachineOrder.Retire);
     }
 
     @Test
-    void what_has_been_too_many_for_a_while_goes_a_tenth_at_once() {
+    void surplus_machines_are_retired_after_a_delay_a_tenth_at_a_time() {
         ExpectedUsers over = new ExpectedUsers("Statistics 1", NOON, NOON.plusSeconds(60), 20);
-        PoolDesk desk = new PoolDesk(rules(30, 1, List.of(over), Cost.NONE));
-        desk.warm();
-        desk.pass(Duration.ofMinutes(2));
-        assertThat(retired(desk)).isZero();
-        assertThat(retired(desk.pass(Pace.DEFAULT.scaleDelay()))).isEqualTo(2);
+        PoolStateFixture pool = new PoolStateFixture(rules(30, 1, List.of(over), Cost.NONE));
+        pool.warm();
+        pool.advance(Duration.ofMinutes(2));
+        assertThat(retired(pool)).isZero();
+        assertThat(retired(pool.advance(Pace.DEFAULT.scaleDelay()))).isEqualTo(2);
     }
 
     @Test
-    void one_that_is_switched_off_beyond_the_pools_size_is_started_so_that_it_can_be_asked_and_ends() {
-        PoolDesk desk = new PoolDesk(rules(2, 0));
-        SlotToken fifth = new SlotToken("r", 5, generation(desk, 5));
-        SlotToken sixth = new SlotToken("r", 6, generation(desk, 6));
-        desk.engine.put(fifth, desk.machine(fifth, Standing.STOPPED, new RentedMachine.Notes(true, Optional.empty())));
-        desk.engine.put(sixth, desk.machine(sixth, Standing.STOPPED, new RentedMachine.Notes(true, Optional.of(ADA))));
-        assertThat(desk.list().all(PoolEffect.Start.class)).isEmpty();
-        desk.pass(Pace.DEFAULT.scaleDelay());
-        assertThat(desk.all(PoolEffect.Start.class)).containsExactly(new PoolEffect.Start(fifth));
-        assertThat(desk.on(new PoolEvent.Refused(fifth, Refusal.UNANSWERED)).all(PoolEffect.Start.class))
+    void a_stopped_machine_beyond_the_pool_size_is_started_checked_and_terminated() {
+        PoolStateFixture pool = new PoolStateFixture(rules(2, 0));
+        SlotToken fifth = new SlotToken("r", 5, generation(pool, 5));
+        SlotToken sixth = new SlotToken("r", 6, generation(pool, 6));
+        pool.engine.put(fifth, pool.machine(fifth, Status.STOPPED, new RentedMachine.Notes(true, Optional.empty())));
+        pool.engine.put(sixth, pool.machine(sixth, Status.STOPPED, new RentedMachine.Notes(true, Optional.of(ADA))));
+        assertThat(pool.list().effectsOf(PoolEffect.Start.class)).isEmpty();
+        pool.advance(Pace.DEFAULT.scaleDelay());
+        assertThat(pool.effectsOf(PoolEffect.Start.class)).containsExactly(new PoolEffect.Start(fifth));
+        assertThat(pool.on(new PoolEvent.Refused(fifth, Refusal.UNANSWERED)).effectsOf(PoolEffect.Start.class))
                 .as("not again and again")
                 .isEmpty();
-        desk.pass(Pace.DEFAULT.scaleDelay());
-        assertThat(desk.told(fifth, new Ownership.Free()).orders(fifth))
+        pool.advance(Pace.DEFAULT.scaleDelay());
+        assertThat(pool.report(fifth, new Ownership.Free()).orders(fifth))
                 .containsExactly(new MachineOrder.Retire(Optional.empty(), Duration.ZERO, false));
-        assertThat(desk.told(fifth, new Ownership.Retired()).all(Terminate.class))
+        assertThat(pool.report(fifth, new Ownership.Retired()).effectsOf(Terminate.class))
                 .hasSize(1);
-        assertThat(desk.pass(Duration.ofMinutes(1)).all(PoolEffect.Start.class))
+        assertThat(pool.advance(Duration.ofMinutes(1)).effectsOf(PoolEffect.Start.class))
                 .as("ada may come back to hers")
                 .isEmpty();
     }
 
     @Test
-    void a_new_image_is_rolled_over_free_machines_one_by_one_and_never_do_fewer_wait() {
-        PoolDesk desk = new PoolDesk(rules(5, 2));
-        List<SlotToken> old = desk.warm();
-        desk.newImage();
+    void a_new_image_replaces_free_machines_one_by_one_without_reducing_their_number() {
+        PoolStateFixture pool = new PoolStateFixture(rules(5, 2));
+        List<SlotToken> old = pool.warm();
+        pool.changeImage();
         List<SlotToken> current = new ArrayList<>();
         for (SlotToken token : old) {
-            desk.told(token, new Ownership.Free());
-            assertThat(retired(desk)).as("nothing is there in its stead").isZero();
-            current.addAll(desk.launched());
+            pool.report(token, new Ownership.Free());
+            assertThat(retired(pool)).as("nothing is there in its stead").isZero();
+            current.addAll(pool.completeLaunches());
         }
         for (SlotToken next : old) {
-            desk.told(current.getLast(), new Ownership.Free());
-            assertThat(desk.orders(next))
+            pool.report(current.getLast(), new Ownership.Free());
+            assertThat(pool.orders(next))
                     .containsExactly(new MachineOrder.Retire(Optional.empty(), Duration.ZERO, false));
-            assertThat(retired(desk)).isEqualTo(1);
-            desk.told(next, new Ownership.Retired());
-            current.addAll(desk.launched());
+            assertThat(retired(pool)).isEqualTo(1);
+            pool.report(next, new Ownership.Retired());
+            current.addAll(pool.completeLaunches());
         }
         assertThat(current).hasSize(2);
-        assertThat(desk.state.plan().free()).isEqualTo(2);
+        assertThat(pool.state.plan().free()).isEqualTo(2);
     }
 
     @Test
-    void who_has_a_machine_with_the_old_image_keeps_it_and_who_comes_gets_one_with_the_new() {
-        PoolDesk desk = new PoolDesk(rules(5, 2));
-        List<SlotToken> old = desk.warm();
-        desk.newImage();
-        desk.told(old.getFirst(), new Ownership.Held(ADA)).told(old.getLast(), new Ownership.Free());
-        SlotToken current = desk.launched().getFirst();
-        desk.told(current, new Ownership.Free());
-        assertThat(desk.on(new PoolEvent.Wanted(BEN)).orders(current)).containsExactly(new MachineOrder.Claim(BEN));
-        for (SlotToken token : desk.launched()) desk.told(token, new Ownership.Free());
-        assertThat(desk.pass(Duration.ofHours(1)).orders(old.getFirst())).containsExactly(new MachineOrder.Ask());
+    void existing_users_keep_the_old_image_and_new_users_get_the_new_one() {
+        PoolStateFixture pool = new PoolStateFixture(rules(5, 2));
+        List<SlotToken> old = pool.warm();
+        pool.changeImage();
+        pool.report(old.getFirst(), new Ownership.Held(ADA)).report(old.getLast(), new Ownership.Free());
+        SlotToken current = pool.completeLaunches().getFirst();
+        pool.report(current, new Ownership.Free());
+        assertThat(pool.on(new PoolEvent.Requested(BEN)).orders(current)).containsExactly(new MachineOrder.Claim(BEN));
+        for (SlotToken token : pool.completeLaunches()) pool.report(token, new Ownership.Free());
+        assertThat(pool.advance(Duration.ofHours(1)).orders(old.getFirst())).containsExactly(new MachineOrder.Query());
     }
 
     @Test
-    void one_that_is_switched_off_and_has_the_old_image_is_started_to_be_ended() {
+    void a_stopped_machine_with_the_old_image_is_started_and_retired() {
         PoolRules rules = new PoolRules(
                 "r",
                 3,
@@ -331,116 +336,117 @@ class PoolStateTest {
                 Cost.NONE,
                 IdlePolicy.DEFAULT,
                 EngineGuarantees.EC2);
-        PoolDesk desk = new PoolDesk(rules);
-        SlotToken old = new SlotToken("r", 1, generation(desk, 1));
-        desk.engine.put(old, desk.machine(old, Standing.STOPPED, new RentedMachine.Notes(true, Optional.empty())));
-        desk.list();
-        assertThat(desk.pass(Pace.DEFAULT.scaleDelay()).all(PoolEffect.Start.class))
+        PoolStateFixture pool = new PoolStateFixture(rules);
+        SlotToken old = new SlotToken("r", 1, generation(pool, 1));
+        pool.engine.put(old, pool.machine(old, Status.STOPPED, new RentedMachine.Notes(true, Optional.empty())));
+        pool.list();
+        assertThat(pool.advance(Pace.DEFAULT.scaleDelay()).effectsOf(PoolEffect.Start.class))
                 .isEmpty();
-        desk.newImage();
-        assertThat(desk.pass(Pace.DEFAULT.scaleDelay()).all(PoolEffect.Start.class))
+        pool.changeImage();
+        assertThat(pool.advance(Pace.DEFAULT.scaleDelay()).effectsOf(PoolEffect.Start.class))
                 .containsExactly(new PoolEffect.Start(old));
-        assertThat(desk.told(old, new Ownership.Free()).orders(old))
+        assertThat(pool.report(old, new Ownership.Free()).orders(old))
                 .containsExactly(new MachineOrder.Retire(Optional.empty(), Duration.ZERO, false));
     }
 
-    /// Clients of the older service ask again at every page.
+    /// Clients of the original pool service repeat their request on every page load.
     @Test
-    void who_has_a_machine_and_asks_for_it_again_is_no_rush() {
-        PoolDesk desk = new PoolDesk(rules(30, 2));
-        List<SlotToken> tokens = desk.warm();
-        desk.told(tokens.getFirst(), new Ownership.Held(ADA));
-        desk.told(tokens.getLast(), new Ownership.Held(BEN));
-        for (int i = 0; i < 5; i++) for (UserId user : List.of(ADA, BEN)) desk.on(new PoolEvent.Wanted(user));
-        assertThat(desk.state.plan().warm()).isEqualTo(2);
+    void repeated_requests_of_assigned_users_do_not_count_as_a_surge() {
+        PoolStateFixture pool = new PoolStateFixture(rules(30, 2));
+        List<SlotToken> tokens = pool.warm();
+        pool.report(tokens.getFirst(), new Ownership.Held(ADA));
+        pool.report(tokens.getLast(), new Ownership.Held(BEN));
+        for (int i = 0; i < 5; i++) for (UserId user : List.of(ADA, BEN)) pool.on(new PoolEvent.Requested(user));
+        assertThat(pool.state.plan().warm()).isEqualTo(2);
     }
 
     @Test
-    void many_who_come_unexpected_are_followed_by_as_many_machines() {
-        PoolDesk desk = new PoolDesk(rules(30, 1));
-        desk.warm();
-        for (int i = 0; i < 6; i++) desk.on(new PoolEvent.Wanted(new UserId("u" + i)));
-        assertThat(desk.state.plan().warm()).isEqualTo(12);
-        assertThat(desk.state.plan().because()).isEqualTo("6 users arrived in the last 30 s");
+    void a_surge_of_users_increases_the_number_of_warm_machines() {
+        PoolStateFixture pool = new PoolStateFixture(rules(30, 1));
+        pool.warm();
+        for (int i = 0; i < 6; i++) pool.on(new PoolEvent.Requested(new UserId("u" + i)));
+        assertThat(pool.state.plan().warm()).isEqualTo(12);
+        assertThat(pool.state.plan().because()).isEqualTo("6 users arrived in the last 30 s");
     }
 
     @Test
     void a_bad_image_is_tried_one_machine_at_a_time_also_by_a_successor() {
-        PoolDesk desk = new PoolDesk(rules(8, 5));
-        desk.list();
-        desk.launched().forEach(token -> desk.ended(token, false));
-        desk.successor(List.of());
-        assertThat(desk.list().all(Launch.class)).isEmpty();
-        assertThat(desk.state.plan().hindrance())
+        PoolStateFixture pool = new PoolStateFixture(rules(8, 5));
+        pool.list();
+        pool.completeLaunches().forEach(token -> pool.ended(token, false));
+        pool.replaceManager(List.of());
+        assertThat(pool.list().effectsOf(Launch.class)).isEmpty();
+        assertThat(pool.state.plan().hindrance())
                 .hasValue("the last 5 machines never got ready; the next attempt is in 5 min. Check the pool's image");
-        assertThat(desk.pass(Duration.ofMinutes(6)).all(Launch.class)).hasSize(1);
-        SlotToken good = desk.launched().getFirst();
-        assertThat(desk.pass(Duration.ofMinutes(1)).all(Launch.class)).isEmpty();
-        desk.told(good, new Ownership.Free());
-        desk.engine.put(good, desk.machine(good, Standing.RUNNING, new RentedMachine.Notes(true, Optional.empty())));
-        desk.list();
-        assertThat(desk.pass(Duration.ofSeconds(5)).all(Launch.class).size()
-                        + desk.state.plan().coming())
+        assertThat(pool.advance(Duration.ofMinutes(6)).effectsOf(Launch.class)).hasSize(1);
+        SlotToken good = pool.completeLaunches().getFirst();
+        assertThat(pool.advance(Duration.ofMinutes(1)).effectsOf(Launch.class)).isEmpty();
+        pool.report(good, new Ownership.Free());
+        pool.engine.put(good, pool.machine(good, Status.RUNNING, new RentedMachine.Notes(true, Optional.empty())));
+        pool.list();
+        assertThat(pool.advance(Duration.ofSeconds(5)).effectsOf(Launch.class).size()
+                        + pool.state.plan().coming())
                 .isGreaterThanOrEqualTo(4);
     }
 
     @Test
-    void a_bad_image_stays_one_when_the_engine_forgets_the_machines_that_ended() {
-        PoolDesk desk = new PoolDesk(rules(8, 5));
-        desk.list();
-        desk.launched().forEach(token -> desk.ended(token, false));
-        desk.list();
-        desk.pass(Duration.ofMinutes(6));
-        SlotToken sixth = desk.launched().getFirst();
-        desk.engine.keySet().retainAll(List.of(sixth));
-        desk.now = desk.now.plusSeconds(30);
-        desk.ended(sixth, false);
-        assertThat(desk.list().all(Launch.class)).isEmpty();
-        assertThat(desk.state.plan().hindrance().orElseThrow())
+    void image_failures_still_count_after_the_provider_stops_listing_the_machines() {
+        PoolStateFixture pool = new PoolStateFixture(rules(8, 5));
+        pool.list();
+        pool.completeLaunches().forEach(token -> pool.ended(token, false));
+        pool.list();
+        pool.advance(Duration.ofMinutes(6));
+        SlotToken sixth = pool.completeLaunches().getFirst();
+        pool.engine.keySet().retainAll(List.of(sixth));
+        pool.now = pool.now.plusSeconds(30);
+        pool.ended(sixth, false);
+        assertThat(pool.list().effectsOf(Launch.class)).isEmpty();
+        assertThat(pool.state.plan().hindrance().orElseThrow())
                 .startsWith("the last 6 machines never got ready; the next attempt is in 10 min");
     }
 
     @Test
-    void beyond_the_months_ceiling_nothing_is_launched_and_the_page_says_so() {
-        PoolDesk desk = new PoolDesk(rules(8, 3, List.of(), new Cost(100_000, Optional.of(10_000_000L))));
+    void the_monthly_budget_limits_launches_and_the_plan_reports_it() {
+        PoolStateFixture pool =
+                new PoolStateFixture(rules(8, 3, List.of(), new Cost(100_000, Optional.of(10_000_000L))));
         SlotToken old = new SlotToken("r", 7, new Generation(1, 1));
-        desk.successor(List.of(
+        pool.replaceManager(List.of(
                 new PoolEffect.Run(old, NOON.minus(Duration.ofHours(20)), NOON),
                 new PoolEffect.Run(old, NOON.minus(Duration.ofDays(40)), NOON.minus(Duration.ofDays(30)))));
-        desk.list();
-        assertThat(desk.state.spent(desk.now)).isEqualTo(2_000_000);
-        assertThat(desk.all(Launch.class)).hasSize(3);
-        desk.successor(
+        pool.list();
+        assertThat(pool.state.spent(pool.now)).isEqualTo(2_000_000);
+        assertThat(pool.effectsOf(Launch.class)).hasSize(3);
+        pool.replaceManager(
                 List.of(new PoolEffect.Run(old, NOON.minus(Duration.ofHours(36)), NOON.plus(Duration.ofHours(62)))));
-        desk.list();
-        assertThat(desk.all(Launch.class)).hasSize(2);
-        assertThat(desk.state.plan().hindrance().orElseThrow())
+        pool.list();
+        assertThat(pool.effectsOf(Launch.class)).hasSize(2);
+        assertThat(pool.state.plan().hindrance().orElseThrow())
                 .startsWith("usage this month has cost 9.80 of the 10.00 allowed, and running machines need the rest");
     }
 
     @Test
-    void an_engine_that_refuses_is_asked_less_and_less_often() {
-        PoolDesk desk = new PoolDesk(rules(1, 1));
-        SlotToken token = tokens(desk.list()).getFirst();
-        assertThat(desk.on(new PoolEvent.Refused(token, Refusal.CAPACITY)).all(Launch.class))
+    void backs_off_when_the_provider_rejects_launches() {
+        PoolStateFixture pool = new PoolStateFixture(rules(1, 1));
+        SlotToken token = tokens(pool.list()).getFirst();
+        assertThat(pool.on(new PoolEvent.Refused(token, Refusal.CAPACITY)).effectsOf(Launch.class))
                 .isEmpty();
-        assertThat(desk.state.plan().hindrance())
+        assertThat(pool.state.plan().hindrance())
                 .hasValue("the cloud provider has no capacity for this machine type; the next attempt is in 10 s");
-        assertThat(tokens(desk.pass(Duration.ofSeconds(10)))).containsExactly(token);
-        desk.on(new PoolEvent.Refused(token, Refusal.CAPACITY));
-        assertThat(desk.pass(Duration.ofSeconds(10)).all(Launch.class)).isEmpty();
-        assertThat(desk.pass(Duration.ofSeconds(10)).all(Launch.class)).hasSize(1);
+        assertThat(tokens(pool.advance(Duration.ofSeconds(10)))).containsExactly(token);
+        pool.on(new PoolEvent.Refused(token, Refusal.CAPACITY));
+        assertThat(pool.advance(Duration.ofSeconds(10)).effectsOf(Launch.class)).isEmpty();
+        assertThat(pool.advance(Duration.ofSeconds(10)).effectsOf(Launch.class)).hasSize(1);
     }
 
     @Test
-    void no_more_are_launched_in_a_minute_than_allowed() {
+    void limits_the_number_of_launches_per_minute() {
         Pace slow = new Pace(Duration.ofMinutes(10), 2, Duration.ZERO, Duration.ZERO, Duration.ofMinutes(10));
         PoolRules rules = new PoolRules(
                 "r", 9, 5, 0, Binding.BY_CLAIM, List.of(), slow, Cost.NONE, IdlePolicy.DEFAULT, EngineGuarantees.EC2);
-        PoolDesk desk = new PoolDesk(rules);
-        assertThat(desk.list().all(Launch.class)).hasSize(2);
-        assertThat(desk.pass(Duration.ofSeconds(30)).all(Launch.class)).isEmpty();
-        assertThat(desk.pass(Duration.ofSeconds(30)).all(Launch.class)).hasSize(2);
+        PoolStateFixture pool = new PoolStateFixture(rules);
+        assertThat(pool.list().effectsOf(Launch.class)).hasSize(2);
+        assertThat(pool.advance(Duration.ofSeconds(30)).effectsOf(Launch.class)).isEmpty();
+        assertThat(pool.advance(Duration.ofSeconds(30)).effectsOf(Launch.class)).hasSize(2);
     }
 
     @Test
@@ -456,24 +462,26 @@ class PoolStateTest {
                 Cost.NONE,
                 IdlePolicy.DEFAULT,
                 EngineGuarantees.EC2);
-        PoolDesk desk = new PoolDesk(rules);
-        assertThat(desk.list().all(Launch.class)).isEmpty();
-        desk.on(new PoolEvent.Wanted(ADA));
-        SlotToken first = desk.all(Launch.class).getFirst().token();
-        assertThat(desk.all(Launch.class)).extracting(Launch::bound).containsExactly(Optional.of(ADA));
-        // another manager had launched it for somebody else
-        desk.on(new PoolEvent.Refused(first, Refusal.OTHERWISE));
-        SlotToken second = desk.all(Launch.class).getFirst().token();
+        PoolStateFixture pool = new PoolStateFixture(rules);
+        assertThat(pool.list().effectsOf(Launch.class)).isEmpty();
+        pool.on(new PoolEvent.Requested(ADA));
+        SlotToken first = pool.effectsOf(Launch.class).getFirst().token();
+        assertThat(pool.effectsOf(Launch.class)).extracting(Launch::bound).containsExactly(Optional.of(ADA));
+        // Another manager has already launched this machine for a different user.
+        pool.on(new PoolEvent.Refused(first, Refusal.OTHERWISE));
+        SlotToken second = pool.effectsOf(Launch.class).getFirst().token();
         assertThat(second.slot()).isEqualTo(2);
-        assertThat(desk.told(first, new Ownership.Held(BEN)).all(Given.class)).isEmpty();
-        desk.on(new PoolEvent.Launched(second, Standing.RUNNING));
-        assertThat(desk.told(second, new Ownership.Held(ADA)).all(Given.class)).hasSize(1);
+        assertThat(pool.report(first, new Ownership.Held(BEN)).effectsOf(GrantAccess.class))
+                .isEmpty();
+        pool.on(new PoolEvent.Launched(second, Status.RUNNING));
+        assertThat(pool.report(second, new Ownership.Held(ADA)).effectsOf(GrantAccess.class))
+                .hasSize(1);
     }
 
-    /// Their tokens may be refused for others for as long as the engine remembers them.
+    /// The provider may reject the slot's token for other users for as long as it remembers the token.
     @Test
-    void a_place_that_was_refused_for_one_user_is_the_last_for_others() {
-        PoolDesk desk = new PoolDesk(new PoolRules(
+    void a_slot_whose_launch_failed_for_one_user_is_tried_last_for_others() {
+        PoolStateFixture pool = new PoolStateFixture(new PoolRules(
                 "r",
                 2,
                 0,
@@ -484,54 +492,54 @@ class PoolStateTest {
                 Cost.NONE,
                 IdlePolicy.DEFAULT,
                 EngineGuarantees.EC2));
-        desk.list();
-        desk.on(new PoolEvent.Wanted(ADA));
-        SlotToken first = desk.all(Launch.class).getFirst().token();
-        desk.on(new PoolEvent.Refused(first, Refusal.CAPACITY));
-        desk.on(new PoolEvent.Left(ADA));
-        desk.pass(Duration.ofSeconds(20));
-        desk.on(new PoolEvent.Wanted(BEN));
-        assertThat(desk.all(Launch.class))
+        pool.list();
+        pool.on(new PoolEvent.Requested(ADA));
+        SlotToken first = pool.effectsOf(Launch.class).getFirst().token();
+        pool.on(new PoolEvent.Refused(first, Refusal.CAPACITY));
+        pool.on(new PoolEvent.Left(ADA));
+        pool.advance(Duration.ofSeconds(20));
+        pool.on(new PoolEvent.Requested(BEN));
+        assertThat(pool.effectsOf(Launch.class))
                 .extracting(launch -> launch.token().slot())
                 .containsExactly(2);
-        desk.on(new PoolEvent.Wanted(ADA));
-        assertThat(desk.all(Launch.class)).extracting(Launch::token).containsExactly(first);
+        pool.on(new PoolEvent.Requested(ADA));
+        assertThat(pool.effectsOf(Launch.class)).extracting(Launch::token).containsExactly(first);
     }
 
     @Test
-    void a_manager_that_was_outranked_does_nothing_more() {
-        PoolDesk desk = new PoolDesk(rules(5, 2));
-        desk.on(new PoolEvent.Outranked(7));
-        assertThat(desk.state.outranked()).hasValue(7L);
-        assertThat(desk.list().effects).isEmpty();
+    void a_superseded_manager_does_nothing() {
+        PoolStateFixture pool = new PoolStateFixture(rules(5, 2));
+        pool.on(new PoolEvent.Outranked(7));
+        assertThat(pool.state.outranked()).hasValue(7L);
+        assertThat(pool.list().effects).isEmpty();
     }
 
     @Test
-    void a_user_whose_machine_is_silent_keeps_it_and_may_give_it_back() {
-        PoolDesk desk = new PoolDesk(rules(5, 1));
-        SlotToken first = desk.warm().getFirst();
-        desk.told(first, new Ownership.Held(ADA));
-        for (int i = 0; i < 9; i++) desk.on(new PoolEvent.Silent(first));
-        assertThat(desk.all(Terminate.class)).isEmpty();
-        desk.on(new PoolEvent.Done(ADA)).on(new PoolEvent.Silent(first));
-        assertThat(desk.all(Terminate.class)).hasSize(1);
+    void a_user_keeps_an_unreachable_machine_and_can_release_it() {
+        PoolStateFixture pool = new PoolStateFixture(rules(5, 1));
+        SlotToken first = pool.warm().getFirst();
+        pool.report(first, new Ownership.Held(ADA));
+        for (int i = 0; i < 9; i++) pool.on(new PoolEvent.TimedOut(first));
+        assertThat(pool.effectsOf(Terminate.class)).isEmpty();
+        pool.on(new PoolEvent.Released(ADA)).on(new PoolEvent.TimedOut(first));
+        assertThat(pool.effectsOf(Terminate.class)).hasSize(1);
     }
 
-    private static UseSignals unusedFor(Duration time) {
-        return new UseSignals(Duration.ofHours(5), time, 0, false, 0);
+    private static ActivitySignals unusedFor(Duration time) {
+        return new ActivitySignals(Duration.ofHours(5), time, 0, false, 0);
     }
 
-    private static Generation generation(PoolDesk desk, int slot) {
-        return Generation.first(EngineGuarantees.EC2.roundOf(slot, desk.now));
+    private static Generation generation(PoolStateFixture pool, int slot) {
+        return Generation.first(EngineGuarantees.EC2.roundOf(slot, pool.now));
     }
 
-    private static long retired(PoolDesk desk) {
-        return desk.all(PoolEffect.Tell.class).stream()
-                .filter(tell -> tell.order() instanceof MachineOrder.Retire)
+    private static long retired(PoolStateFixture pool) {
+        return pool.effectsOf(PoolEffect.SendOrder.class).stream()
+                .filter(effect -> effect.order() instanceof MachineOrder.Retire)
                 .count();
     }
 
-    private static List<SlotToken> tokens(PoolDesk desk) {
-        return desk.all(Launch.class).stream().map(Launch::token).toList();
+    private static List<SlotToken> tokens(PoolStateFixture pool) {
+        return pool.effectsOf(Launch.class).stream().map(Launch::token).toList();
     }
 }

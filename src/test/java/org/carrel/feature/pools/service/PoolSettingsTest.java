@@ -10,13 +10,13 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.carrel.config.Written;
+import org.carrel.config.SettingsFixture;
 import org.carrel.domain.app.ExpectedUsers;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.feature.pools.model.EngineGuarantees;
+import org.carrel.feature.pools.model.MachineTemplate;
 import org.carrel.feature.pools.model.PoolRules;
 import org.carrel.feature.pools.model.PoolRules.Binding;
-import org.carrel.feature.pools.model.Rental;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,7 +25,7 @@ class PoolSettingsTest {
     Path directory;
 
     private PoolSettings pool(String text) {
-        return new Written(directory).file(text).settings().pools().getFirst();
+        return new SettingsFixture(directory).file(text).settings().pools().getFirst();
     }
 
     @Test
@@ -44,7 +44,7 @@ class PoolSettingsTest {
                         IdlePolicy.DEFAULT,
                         EngineGuarantees.EC2));
         assertThat(pool.rental())
-                .isEqualTo(new Rental(
+                .isEqualTo(new MachineTemplate(
                         "lab",
                         "lab",
                         "",
@@ -65,7 +65,7 @@ class PoolSettingsTest {
     }
 
     @Test
-    void every_key_is_taken_over() throws Exception {
+    void reads_every_key() throws Exception {
         Files.writeString(directory.resolve("boot.sh"), "inside {token} {key}");
         PoolSettings pool = pool("""
                 pools:
@@ -116,7 +116,7 @@ class PoolSettingsTest {
                                 Optional.of(Duration.ofDays(2))),
                         EngineGuarantees.EC2));
         assertThat(pool.rental())
-                .isEqualTo(new Rental(
+                .isEqualTo(new MachineTemplate(
                         "lab",
                         "rstudio",
                         "eu-west-1",
@@ -137,8 +137,8 @@ class PoolSettingsTest {
     }
 
     @Test
-    void problems_have_their_line() {
-        assertThat(new Written(directory).file("""
+    void reports_problems_with_their_line() {
+        assertThat(new SettingsFixture(directory).file("""
                 pools:
                   Lab: {image: a, type: b}
                   one:
@@ -157,7 +157,7 @@ class PoolSettingsTest {
                     calendar:
                       Class: {from: 2026-10-19T12:00, until: 2026-10-19T09:00, users: 3}
                       Other: {from: tomorrow, users: 3}
-                """).said())
+                """).findings())
                 .containsExactly(
                         "carrel.yaml:2:8: error: pools.Lab is not a valid pool name; use 1 to 31 characters (a-z, 0-9 and -), starting with a letter",
                         "carrel.yaml:4:5: error: pools.one.image is missing; a pool requires both `image` and `type` to launch machines",

@@ -9,22 +9,22 @@ import org.carrel.tools.simulator.SimulatorTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Pools of an outside engine with all its faults, two managers at once. `-Dcarrel.sim.pools=20000` runs so many,
-/// `-Dcarrel.sim.first=N` begins at another seed.
+/// Simulates pools with two concurrent managers on an unreliable cloud provider. Use `-Dcarrel.sim.pools=20000` to set
+/// the number of scenarios and `-Dcarrel.sim.first=N` to set the first seed.
 class PoolSimulatorTest {
     private static final long FIRST = Long.getLong("carrel.sim.first", 1);
     private static final int SEEDS = Integer.getInteger("carrel.sim.pools", SimulatorTest.SEEDS);
 
     @Test
     @Tag("slow")
-    void what_must_hold_holds_in_two_thousand_pools() {
+    void the_invariants_hold_in_two_thousand_simulated_pools() {
         assertThat(PoolSimulator.run(FIRST, SEEDS, System.out)).isEmpty();
     }
 
-    /// The older service wrote a user's name on a machine, and read it again to be sure. Tags have no compare-and-set,
-    /// and are read late: two managers each read their own user's name.
+    /// The legacy service tagged a machine with the user's name and read the tag back to confirm the claim. Tags
+    /// have no compare-and-set and reads can be stale, so two managers can each read their own user's name.
     @Test
-    void by_the_engines_tags_one_machine_is_given_to_two_users() {
+    void claiming_by_tags_can_assign_one_machine_to_two_users() {
         Optional<Simulator.Finding> found = PoolSimulator.twoUsers(40, true);
         System.out.println(found.map(Simulator.Finding::toString).orElse("nothing broken"));
         assertThat(found)
@@ -35,11 +35,11 @@ class PoolSimulatorTest {
     }
 
     @Test
-    void a_class_in_the_calendar_finds_warm_machines_and_the_page_says_why() {
-        List<Classroom.Row> rows = Classroom.table(1);
-        System.out.println(Classroom.HEAD);
+    void a_scheduled_class_gets_warm_machines_and_the_plan_gives_the_reason() {
+        List<ClassroomPoolBenchmark.Row> rows = ClassroomPoolBenchmark.table(1);
+        System.out.println(ClassroomPoolBenchmark.TABLE_HEADER);
         rows.forEach(System.out::println);
-        Classroom.Row expected = rows.getFirst();
+        ClassroomPoolBenchmark.Row expected = rows.getFirst();
         assertThat(expected.warm()).isGreaterThanOrEqualTo(0.97);
         assertThat(expected.overhead()).isLessThan(0.8);
         assertThat(expected.before())

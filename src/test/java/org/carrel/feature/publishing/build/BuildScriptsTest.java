@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Runs the scripts of builds, and the commands that Carrel advises, with the real R and Python.
+/// Runs the build scripts and the installation commands that Carrel suggests, using real R and Python.
 class BuildScriptsTest {
     @TempDir
     Path directory;
@@ -40,7 +40,7 @@ class BuildScriptsTest {
 
     @Test
     @Needs(Needs.Thing.R)
-    void bioconductor_is_searched_on_the_mirror_that_r_is_set_to() throws Exception {
+    void searches_bioconductor_on_the_mirror_configured_in_r() throws Exception {
         Path repository = Files.createDirectories(directory.resolve("packages/3.16/data/annotation/src/contrib"));
         Files.writeString(repository.resolve("PACKAGES"), "Package: GO.db\nVersion: 3.16.0\n");
         Files.writeString(directory.resolve(".Rprofile"), "options(BioC_mirror = 'file://" + directory + "')\n");
@@ -87,7 +87,7 @@ class BuildScriptsTest {
     }
 
     private String advice(Tool tool, String name) throws Exception {
-        InstalledTool installed = MachineTools.ofThisMachine().choose(tool, VersionWish.ANY);
+        InstalledTool installed = MachineTools.ofThisMachine().choose(tool, VersionRequirement.ANY);
         Path app = Files.createDirectories(directory.resolve("Ada's app"));
         return InstallAdvice.ofThisMachine().command(installed, List.of(name), new BundleFiles(app));
     }

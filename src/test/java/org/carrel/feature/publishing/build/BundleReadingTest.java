@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Manifests and lock files, all as Windows writes them.
+/// Tests parsing of manifests and lock files. The inputs have a byte order mark and CRLF line endings, as on Windows.
 class BundleReadingTest {
     private static final String SHINY = "{'metadata': {'appmode': 'shiny'}";
 
@@ -22,18 +22,18 @@ class BundleReadingTest {
     Path top;
 
     @Test
-    void packages_of_the_manifest_come_as_binaries_for_this_system() throws Exception {
+    void manifest_packages_prefer_the_binary_repository_for_this_system() throws Exception {
         RPackage it = lock(SHINY + """
                 , 'packages': {'a': {'Source': 'CRAN', 'Repository': 'https://p.example/cran/__linux__/jammy/latest/',
                 'description': {'Version': '1.0-7', 'Imports': 'b (>=\\n 2.1), stats', 'LinkingTo': 'c'}}}}""").packages().get("a");
         assertThat(it.from())
                 .isEqualTo(new RPackage.Repositories(
                         List.of("https://p.example/cran/__linux__/bookworm/latest", "https://p.example/cran/latest")));
-        assertThat(it.needs().orElseThrow()).hasToString("Needs[all={b=2.1, c=0}, linked=[c]]");
+        assertThat(it.dependencies().orElseThrow()).hasToString("Needs[all={b=2.1, c=0}, linked=[c]]");
     }
 
     @Test
-    void renv_names_repositories_commits_and_the_publishers_disk() throws Exception {
+    void reads_repository_github_and_local_sources_from_an_renv_lock_file() throws Exception {
         Files.write(top.resolve("renv.lock"), windows("""
                 {'R': {'Repositories': [{'Name': 'CRAN', 'URL': 'https://c.example'}]}, 'Packages': {
                 'a': {'Package': 'a', 'Version': '1', 'Source': 'Repository', 'Repository': 'CRAN', 'Requirements': ['R', 'b']},
@@ -49,7 +49,7 @@ class BundleReadingTest {
     }
 
     @Test
-    void renv_names_a_release_of_bioconductor() throws Exception {
+    void reads_the_bioconductor_release_from_an_renv_lock_file() throws Exception {
         Files.write(top.resolve("renv.lock"), windows("""
                 {'Bioconductor': {'Version': '3.16'},
                  'Packages': {'limma': {'Package': 'limma', 'Version': '3.54.2', 'Source': 'Bioconductor'}}}"""));
@@ -63,13 +63,13 @@ class BundleReadingTest {
 
     @ParameterizedTest
     @CsvSource({"8.10, centos8", "9.4, rhel9"})
-    void red_hat_has_the_names_that_package_manager_uses(String version, String codename) {
+    void maps_red_hat_versions_to_package_manager_codenames(String version, String codename) {
         assertThat(MachineSystem.of("ID=rhel\nVERSION_ID=" + version, "amd64").codename())
                 .isEqualTo(codename);
     }
 
     @Test
-    void packrat_goes_on_in_indented_lines() throws Exception {
+    void reads_continuation_lines_in_a_packrat_lock_file() throws Exception {
         Files.write(Files.createDirectory(top.resolve("packrat")).resolve("packrat.lock"), windows("""
                 Repos: X=https://x.example,
                     CRAN=https://c.example
@@ -82,11 +82,11 @@ class BundleReadingTest {
                 """));
         RPackage it = lock(SHINY + "}").packages().get("a");
         assertThat(it.from()).isEqualTo(new RPackage.Repositories(List.of("https://c.example")));
-        assertThat(it.needs().orElseThrow().linked()).containsExactly("b", "c");
+        assertThat(it.dependencies().orElseThrow().linked()).containsExactly("b", "c");
     }
 
     @Test
-    void what_makes_no_sense_is_refused() throws Exception {
+    void rejects_invalid_manifests() throws Exception {
         assertThatThrownBy(() -> lock("[")).hasMessageContaining("not a valid JSON");
         assertThatThrownBy(() -> lock("{'metadata': {'appmode': 'nodejs'}}"))
                 .hasMessageContaining("the supported values are: shiny, api");
@@ -110,12 +110,13 @@ class BundleReadingTest {
             4.3.1 | ~=4.3.0    | none
             ''    | >4.3, <4.4.2 | 4.4.1
             """)
-    void requires_is_a_must_and_the_publishers_version_a_preference(String own, String requires, String chosen)
-            throws Exception {
-        List<Dotted> there =
-                Stream.of("4.2.2", "4.4.3", "4.4.1").map(Dotted::new).toList();
-        VersionWish wish = VersionWish.parse(VersionWish.of(own, requires).toString());
-        assertThat(wish.choose(there).map(Dotted::text).orElse("none")).isEqualTo(chosen);
+    void a_version_requirement_is_binding_and_the_publishers_version_is_preferred(
+            String own, String requires, String chosen) throws Exception {
+        List<DottedVersion> there =
+                Stream.of("4.2.2", "4.4.3", "4.4.1").map(DottedVersion::new).toList();
+        VersionRequirement wish =
+                VersionRequirement.parse(VersionRequirement.of(own, requires).toString());
+        assertThat(wish.choose(there).map(DottedVersion::text).orElse("none")).isEqualTo(chosen);
     }
 
     @ParameterizedTest
@@ -129,7 +130,7 @@ class BundleReadingTest {
             a-1-py3-none-any.whl               | false
             a @ file:a                         | false
             """)
-    void requirements_that_name_files_are_not_shared(String line, boolean isShared) {
+    void requirements_that_refer_to_local_files_are_not_shared(String line, boolean isShared) {
         String text = BundleFiles.text((line + "\r\n").getBytes(StandardCharsets.UTF_16));
         assertThat(PythonPackages.isSelfContained(PythonPackages.lines(text))).isEqualTo(isShared);
     }
@@ -147,11 +148,11 @@ class BundleReadingTest {
             Error in f() :~  no data~Execution halted                      | Error in f() : no data
             """)
     void a_failure_names_what_to_install(String output, String end) {
-        assertThat(Diagnosis.of(List.of(output.split("~")))).endsWith(end);
+        assertThat(BuildDiagnosis.of(List.of(output.split("~")))).endsWith(end);
     }
 
     @Test
-    void the_guide_has_every_kind() throws Exception {
+    void the_guide_lists_every_published_kind() throws Exception {
         String guide = Files.readString(Path.of("docs/guide/publishing-packages.md"));
         for (PublishedKind kind : PublishedKind.values()) assertThat(guide).contains("| `" + kind.word() + "` |");
     }

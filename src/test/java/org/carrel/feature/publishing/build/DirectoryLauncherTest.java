@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.config.catalog.FrameworkLauncher;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
@@ -16,7 +17,6 @@ import org.carrel.domain.app.FrameworkHints;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.Resources;
-import org.carrel.config.catalog.FrameworkLauncher;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,7 +43,7 @@ class DirectoryLauncherTest {
 
     @ParameterizedTest
     @CsvSource({"3.10.0, 3.11.17", "3.11.2, 3.11.17", "3.12.0, 3.12.1"})
-    void for_a_published_app_the_minor_version_counts_more_than_packages(String madeWith, String chosen)
+    void a_published_app_prefers_a_matching_minor_version_over_installed_packages(String madeWith, String chosen)
             throws Exception {
         python("3.11.2");
         python("3.11.17", "Werkzeug");
@@ -53,7 +53,7 @@ class DirectoryLauncherTest {
                         .getBytes(StandardCharsets.UTF_8));
         var preference = PythonPreference.of(Tool.PYTHON, manifest, new BundleFiles(directory));
         assertThat(new MachineTools(List.of(), opt)
-                        .choose(Tool.PYTHON, VersionWish.of(madeWith, ""), preference)
+                        .choose(Tool.PYTHON, VersionRequirement.of(madeWith, ""), preference)
                         .version())
                 .hasToString(chosen);
     }
@@ -73,7 +73,7 @@ class DirectoryLauncherTest {
         assertThat(prepare(app())).asString().contains("a.py or b.py. Choose one with the setting `entrypoint`");
         App chosen = app().with(new FrameworkHints(Optional.empty(), Optional.of("b.py")).addedTo(Map.of()));
         assertThat(ready(chosen).environment()).containsEntry("CARREL_ENTRY", "b");
-        assertThat(prepare(chosen.launched(chosen.launching().withSeats(2))))
+        assertThat(prepare(chosen.withLaunching(chosen.launching().withSeats(2))))
                 .asString()
                 .contains("`seats`");
     }

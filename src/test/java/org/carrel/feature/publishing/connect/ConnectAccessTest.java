@@ -4,16 +4,16 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
+import org.carrel.auth.identity.SignedTokens.Claim;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.Principal;
-import org.carrel.auth.identity.SignedTokens.Claim;
 import org.carrel.support.AccessMatrix;
 import org.carrel.support.FakePublishing;
 import org.carrel.support.TestClock;
 import org.carrel.support.TestRequest;
 import org.junit.jupiter.api.Test;
 
-/// Every call of the Posit Connect API, with every kind of credential and every combination of scopes.
+/// Tests every call of the Posit Connect API with every kind of credential and every combination of scopes.
 class ConnectAccessTest {
     private static final Pattern DENIAL = Pattern.compile("^401 |does not have the `publish` scope");
 
@@ -25,10 +25,10 @@ class ConnectAccessTest {
                 return watch(who, deploy(null, GUID, OptionalInt.empty(), false).id(), first, wait);
             }
         };
-        ConnectFace face = new ConnectFace(publishing, _ -> new Claim.Unknown(), new TestClock());
-        for (Map.Entry<String, Pattern> call : face.calls()) {
+        ConnectApi api = new ConnectApi(publishing, _ -> new Claim.Unknown(), new TestClock());
+        for (Map.Entry<String, Pattern> call : api.calls()) {
             TestRequest request = TestRequest.of(call.getKey(), example(call.getValue()));
-            AccessMatrix.check(face, request, AccessRule.PUBLISH_TOKEN, DENIAL.asPredicate());
+            AccessMatrix.check(api, request, AccessRule.PUBLISH_TOKEN, DENIAL.asPredicate());
         }
     }
 

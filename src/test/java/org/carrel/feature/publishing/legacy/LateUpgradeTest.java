@@ -43,7 +43,7 @@ class LateUpgradeTest {
     private static final long STAMP = 1795341600000L;
     private static final UserId BEN = new UserId("ben");
     private static final AccountNames NAMES = new ListedAccounts(Accounts.BY_NAME);
-    private static final Permissions CLOSED = Permissions.onlyOf(BEN);
+    private static final Permissions CLOSED = Permissions.ownerOnly(BEN);
     private static final Permissions OPEN =
             new Permissions(Set.of(BEN, new UserId("cleo")), true, Set.of(new UserId("ada")), Set.of("lab"));
 
@@ -86,14 +86,14 @@ class LateUpgradeTest {
     }
 
     @Test
-    void an_older_copy_of_an_app_brings_back_no_right_and_no_variable() {
+    void an_older_copy_of_an_app_restores_no_permission_or_variable() {
         early.oldApps.receive(closed(STAMP + 1));
         late.oldApps.receive(open(STAMP, "v1"));
         assertIsClosed(mergedApp());
     }
 
     @Test
-    void an_older_copy_of_an_app_removes_no_right_and_no_variable() {
+    void an_older_copy_of_an_app_removes_no_permission_or_variable() {
         early.oldApps.receive(open(STAMP + 1, "v1"));
         late.oldApps.receive(closed(STAMP));
         assertIsOpen(mergedApp(), "v1");
@@ -120,7 +120,7 @@ class LateUpgradeTest {
         early.oldApps.receive(closed(STAMP));
         // These changes raise the stamps of the copy that the late node has when it stops.
         for (int round = 0; round < 3; round++) {
-            early.change(app -> opened(app, "v1").permitting(viewer("dan"), NAMES, "n"));
+            early.change(app -> opened(app, "v1").withPermissions(viewer("dan"), NAMES, "n"));
             early.change(this::closedAgain);
         }
         LegacyApp copy = early.exported();
@@ -132,9 +132,9 @@ class LateUpgradeTest {
     @Test
     void a_viewer_who_was_added_during_the_upgrade_stays() throws IOException {
         early.oldApps.receive(closed(STAMP));
-        early.change(app -> app.permitting(viewer("dan"), NAMES, "n"));
+        early.change(app -> app.withPermissions(viewer("dan"), NAMES, "n"));
         LegacyApp copy = early.exported();
-        early.change(app -> app.permitting(viewer("eve"), NAMES, "n"));
+        early.change(app -> app.withPermissions(viewer("eve"), NAMES, "n"));
         late.oldApps.receive(copy);
         assertThat(mergedApp().permissions()).isEqualTo(viewer("eve"));
     }
@@ -214,17 +214,17 @@ class LateUpgradeTest {
     }
 
     private AppRecord opened(AppRecord app, String text) {
-        return app.permitting(OPEN, NAMES, "n")
-                .trusting(true, "n")
-                .named(names(text), "n")
-                .setting(Map.of("DB", Optional.of(new SecretValue(text))), clock.instant(), "n");
+        return app.withPermissions(OPEN, NAMES, "n")
+                .withTrusted(true, "n")
+                .withNames(names(text), "n")
+                .withVariables(Map.of("DB", Optional.of(new SecretValue(text))), clock.instant(), "n");
     }
 
     private AppRecord closedAgain(AppRecord app) {
-        return app.permitting(CLOSED, NAMES, "n")
-                .trusting(false, "n")
-                .named(names(""), "n")
-                .setting(Map.of("DB", Optional.empty()), clock.instant(), "n");
+        return app.withPermissions(CLOSED, NAMES, "n")
+                .withTrusted(false, "n")
+                .withNames(names(""), "n")
+                .withVariables(Map.of("DB", Optional.empty()), clock.instant(), "n");
     }
 
     private static LegacyApp open(long stamp, String text) {

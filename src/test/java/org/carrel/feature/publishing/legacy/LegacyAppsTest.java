@@ -46,10 +46,10 @@ class LegacyAppsTest {
     private static final UserId BEN = new UserId("ben");
     private static final UserId ADA = new UserId("ada");
     private static final Digest DIGEST = new Digest("a".repeat(64));
-    private static final Permissions CLOSED = Permissions.onlyOf(BEN);
+    private static final Permissions CLOSED = Permissions.ownerOnly(BEN);
     private static final Permissions OPEN = new Permissions(Set.of(BEN), true, Set.of(ADA), Set.of("lab"));
 
-    /// as the earlier versions store it
+    /// An app in the file format of earlier versions.
     private static final String STORED = """
             {"guid":"c3d95cbd-0000-4000-8000-000000000001","id":123456789,"publisher":{"value":"ben"},
              "created":"2026-11-22T10:00:00Z",
@@ -86,16 +86,16 @@ class LegacyAppsTest {
         Files.writeString(directory.resolve(GUID + ".json"), STORED);
         Files.writeString(directory.resolve("damaged.json"), "{");
         legacy.importFiles(state);
-        stored = Json.readAnswer(STORED.getBytes(StandardCharsets.UTF_8), LegacyApp.class);
+        stored = Json.readResponse(STORED.getBytes(StandardCharsets.UTF_8), LegacyApp.class);
     }
 
     @Test
-    void what_was_stored_opens_whole_and_is_sent_back_unchanged() throws IOException {
+    void imports_a_stored_app_completely_and_exports_it_unchanged() throws IOException {
         assertThat(app().names()).isEqualTo(new AppNames("tides", "Tides", new AppId("tides")));
         assertThat(app().permissions()).isEqualTo(CLOSED);
         assertThat(app().variables().values()).isEqualTo(Map.of("DB", new SecretValue("x")));
         assertThat(app().history().live().map(AppVersion::number)).contains(1);
-        assertThat(sent()).isEqualTo(stored);
+        assertThat(exported()).isEqualTo(stored);
 
         long version = apps.version();
         legacy.importFiles(state);
@@ -109,19 +109,19 @@ class LegacyAppsTest {
             LegacyApp changed = permitting(++stamp, each);
             legacy.receive(changed);
             assertThat(app().permissions()).isEqualTo(each);
-            assertThat(sent()).isEqualTo(changed);
+            assertThat(exported()).isEqualTo(changed);
         }
         legacy.receive(permitting(stamp - 1, CLOSED));
         assertThat(app().permissions()).as("after a stale copy").isEqualTo(OPEN);
     }
 
     @Test
-    void every_change_here_gets_a_higher_stamp_and_its_echo_changes_nothing() throws IOException {
-        change(app -> app.permitting(OPEN, names, "n")
-                .trusting(true, "n")
-                .named(new AppNames("ebb", "", new AppId("tides")), "n")
-                .setting(Map.of("DB", Optional.empty()), clock.instant(), "n"));
-        LegacyApp sent = sent();
+    void every_local_change_gets_a_higher_stamp_and_its_echo_changes_nothing() throws IOException {
+        change(app -> app.withPermissions(OPEN, names, "n")
+                .withTrusted(true, "n")
+                .withNames(new AppNames("ebb", "", new AppId("tides")), "n")
+                .withVariables(Map.of("DB", Optional.empty()), clock.instant(), "n"));
+        LegacyApp sent = exported();
         assertThat(List.of(
                         sent.names(),
                         sent.permissions(),
@@ -138,29 +138,29 @@ class LegacyAppsTest {
     @Test
     void a_concurrent_change_on_an_old_node_does_not_undo_a_revocation_and_is_corrected() throws IOException {
         legacy.receive(permitting(STAMP + 1, OPEN));
-        change(app -> app.permitting(CLOSED, names, "n"));
+        change(app -> app.withPermissions(CLOSED, names, "n"));
         legacy.receive(permitting(STAMP + 5000, new Permissions(Set.of(BEN), true, Set.of(ADA), Set.of("lab", "new"))));
 
         Permissions expected = new Permissions(Set.of(BEN), false, Set.of(), Set.of("new"));
         assertThat(app().permissions()).isEqualTo(expected);
-        assertThat(sent().permissions()).isEqualTo(new Stamped<>(STAMP + 5001, expected));
+        assertThat(exported().permissions()).isEqualTo(new Stamped<>(STAMP + 5001, expected));
     }
 
     @Test
-    void a_name_in_an_old_nodes_list_does_not_pass_to_a_newcomer() {
+    void a_new_user_with_a_reused_name_gets_no_permission_from_an_old_nodes_list() {
         accounts.replaceByNewcomer("ben");
         legacy.receive(permitting(STAMP + 1, OPEN));
 
         assertThat(app().owners()).isEmpty();
-        assertThat(sent().permissions().value().owners())
+        assertThat(exported().permissions().value().owners())
                 .as("old nodes need an owner")
                 .containsExactly(LegacyApp.placeholderOwner(GUID));
-        legacy.receive(sent());
+        legacy.receive(exported());
         assertThat(app().owners()).isEmpty();
     }
 
     @Test
-    void a_newcomer_gets_only_what_was_granted_in_advance_and_not_the_apps_of_a_former_author() throws Exception {
+    void a_new_user_gets_advance_grants_but_not_the_apps_of_a_former_author() throws Exception {
         UserId cleo = new UserId("cleo");
         Files.writeString(
                 state.resolve("publishing/apps/" + GUID + ".json"),
@@ -168,19 +168,19 @@ class LegacyAppsTest {
                         .replace("\"owners\":[", "\"owners\":[{\"value\":\"cleo\"},{\"value\":\"ada\"},"));
         AuthNode node = new AuthNode(state, clock);
         ReplicatedMap<AppRecord> imported = node.store.map(PublishedAppStore.TYPE);
-        new LegacyApps(node.store, imported, node.register).importFiles(state);
+        new LegacyApps(node.store, imported, node.registry).importFiles(state);
 
         for (UserId name : List.of(BEN, cleo, ADA)) node.users.add(name, Optional.of(AuthNode.hash("x")), Set.of());
-        PublishedApp app = imported.get(GUID).orElseThrow().view(new ListedAccounts(node.register));
+        PublishedApp app = imported.get(GUID).orElseThrow().view(new ListedAccounts(node.registry));
         assertThat(app.owners()).containsExactly(ADA);
     }
 
     @Test
     void a_deletion_applies_however_old_its_stamps_are() throws IOException {
-        change(app -> app.permitting(OPEN, names, "n"));
+        change(app -> app.withPermissions(OPEN, names, "n"));
         legacy.receive(copy(stored.permissions(), true));
         legacy.receive(permitting(STAMP + 5000, OPEN));
-        assertThat(sent().deleted()).isTrue();
+        assertThat(exported().deleted()).isTrue();
     }
 
     @Test
@@ -196,7 +196,7 @@ class LegacyAppsTest {
         List<Path> copies =
                 List.of(retired.resolve("apps/" + GUID + ".json"), retired.resolve("apps.2/" + GUID + ".json"));
 
-        change(app -> app.trusting(true, "n"));
+        change(app -> app.withTrusted(true, "n"));
         assertThat(copies).allMatch(Files::exists);
         change(AppRecord::delete);
         assertThat(copies).noneMatch(Files::exists);
@@ -204,17 +204,17 @@ class LegacyAppsTest {
     }
 
     @Test
-    void an_old_node_that_was_off_receives_all_apps_in_parts() throws Exception {
+    void an_old_node_that_was_offline_receives_all_apps_in_batches() throws Exception {
         for (int i = 0; i < 24; i++) {
             String guid = UUID.randomUUID().toString();
             apps.update(guid, _ -> AppRecord.create(guid, 1, names.idOf(BEN), app().names(), clock.instant(), "n"));
         }
-        LegacyApps.Changes first = ask("another run", 99);
-        LegacyApps.Changes second = ask(first.run(), first.position());
+        LegacyApps.Changes first = requestChanges("another run", 99);
+        LegacyApps.Changes second = requestChanges(first.run(), first.position());
 
         assertThat(first.apps()).hasSize(20);
         assertThat(second.apps()).hasSize(5).doesNotContainAnyElementsOf(first.apps());
-        assertThat(ask(second.run(), second.position()).apps()).isEmpty();
+        assertThat(requestChanges(second.run(), second.position()).apps()).isEmpty();
     }
 
     @Test
@@ -230,17 +230,17 @@ class LegacyAppsTest {
                 .isEqualTo(app().variables().values());
     }
 
-    private LegacyApps.Changes ask(String run, long position) throws InterruptedException {
+    private LegacyApps.Changes requestChanges(String run, long position) throws InterruptedException {
         NodeId node = new NodeId("0000000000000001");
         return legacy.new ChangesCall()
-                .answer(new LegacyCall.Caller(node, true, node), new LegacyApps.AskChanges(run, position, 0));
+                .handle(new LegacyCall.Caller(node, true, node), new LegacyApps.AskChanges(run, position, 0));
     }
 
     private PublishedApp app() {
         return apps.get(GUID).orElseThrow().view(names);
     }
 
-    private LegacyApp sent() {
+    private LegacyApp exported() {
         return legacy.export(apps.get(GUID).orElseThrow());
     }
 

@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import org.carrel.auth.identity.Accounts;
 import org.carrel.base.json.Json;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.Deployment.Outcome;
 import org.carrel.feature.publishing.model.Deployment.State;
-import org.carrel.domain.user.UserId;
-import org.carrel.auth.identity.Accounts;
 import org.carrel.feature.publishing.service.ListedAccounts;
 import org.carrel.support.AuthNode;
 import org.carrel.support.MergeLaws;
@@ -43,28 +43,28 @@ class PublishedAppTest {
     @Test
     void a_record_survives_being_stored() throws Exception {
         AppRecord app = deployed(
-                        NEW.setting(variable("DB", "x"), NOW, "a").setting(variable("OLD", "y"), NOW, "a"),
+                        NEW.withVariables(variable("DB", "x"), NOW, "a").withVariables(variable("OLD", "y"), NOW, "a"),
                         1,
                         State.SUCCEEDED,
                         true)
-                .setting(Map.of("OLD", Optional.empty()), NOW, "a");
-        assertThat(Json.readAnswer(Json.bytes(app), AppRecord.class)).isEqualTo(app);
-        assertThat(Json.readAnswer(Json.bytes(app.view(ACCOUNTS)), PublishedApp.class))
+                .withVariables(Map.of("OLD", Optional.empty()), NOW, "a");
+        assertThat(Json.readResponse(Json.bytes(app), AppRecord.class)).isEqualTo(app);
+        assertThat(Json.readResponse(Json.bytes(app.view(ACCOUNTS)), PublishedApp.class))
                 .isEqualTo(app.view(ACCOUNTS));
     }
 
     @Test
     void merging_obeys_the_laws() {
         MergeLaws.check(NEW, AppRecord::merged, (app, by, random) -> switch (random.nextInt(8)) {
-            case 0 -> app.setting(variable("V", "x" + random.nextInt(3)), NOW, by);
-            case 1 -> app.setting(Map.of("V", Optional.empty()), NOW, by);
+            case 0 -> app.withVariables(variable("V", "x" + random.nextInt(3)), NOW, by);
+            case 1 -> app.withVariables(Map.of("V", Optional.empty()), NOW, by);
             case 2 ->
-                app.named(
+                app.withNames(
                         new AppNames(
                                 "n" + random.nextInt(2), "T" + random.nextInt(3), new AppId("a" + random.nextInt(2))),
                         by);
             case 3 ->
-                app.permitting(
+                app.withPermissions(
                         new Permissions(
                                 Set.of(new UserId("o" + random.nextInt(2))),
                                 random.nextBoolean(),
@@ -72,7 +72,7 @@ class PublishedAppTest {
                                 Set.of("g" + random.nextInt(2))),
                         ACCOUNTS,
                         by);
-            case 4 -> app.trusting(random.nextBoolean(), by);
+            case 4 -> app.withTrusted(random.nextBoolean(), by);
             case 5 -> deployed(app, random.nextInt(1_000_000), State.values()[random.nextInt(4)], random.nextBoolean());
             case 6 -> app.with(app.history().renumbered());
             default -> random.nextInt(10) == 0 ? app.delete() : app;
@@ -80,24 +80,25 @@ class PublishedAppTest {
     }
 
     @Test
-    void every_lost_right_wins_over_any_number_of_concurrent_changes() {
+    void a_revocation_wins_over_any_number_of_concurrent_changes() {
         UserId cleo = new UserId("cleo");
         Permissions open = new Permissions(Set.of(BEN, cleo), true, Set.of(new UserId("ada")), Set.of("lab"));
-        AppRecord shared =
-                NEW.permitting(open, ACCOUNTS, "a").trusting(true, "a").setting(variable("DB", "x"), NOW, "a");
-        AppRecord closed = shared.permitting(Permissions.onlyOf(BEN), ACCOUNTS, "a")
-                .trusting(false, "a")
-                .setting(Map.of("DB", Optional.empty()), NOW, "a");
+        AppRecord shared = NEW.withPermissions(open, ACCOUNTS, "a")
+                .withTrusted(true, "a")
+                .withVariables(variable("DB", "x"), NOW, "a");
+        AppRecord closed = shared.withPermissions(Permissions.ownerOnly(BEN), ACCOUNTS, "a")
+                .withTrusted(false, "a")
+                .withVariables(Map.of("DB", Optional.empty()), NOW, "a");
         AppRecord busy = shared;
         for (int i = 0; i < 3; i++)
-            busy = busy.permitting(Permissions.onlyOf(BEN), ACCOUNTS, "z")
-                    .permitting(open, ACCOUNTS, "z")
-                    .trusting(false, "z")
-                    .trusting(true, "z")
-                    .setting(variable("DB", "x" + i), NOW.plusSeconds(3600), "z");
+            busy = busy.withPermissions(Permissions.ownerOnly(BEN), ACCOUNTS, "z")
+                    .withPermissions(open, ACCOUNTS, "z")
+                    .withTrusted(false, "z")
+                    .withTrusted(true, "z")
+                    .withVariables(variable("DB", "x" + i), NOW.plusSeconds(3600), "z");
 
         PublishedApp merged = busy.merged(closed).view(ACCOUNTS);
-        assertThat(merged.permissions()).isEqualTo(Permissions.onlyOf(BEN));
+        assertThat(merged.permissions()).isEqualTo(Permissions.ownerOnly(BEN));
         assertThat(merged.trusted()).isFalse();
         assertThat(merged.variables().values()).isEmpty();
     }
@@ -107,11 +108,11 @@ class PublishedAppTest {
         UserId ada = new UserId("ada");
         AuthNode node = new AuthNode(directory, new TestClock());
         for (UserId name : List.of(ada, BEN)) node.users.add(name, Optional.of(AuthNode.hash("x")), Set.of());
-        AccountNames accounts = new ListedAccounts(node.register);
+        AccountNames accounts = new ListedAccounts(node.registry);
         Permissions asViewer = new Permissions(Set.of(BEN), false, Set.of(ada), Set.of());
         Permissions asOwner = new Permissions(Set.of(BEN, ada), false, Set.of(), Set.of());
         Runnable assertRefused = () -> assertThat(List.of(asViewer, asOwner))
-                .allSatisfy(wanted -> assertThatThrownBy(() -> NEW.permitting(wanted, accounts, "a"))
+                .allSatisfy(wanted -> assertThatThrownBy(() -> NEW.withPermissions(wanted, accounts, "a"))
                         .hasMessageContaining("the user ada was removed"));
 
         node.users.remove(ada);
@@ -120,7 +121,7 @@ class PublishedAppTest {
         assertRefused.run();
 
         node.users.add(ada, Optional.of(AuthNode.hash("y")), Set.of());
-        assertThat(NEW.permitting(asViewer, accounts, "a").view(accounts).permissions())
+        assertThat(NEW.withPermissions(asViewer, accounts, "a").view(accounts).permissions())
                 .isEqualTo(asViewer);
     }
 
@@ -132,25 +133,25 @@ class PublishedAppTest {
     }
 
     @Test
-    void copies_that_were_changed_apart_come_to_agree_with_each_version_under_a_number_of_its_own() {
+    void diverged_replicas_converge_with_unique_version_numbers() {
         for (int seed = 0; seed < 200; seed++) {
-            Random lot = new Random(seed);
+            Random random = new Random(seed);
             List<AppRecord> copies = new ArrayList<>(List.of(NEW, NEW, NEW));
             for (int step = 1; step <= 20; step++) {
-                int at = lot.nextInt(3);
+                int at = random.nextInt(3);
                 AppRecord app = copies.get(at);
                 copies.set(
                         at,
-                        switch (lot.nextInt(5)) {
-                            case 0 -> app.setting(variable("V" + lot.nextInt(2), "x" + step), NOW, "n" + at);
-                            case 1 -> app.setting(Map.of("V0", Optional.empty()), NOW, "n" + at);
-                            case 2 -> app.named(new AppNames("tides", "T" + step, new AppId("tides")), "n" + at);
-                            case 3 -> deployed(app, step, State.values()[lot.nextInt(4)], lot.nextBoolean());
-                            default -> app.merged(copies.get(lot.nextInt(3)));
+                        switch (random.nextInt(5)) {
+                            case 0 -> app.withVariables(variable("V" + random.nextInt(2), "x" + step), NOW, "n" + at);
+                            case 1 -> app.withVariables(Map.of("V0", Optional.empty()), NOW, "n" + at);
+                            case 2 -> app.withNames(new AppNames("tides", "T" + step, new AppId("tides")), "n" + at);
+                            case 3 -> deployed(app, step, State.values()[random.nextInt(4)], random.nextBoolean());
+                            default -> app.merged(copies.get(random.nextInt(3)));
                         });
             }
             for (int round = 0; round < 30 && Set.copyOf(copies).size() > 1; round++)
-                for (int at = 0; at < 3; at++) copies.set(at, copies.get(at).merged(copies.get(lot.nextInt(3))));
+                for (int at = 0; at < 3; at++) copies.set(at, copies.get(at).merged(copies.get(random.nextInt(3))));
             assertThat(Set.copyOf(copies)).as("seed %d", seed).hasSize(1);
             assertThat(copies.getFirst().view(ACCOUNTS).history().versions())
                     .extracting(AppVersion::number)
@@ -159,33 +160,34 @@ class PublishedAppTest {
     }
 
     @Test
-    void changes_of_different_things_at_two_gateways_both_hold() {
-        AppRecord merged = NEW.setting(variable("A", "1"), NOW, "a")
-                .named(new AppNames("ebb", "Tides", new AppId("tides")), "a")
-                .merged(NEW.setting(variable("B", "2"), NOW, "b")
-                        .trusting(true, "b")
-                        .named(new AppNames("tides", "Ebb", new AppId("tides")), "b"));
+    void concurrent_changes_to_different_fields_are_both_kept() {
+        AppRecord merged = NEW.withVariables(variable("A", "1"), NOW, "a")
+                .withNames(new AppNames("ebb", "Tides", new AppId("tides")), "a")
+                .merged(NEW.withVariables(variable("B", "2"), NOW, "b")
+                        .withTrusted(true, "b")
+                        .withNames(new AppNames("tides", "Ebb", new AppId("tides")), "b"));
         assertThat(merged.variables().values()).containsOnlyKeys("A", "B");
         assertThat(merged.trusted().inForce()).isTrue();
         assertThat(merged.labels().names()).isEqualTo(new AppNames("ebb", "Ebb", new AppId("tides")));
     }
 
     @Test
-    void no_number_of_previews_and_failures_pushes_out_the_live_version_or_the_one_before() {
+    void previews_and_failures_never_evict_the_live_or_previous_version() {
         AppRecord app = deployed(deployed(NEW, 1, State.SUCCEEDED, true), 2, State.SUCCEEDED, true);
         for (int i = 3; i < 100; i++) app = deployed(app, i, i % 2 == 0 ? State.FAILED : State.SUCCEEDED, i % 2 == 0);
 
         assertThat(app.history().live().map(AppVersion::number)).contains(2);
-        assertThat(app.history().former().map(AppVersion::number)).contains(1);
+        assertThat(app.history().previousLive().map(AppVersion::number)).contains(1);
         assertThat(app.history().versions()).hasSizeLessThanOrEqualTo(2 + 2 * VersionHistory.VERSIONS_KEPT);
         assertThat(app.history().built()).hasSize(2 + VersionHistory.VERSIONS_KEPT);
         assertThat(app.history().deployments()).hasSize(2 + VersionHistory.DEPLOYMENTS_KEPT);
     }
 
     @Test
-    void who_has_uploaded_stays_an_author_when_that_version_is_gone() {
+    void an_uploader_remains_an_author_after_their_version_is_pruned() {
         UserId cleo = new UserId("cleo");
-        AppRecord app = NEW.permitting(new Permissions(Set.of(BEN, cleo), false, Set.of(), Set.of()), ACCOUNTS, "a")
+        AppRecord app = NEW.withPermissions(
+                        new Permissions(Set.of(BEN, cleo), false, Set.of(), Set.of()), ACCOUNTS, "a")
                 .withUploaders(Set.of(ACCOUNTS.idOf(cleo)))
                 .with(VersionHistory.NONE.with(new AppVersion(
                         99, 1, cleo, NOW, DIGEST, 7, new Requirements("shiny", "", ""), Optional.empty())));
@@ -196,11 +198,12 @@ class PublishedAppTest {
     }
 
     @Test
-    void variables_have_bounds_and_leave_ours_alone() {
-        assertThatThrownBy(() -> NEW.setting(variable("CARREL_SOCKET", "x"), NOW, "a"))
+    void rejects_reserved_invalid_and_oversized_variables() {
+        assertThatThrownBy(() -> NEW.withVariables(variable("CARREL_SOCKET", "x"), NOW, "a"))
                 .hasMessageContaining("set by Carrel");
-        assertThatThrownBy(() -> NEW.setting(variable("A;B", "x"), NOW, "a")).hasMessageContaining("letters, digits");
-        assertThatThrownBy(() -> NEW.setting(variable("A", "x".repeat(40_000)), NOW, "a"))
+        assertThatThrownBy(() -> NEW.withVariables(variable("A;B", "x"), NOW, "a"))
+                .hasMessageContaining("letters, digits");
+        assertThatThrownBy(() -> NEW.withVariables(variable("A", "x".repeat(40_000)), NOW, "a"))
                 .hasMessageContaining("32 KiB");
     }
 

@@ -16,22 +16,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class BundleArchiveTest {
-    private static final long MOST = 2L << 30;
+    private static final long MAX_BYTES = 2L << 30;
 
     @TempDir
     Path directory;
 
     @Test
-    void files_come_out_readable_for_all_with_or_without_a_dot_before_their_names() throws Exception {
+    void extracts_world_readable_files_with_or_without_a_leading_dot_slash() throws Exception {
         Path archive = written(new TarGz()
                 .header("./", TarConstants.LF_DIR, 0, "")
                 .file("./manifest.json", "{}")
                 .file("daten/Umsätze.csv", "1;2"));
         Path into = Files.createDirectory(directory.resolve("into"));
 
-        BundleArchive.unpack(archive, into, MOST);
+        BundleArchive.unpack(archive, into, MAX_BYTES);
 
-        assertThat(BundleArchive.check(archive, MOST).manifest().orElseThrow())
+        assertThat(BundleArchive.check(archive, MAX_BYTES).manifest().orElseThrow())
                 .asString()
                 .isEqualTo("{}");
         assertThat(into.resolve("daten/Umsätze.csv")).hasContent("1;2");
@@ -40,7 +40,7 @@ class BundleArchiveTest {
     }
 
     @Test
-    void links_and_devices_are_refused_by_name() throws Exception {
+    void rejects_links_and_special_files_and_names_the_entry() throws Exception {
         assertThat(refusal(new TarGz().header("key", TarConstants.LF_SYMLINK, 0, "../key")))
                 .startsWith("\"key\" in the archive is a link");
         assertThat(refusal(new TarGz().header("key", TarConstants.LF_LINK, 0, "other")))
@@ -50,37 +50,38 @@ class BundleArchiveTest {
     }
 
     @Test
-    void nothing_is_written_outside() throws Exception {
+    void writes_nothing_outside_the_target_directory() throws Exception {
         Path into = Files.createDirectory(directory.resolve("into"));
         for (String name : List.of("../out", "a/../../out", directory + "/out")) {
             Path archive = written(new TarGz().file(name, "x"));
-            assertThatThrownBy(() -> BundleArchive.unpack(archive, into, MOST)).hasMessageContaining("is outside");
+            assertThatThrownBy(() -> BundleArchive.unpack(archive, into, MAX_BYTES))
+                    .hasMessageContaining("is outside");
         }
         assertThat(directory.resolve("out")).doesNotExist();
     }
 
     @Test
-    void twenty_gigabytes_are_refused_by_their_header() throws Exception {
+    void rejects_an_oversized_entry_based_on_its_header() throws Exception {
         assertThat(refusal(new TarGz().header("big", TarConstants.LF_NORMAL, 20L << 30, "")))
                 .contains("larger than 2048 MiB", "publishing.size");
     }
 
     @Test
-    void small_files_count_together() throws Exception {
+    void the_size_limit_applies_to_the_total_of_all_files() throws Exception {
         Path archive = written(new TarGz().file("a", "123").file("b", "456"));
         assertThat(BundleArchive.check(archive, 6).bytes()).isEqualTo(6);
         assertThatThrownBy(() -> BundleArchive.check(archive, 5)).hasMessageContaining("larger than");
     }
 
     @Test
-    void directories_that_only_paths_name_count_as_files() throws Exception {
+    void implicit_directories_count_toward_the_file_limit() throws Exception {
         TarGz many = new TarGz();
-        for (int i = 0; i <= BundleArchive.ENTRIES_MOST / 40; i++) many.file(i + "/a".repeat(39), "");
+        for (int i = 0; i <= BundleArchive.MAX_ENTRIES / 40; i++) many.file(i + "/a".repeat(39), "");
         assertThat(refusal(many)).contains("more than 100,000 files");
     }
 
     @Test
-    void a_header_is_not_read_into_memory_however_long_it_says_it_is() throws Exception {
+    void an_oversized_header_is_not_read_into_memory() throws Exception {
         TarGz archive = new TarGz()
                 .header("././@LongLink", TarConstants.LF_GNUTYPE_LONGNAME, 1 << 20, "")
                 .zeros(1 << 20)
@@ -89,11 +90,12 @@ class BundleArchiveTest {
     }
 
     @Test
-    void what_is_cut_off_or_no_archive_is_called_so() throws Exception {
+    void reports_a_truncated_or_invalid_archive() throws Exception {
         byte[] whole = new TarGz().file("a", UUID.randomUUID().toString()).bytes();
         for (byte[] bytes : List.of(Arrays.copyOf(whole, whole.length / 2), new byte[] {'P', 'K', 3, 4}, new byte[0])) {
             Path archive = Files.write(directory.resolve("archive"), bytes);
-            assertThatThrownBy(() -> BundleArchive.check(archive, MOST)).hasMessageContaining("not a complete tar.gz");
+            assertThatThrownBy(() -> BundleArchive.check(archive, MAX_BYTES))
+                    .hasMessageContaining("not a complete tar.gz");
         }
     }
 
@@ -103,9 +105,9 @@ class BundleArchiveTest {
 
     private String refusal(TarGz archive) throws IOException {
         try {
-            BundleArchive.check(written(archive), MOST);
+            BundleArchive.check(written(archive), MAX_BYTES);
         } catch (PublishRefusal refused) {
-            return refused.sentence();
+            return refused.reason();
         }
         throw new AssertionError("it was taken");
     }

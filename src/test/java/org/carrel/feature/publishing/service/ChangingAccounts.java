@@ -3,11 +3,11 @@ package org.carrel.feature.publishing.service;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.carrel.auth.identity.Accounts;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
-import org.carrel.auth.identity.Accounts;
 
-/// Accounts that a test can remove. The name passes to a newcomer at once.
+/// Fake accounts that let a test replace an account with a new account of the same name.
 public final class ChangingAccounts implements Accounts {
     private final Map<UserId, Integer> generations = new ConcurrentHashMap<>();
 
@@ -22,12 +22,12 @@ public final class ChangingAccounts implements Accounts {
 
     @Override
     public Optional<UserId> nameOf(AccountId account) {
-        return Optional.of(account.firstName()).filter(_ -> !isRemoved(account));
+        return Optional.of(account.originalName()).filter(_ -> !isRemoved(account));
     }
 
     @Override
     public boolean isRemoved(AccountId account) {
-        return !idOf(account.firstName()).equals(account);
+        return !idOf(account.originalName()).equals(account);
     }
 
     @Override

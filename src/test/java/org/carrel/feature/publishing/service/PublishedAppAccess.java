@@ -3,11 +3,11 @@ package org.carrel.feature.publishing.service;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.feature.publishing.model.AccountNames;
 import org.carrel.feature.publishing.model.AppRecord;
 import org.carrel.feature.publishing.model.PublishedApp;
-import org.carrel.auth.identity.Accounts;
-import org.carrel.cluster.store.ReplicatedStore;
 
 /// Opens the package-private methods of a [PublishedAppStore] to the state simulator.
 public record PublishedAppAccess(PublishedAppStore store) {

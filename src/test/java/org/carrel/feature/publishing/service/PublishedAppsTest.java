@@ -2,8 +2,8 @@ package org.carrel.feature.publishing.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.carrel.feature.publishing.service.PublishingLab.asker;
-import static org.carrel.feature.publishing.service.PublishingLab.bundle;
+import static org.carrel.feature.publishing.service.PublishingFixture.asker;
+import static org.carrel.feature.publishing.service.PublishingFixture.bundle;
 
 import java.io.ByteArrayInputStream;
 import java.nio.file.Files;
@@ -21,30 +21,30 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.carrel.feature.courses.Courses;
+import org.carrel.base.http.RequestId;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.SecretValue;
+import org.carrel.domain.app.SessionVersion;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.SessionState;
+import org.carrel.domain.user.UserId;
+import org.carrel.feature.courses.Courses;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.Deployment.State;
 import org.carrel.feature.publishing.model.Digest;
 import org.carrel.feature.publishing.model.Permissions;
 import org.carrel.feature.publishing.model.PublishedApp;
-import org.carrel.domain.app.SessionVersion;
-import org.carrel.domain.session.Session;
-import org.carrel.domain.session.SessionId;
-import org.carrel.domain.session.SessionKey;
-import org.carrel.domain.session.SessionState;
-import org.carrel.domain.user.UserId;
-import org.carrel.base.http.RequestId;
-import org.carrel.session.Begun;
-import org.carrel.feature.publishing.service.Publishing.Asker;
+import org.carrel.feature.publishing.service.Publishing.Actor;
 import org.carrel.feature.publishing.service.Publishing.Task;
+import org.carrel.session.StartResult;
 import org.carrel.support.Await;
-import org.carrel.support.CourseHouse;
+import org.carrel.support.CourseFixture;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.Stores;
 import org.carrel.support.TarGz;
@@ -54,20 +54,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class PublishedAppsTest {
-    private static final Asker BEN = asker("ben", "publishers");
-    private static final Asker CLEO = asker("cleo", "publishers");
-    private static final Asker ADA = asker("ada");
-    private static final Asker ADMIN = asker("admin", "admin");
+    private static final Actor BEN = asker("ben", "publishers");
+    private static final Actor CLEO = asker("cleo", "publishers");
+    private static final Actor ADA = asker("ada");
+    private static final Actor ADMIN = asker("admin", "admin");
     private static final AppId TIDES = new AppId("tides");
 
     @TempDir
     Path directory;
 
-    private PublishingLab lab;
+    private PublishingFixture lab;
 
     @BeforeEach
     void open() throws Exception {
-        lab = new PublishingLab(directory, 3, false);
+        lab = new PublishingFixture(directory, 3, false);
         at(1).create(BEN, "tides", "Tides");
     }
 
@@ -77,126 +77,135 @@ class PublishedAppsTest {
     }
 
     @Test
-    void each_request_of_a_deploy_may_come_to_another_gateway() throws Exception {
+    void each_request_of_a_deployment_can_use_a_different_gateway() throws Exception {
         AppVersion version = at(2).upload(BEN, "tides", bundle("one"));
-        Deployment begun = at(3).deploy(BEN, "tides", OptionalInt.of(version.id()), true);
+        Deployment started = at(3).deploy(BEN, "tides", OptionalInt.of(version.id()), true);
 
-        assertThat(end(1, begun).lines())
+        assertThat(awaitEnd(1, started).lines())
                 .containsExactly(
                         "Building version 1 of Tides on n3.",
                         "installing with []",
                         "Starting the app once to check that it responds.",
                         "Copying the new version to the other servers.",
                         "Version 1 is live.");
-        assertThat(lab.n(1).code(key("ada"))).isEqualTo("one");
-        assertThat(lab.n(3).agent.current().sessions().values())
+        assertThat(lab.node(1).code(key("ada"))).isEqualTo("one");
+        assertThat(lab.node(3).agent.current().sessions().values())
                 .as("the trial")
                 .singleElement()
                 .matches(it -> !(it.state() instanceof SessionState.Ready));
     }
 
     @Test
-    void a_version_that_does_not_start_is_never_live_and_its_error_is_told() throws Exception {
+    void a_version_that_fails_to_start_does_not_go_live_and_its_error_is_reported() throws Exception {
         publish("one", true);
         Task failed = publish("stop('no data')", true);
 
         assertThat(failed.deployment().outcome().error())
                 .isEqualTo("the app failed to start: Error in eval() : stop('no data')");
         assertThat(failed.lines()).contains("Execution halted").endsWith("Version 1 is still live.");
-        assertThat(lab.n(2).code(key("ada"))).isEqualTo("one");
+        assertThat(lab.node(2).code(key("ada"))).isEqualTo("one");
     }
 
     @Test
-    void a_preview_is_for_owners_and_going_back_builds_nothing() throws Exception {
+    void only_owners_can_preview_and_a_rollback_needs_no_build() throws Exception {
         publish("one", true);
         publish("two", false);
-        assertThat(lab.n(2).code(key("ada"))).isEqualTo("one");
-        assertThat(lab.n(2).code(key("ben", "version-2"))).isEqualTo("two");
-        assertThat(lab.n(2).catalog.find(key("ada", "version-2")).orElseThrow().obstacle())
+        assertThat(lab.node(2).code(key("ada"))).isEqualTo("one");
+        assertThat(lab.node(2).code(key("ben", "version-2"))).isEqualTo("two");
+        assertThat(lab.node(2)
+                        .catalog
+                        .find(key("ada", "version-2"))
+                        .orElseThrow()
+                        .problem())
                 .get()
                 .asString()
                 .contains("only the app's owners");
 
-        lab.gate = new CountDownLatch(1);
+        lab.buildLatch = new CountDownLatch(1);
         assertThat(at(2).deploy(BEN, "tides", version(2), true).succeeded()).isTrue();
-        assertThat(lab.n(3).code(key("ada"))).isEqualTo("two");
+        assertThat(lab.node(3).code(key("ada"))).isEqualTo("two");
         assertThat(at(3).deploy(BEN, "tides", version(1), true).succeeded()).isTrue();
-        assertThat(lab.n(1).code(key("ada"))).isEqualTo("one");
+        assertThat(lab.node(1).code(key("ada"))).isEqualTo("one");
     }
 
     @Test
-    void a_slow_build_does_not_undo_what_was_asked_for_later() throws Exception {
+    void a_slow_build_does_not_override_a_later_deployment() throws Exception {
         publish("one", true);
-        lab.gate = new CountDownLatch(1);
-        Deployment slow = begin(1, "two", true);
+        lab.buildLatch = new CountDownLatch(1);
+        Deployment slow = startDeployment(1, "two", true);
         at(2).deploy(BEN, "tides", version(1), true);
-        lab.gate.countDown();
+        lab.buildLatch.countDown();
 
-        assertThat(end(3, slow).lines()).endsWith("Version 2 is ready to preview. Version 1 is still live.");
+        assertThat(awaitEnd(3, slow).lines()).endsWith("Version 2 is ready to preview. Version 1 is still live.");
     }
 
     @Test
-    void a_package_is_made_once_and_outlives_its_builder() throws Exception {
+    void a_package_is_built_once_and_survives_the_loss_of_its_builder() throws Exception {
         publish("library", true);
-        assertThat(lab.n(2).code(key("ada"))).isEqualTo("library");
-        lab.n(1).isCutOff = true;
-        end(2, begin(2, "library, again", true));
+        assertThat(lab.node(2).code(key("ada"))).isEqualTo("library");
+        lab.node(1).isPartitioned = true;
+        awaitEnd(2, startDeployment(2, "library, again", true));
 
         assertThat(lab.installed).hasValue(1);
-        assertThat(lab.n(3).code(key("ada"))).isEqualTo("library, again");
-        String library =
-                lab.n(3).catalog.find(TIDES).orElseThrow().app().environment().get("R_LIBS");
+        assertThat(lab.node(3).code(key("ada"))).isEqualTo("library, again");
+        String library = lab.node(3)
+                .catalog
+                .find(TIDES)
+                .orElseThrow()
+                .app()
+                .environment()
+                .get("R_LIBS");
         assertThat(Path.of(library, "tides/DESCRIPTION")).isRegularFile();
     }
 
     @Test
-    void who_was_told_that_the_builder_died_is_right_though_it_finishes_behind_a_partition() throws Exception {
+    void an_abandoned_deployment_does_not_go_live_if_its_partitioned_builder_finishes() throws Exception {
         publish("one", true);
-        lab.gate = new CountDownLatch(1);
-        Deployment begun = begin(1, "two", true);
-        lab.n(1).isCutOff = true;
-        lab.n(1).isUnreachable = true;
+        lab.buildLatch = new CountDownLatch(1);
+        Deployment started = startDeployment(1, "two", true);
+        lab.node(1).isPartitioned = true;
+        lab.node(1).isUnreachable = true;
 
-        assertThat(at(2).watch(BEN.who(), begun.id(), 0, Duration.ZERO)
+        assertThat(at(2).watch(BEN.who(), started.id(), 0, Duration.ZERO)
                         .deployment()
                         .runs())
                 .isTrue();
-        assertThat(end(2, begun).deployment().outcome().error()).startsWith("the server n1 stopped responding");
+        assertThat(awaitEnd(2, started).deployment().outcome().error()).startsWith("the server n1 stopped responding");
 
-        lab.gate.countDown();
-        assertThat(end(1, begun).deployment().succeeded()).isTrue();
-        lab.n(1).isCutOff = false;
+        lab.buildLatch.countDown();
+        assertThat(awaitEnd(1, started).deployment().succeeded()).isTrue();
+        lab.node(1).isPartitioned = false;
         lab.replicate();
-        assertThat(lab.n(1).code(key("ada"))).isEqualTo("one");
-        assertThat(lab.n(2).code(key("ada"))).isEqualTo("one");
+        assertThat(lab.node(1).code(key("ada"))).isEqualTo("one");
+        assertThat(lab.node(2).code(key("ada"))).isEqualTo("one");
     }
 
     @Test
-    void a_builder_that_is_silent_for_a_moment_is_waited_for() throws Exception {
-        lab.gate = new CountDownLatch(1);
-        Deployment begun = begin(1, "one", true);
-        lab.n(1).isCutOff = true;
-        assertThat(at(2).await(BEN.who(), begun.id(), 0, Duration.ZERO)
+    void waits_for_a_briefly_unreachable_builder() throws Exception {
+        lab.buildLatch = new CountDownLatch(1);
+        Deployment started = startDeployment(1, "one", true);
+        lab.node(1).isPartitioned = true;
+        assertThat(at(2).await(BEN.who(), started.id(), 0, Duration.ZERO)
                         .deployment()
                         .runs())
                 .isTrue();
 
-        lab.clock.advance(Deployments.SILENCE_MOST.plusSeconds(1));
-        assertThat(end(2, begun).deployment().outcome().state()).isEqualTo(State.ABANDONED);
+        lab.clock.advance(Deployments.BUILDER_TIMEOUT.plusSeconds(1));
+        assertThat(awaitEnd(2, started).deployment().outcome().state()).isEqualTo(State.ABANDONED);
     }
 
     @Test
-    void a_restart_keeps_apps_and_secrets_and_ends_builds_truthfully() throws Exception {
+    void a_restart_keeps_apps_and_secrets_and_marks_running_builds_as_failed() throws Exception {
         at(1).setVariables(BEN, "tides", Map.of("DB", Optional.of(new SecretValue("open sesame"))));
         publish("one", true);
-        lab.gate = new CountDownLatch(1);
-        Deployment begun = begin(1, "two", true);
+        lab.buildLatch = new CountDownLatch(1);
+        Deployment started = startDeployment(1, "two", true);
         lab.restart(1);
 
-        Task task = end(2, begun);
+        Task task = awaitEnd(2, started);
         assertThat(task.deployment().outcome().error()).contains("on server n1 during the build");
-        assertThat(lab.n(1).code(key("ada"))).isEqualTo("one");
-        assertThat(lab.n(1)
+        assertThat(lab.node(1).code(key("ada"))).isEqualTo("one");
+        assertThat(lab.node(1)
                         .catalog
                         .find(TIDES)
                         .orElseThrow()
@@ -209,23 +218,28 @@ class PublishedAppsTest {
     }
 
     @Test
-    void a_machine_that_cannot_build_is_passed_over_and_where_none_can_it_is_said_why() throws Exception {
-        lab.n(1).objection = Optional.of("there is R 4.2 only");
+    void skips_a_node_that_cannot_build_and_reports_the_reason_if_no_node_can() throws Exception {
+        lab.node(1).objection = Optional.of("there is R 4.2 only");
         assertThat(publish("one", true).deployment().builder()).isNotEqualTo(Optional.of(new NodeName("n1")));
         Await.until(
                 "n1 knows",
-                () -> lab.n(1).catalog.find(key("ada")).orElseThrow().obstacle().isPresent());
-        assertThat(lab.n(1).catalog.find(TIDES).orElseThrow().obstacle())
+                () -> lab.node(1)
+                        .catalog
+                        .find(key("ada"))
+                        .orElseThrow()
+                        .problem()
+                        .isPresent());
+        assertThat(lab.node(1).catalog.find(TIDES).orElseThrow().problem())
                 .as("others run it")
                 .isEmpty();
 
-        lab.machines.forEach(it -> it.objection = lab.n(1).objection);
+        lab.machines.forEach(it -> it.objection = lab.node(1).objection);
         assertThat(publish("two", true).deployment().outcome().error())
                 .isEqualTo("no server can build the app: on n1, there is R 4.2 only");
     }
 
     @Test
-    void secrets_are_in_no_log_and_one_that_a_client_removes_is_named() throws Exception {
+    void secrets_are_masked_in_logs_and_a_removed_variable_is_reported() throws Exception {
         at(1).setVariables(BEN, "tides", Map.of("DB", Optional.of(new SecretValue("open sesame"))));
         Task failed = publish("stop('open sesame')", true);
         assertThat(failed + lab.audit.toString())
@@ -238,7 +252,7 @@ class PublishedAppsTest {
     }
 
     @Test
-    void an_app_is_its_publishers_alone_until_he_says_otherwise() throws Exception {
+    void an_app_is_private_to_its_publisher_until_it_is_shared() throws Exception {
         publish("one", true);
         assertThat(audience().includes(ADA.who())).isFalse();
         assertThat(audience().isManagedBy(BEN.who())).isTrue();
@@ -256,7 +270,7 @@ class PublishedAppsTest {
     }
 
     @Test
-    void only_publishers_publish_and_administrators_put_nothing_into_others_apps() throws Exception {
+    void only_publishers_can_publish_and_administrators_cannot_upload_to_others_apps() throws Exception {
         assertThatThrownBy(() -> at(1).create(ADA, "mine", "")).hasMessageContaining("add you to the group publishers");
         assertThatThrownBy(() -> at(1).upload(asker("ben"), "tides", bundle("x")))
                 .hasMessageContaining("does not have permission to publish");
@@ -266,9 +280,9 @@ class PublishedAppsTest {
     }
 
     @Test
-    void in_path_mode_only_who_wrote_it_gets_it_until_it_is_trusted() throws Exception {
+    void in_path_mode_only_authors_can_open_an_app_until_it_is_trusted() throws Exception {
         lab.close();
-        lab = new PublishingLab(directory, 2, true);
+        lab = new PublishingFixture(directory, 2, true);
         at(1).create(BEN, "tides", "Tides");
         publish("one", true);
         at(1).permit(
@@ -279,16 +293,16 @@ class PublishedAppsTest {
         assertThat(audience().includes(ADMIN.who()))
                 .as("named an owner, unasked")
                 .isFalse();
-        assertThat(lab.n(2).catalog.allows(TIDES, ADMIN.who().user())).isFalse();
+        assertThat(lab.node(2).catalog.allows(TIDES, ADMIN.who().user())).isFalse();
 
         at(1).trust(ADMIN, "tides", true);
         assertThat(audience().includes(ADA.who())).isTrue();
-        assertThat(lab.n(2).catalog.allows(TIDES, ADA.who().user())).isTrue();
+        assertThat(lab.node(2).catalog.allows(TIDES, ADA.who().user())).isTrue();
     }
 
     @Test
-    void names_as_people_type_them_get_addresses_of_their_own() throws Exception {
-        lab.ofSettings.offer(FakeAgent.app("hello", "Hello", Audience.EVERYBODY), Optional.empty());
+    void derives_a_unique_address_from_any_name() throws Exception {
+        lab.configuredApps.offer(FakeAgent.app("hello", "Hello", Audience.EVERYBODY), Optional.empty());
         List<String> addresses = new ArrayList<>();
         for (String name : List.of("Q3 (Umsätze)", "_old", "x".repeat(64), "tides", "hello", "", "数据"))
             addresses.add(at(2).create(CLEO, name, "").app().value());
@@ -301,26 +315,26 @@ class PublishedAppsTest {
     }
 
     @Test
-    void the_address_stays_with_another_title_but_gives_way_to_the_settings() throws Exception {
+    void the_address_survives_a_rename_but_an_app_in_the_settings_takes_precedence() throws Exception {
         publish("one", true);
         assertThat(at(1).rename(BEN, "tides", "ebb", "Ebb").app()).isEqualTo(TIDES);
 
         App theirs = FakeAgent.app("tides", "Theirs", Audience.EVERYBODY);
-        lab.ofSettings.offer(theirs, Optional.empty());
-        assertThat(lab.n(1).catalog.find(key("ada")).orElseThrow().app()).isEqualTo(theirs);
+        lab.configuredApps.offer(theirs, Optional.empty());
+        assertThat(lab.node(1).catalog.find(key("ada")).orElseThrow().app()).isEqualTo(theirs);
         assertThat(publish("two", true).app().app().value()).isEqualTo("ebb");
     }
 
     @Test
-    void a_deleted_app_is_not_brought_back_and_its_address_is_nobody_elses() throws Exception {
+    void a_deleted_app_stays_deleted_and_its_address_is_reserved_for_its_owner() throws Exception {
         at(1).setVariables(BEN, "tides", Map.of("DB", Optional.of(new SecretValue("open sesame"))));
         publish("one", true);
-        lab.n(3).isCutOff = true;
+        lab.node(3).isPartitioned = true;
         at(1).delete(BEN, "tides");
-        Stores.send(lab.n(3).store, true, lab.n(2).store, true);
-        lab.n(2).book.tidy(true);
+        Stores.send(lab.node(3).store, true, lab.node(2).store, true);
+        lab.node(2).appStore.tidy(true);
 
-        assertThat(lab.n(2).catalog.ids()).doesNotContain(TIDES);
+        assertThat(lab.node(2).catalog.ids()).doesNotContain(TIDES);
         assertThat(lab.disk(2).read(PublishedAppStore.TYPE.name()))
                 .singleElement()
                 .asString()
@@ -330,7 +344,7 @@ class PublishedAppsTest {
     }
 
     @Test
-    void an_upload_that_is_refused_leaves_nothing() throws Exception {
+    void a_rejected_upload_leaves_no_files() throws Exception {
         byte[] bare = new TarGz().file("app.R", "").bytes();
         assertThatThrownBy(() -> at(1).upload(BEN, "tides", new ByteArrayInputStream(bare)))
                 .hasMessageContaining("no manifest.json");
@@ -340,24 +354,24 @@ class PublishedAppsTest {
     }
 
     @Test
-    void a_gateway_that_could_not_be_told_waits_a_moment_for_what_a_client_names() throws Exception {
-        lab.n(2).isCutOff = true;
+    void a_gateway_waits_briefly_for_a_requested_app_to_be_replicated() throws Exception {
+        lab.node(2).isPartitioned = true;
         PublishedApp made = at(1).create(BEN, "new", "");
         FutureTask<PublishedApp> asked = new FutureTask<>(() -> at(2).find(BEN.who(), made.guid()));
         Thread asking = Thread.ofPlatform().start(asked);
         Await.until("it waits, or has given up", () -> asking.getState() != Thread.State.RUNNABLE);
 
-        Stores.send(lab.n(1).store, true, lab.n(2).store, true);
+        Stores.send(lab.node(1).store, true, lab.node(2).store, true);
         assertThat(asked.get()).isEqualTo(made);
     }
 
     @Test
-    void who_lets_a_viewer_in_does_not_bring_back_an_owner_whom_another_has_removed() throws Exception {
+    void adding_a_viewer_does_not_restore_a_concurrently_removed_owner() throws Exception {
         PublishedApp seen = at(1).permit(
                         BEN,
                         at(1).find(BEN.who(), "tides"),
                         new Permissions(owners("ben", "cleo"), false, Set.of(), Set.of()));
-        at(1).permit(ADMIN, seen, Permissions.onlyOf(new UserId("ben")));
+        at(1).permit(ADMIN, seen, Permissions.ownerOnly(new UserId("ben")));
 
         assertThat(at(1).permit(BEN, seen, new Permissions(seen.owners(), false, owners("ada"), Set.of()))
                         .permissions())
@@ -365,32 +379,32 @@ class PublishedAppsTest {
     }
 
     @Test
-    void a_node_that_hears_late_of_a_deletion_ends_the_apps_sessions() throws Exception {
+    void a_node_that_receives_a_deletion_late_stops_the_apps_sessions() throws Exception {
         publish("one", true);
-        FakeAgent agent = lab.n(2).agent;
-        agent.offer(lab.n(2).catalog.find(TIDES).orElseThrow().app(), Optional.empty());
-        SessionId id = ((Begun.Granted) agent.begin(key("ada"), new RequestId("r")))
+        FakeAgent agent = lab.node(2).agent;
+        agent.offer(lab.node(2).catalog.find(TIDES).orElseThrow().app(), Optional.empty());
+        SessionId id = ((StartResult.Granted) agent.startSession(key("ada"), new RequestId("r")))
                 .session()
                 .id();
         agent.ready(id);
 
-        lab.n(2).isCutOff = true;
+        lab.node(2).isPartitioned = true;
         at(1).delete(BEN, "tides");
-        lab.n(2).isCutOff = false;
+        lab.node(2).isPartitioned = false;
         lab.replicate();
         Await.until(
                 "its end", () -> !(agent.current().session(id).orElseThrow().state() instanceof SessionState.Ready));
     }
 
     @Test
-    void sessions_and_their_logs_stay_with_the_app_that_had_to_move() throws Exception {
-        lab.n(3).isCutOff = true;
+    void sessions_and_logs_stay_with_an_app_that_moves_to_another_address() throws Exception {
+        lab.node(3).isPartitioned = true;
         at(1).create(BEN, "report", "");
         lab.clock.advance(Duration.ofSeconds(1));
         at(3).create(CLEO, "report", "");
         Session bens = publishAndStart(1, BEN, "report");
         Session cleos = publishAndStart(3, CLEO, "report");
-        lab.n(3).isCutOff = false;
+        lab.node(3).isPartitioned = false;
         lab.replicate();
 
         assertThat(logReaders(bens)).containsExactly("ben");
@@ -409,13 +423,13 @@ class PublishedAppsTest {
     }
 
     @Test
-    void an_app_that_reuses_an_address_gets_neither_the_sessions_nor_the_logs_of_the_deleted_app() throws Exception {
+    void an_app_that_reuses_an_address_inherits_no_sessions_or_logs() throws Exception {
         Session former = publishAndStart(2, BEN, "tides");
-        lab.n(2).isCutOff = true;
+        lab.node(2).isPartitioned = true;
         at(1).delete(BEN, "tides");
         lab.clock.advance(Duration.ofSeconds(1));
         assertThat(at(1).create(BEN, "tides", "").app()).isEqualTo(TIDES);
-        lab.n(2).isCutOff = false;
+        lab.node(2).isPartitioned = false;
         lab.replicate();
 
         assertThat(logReaders(former)).isEmpty();
@@ -429,10 +443,10 @@ class PublishedAppsTest {
                 at(1).find(BEN.who(), "tides").history().live().orElseThrow().id();
         Session second = publishAndStart(2, BEN, "tides");
         lab.replicate();
-        assertThat(lab.n(2).catalog.versionOf(first))
+        assertThat(lab.node(2).catalog.versionOf(first))
                 .contains(new SessionVersion(Optional.of(1), SessionVersion.Status.SUPERSEDED));
         at(2).deploy(BEN, "tides", OptionalInt.of(version), true);
-        assertThat(lab.n(2).catalog.versionOf(second))
+        assertThat(lab.node(2).catalog.versionOf(second))
                 .contains(new SessionVersion(Optional.of(2), SessionVersion.Status.WITHDRAWN));
 
         at(2).create(CLEO, "report", "");
@@ -444,7 +458,7 @@ class PublishedAppsTest {
         assertThat(isReady(2, second)).isFalse();
     }
 
-    private Session publishAndStart(int node, Asker owner, String name) throws Exception {
+    private Session publishAndStart(int node, Actor owner, String name) throws Exception {
         at(node).upload(owner, name, bundle("from node " + node));
         Deployment deployment = at(node).deploy(owner, name, OptionalInt.empty(), true);
         Await.until(
@@ -452,24 +466,30 @@ class PublishedAppsTest {
                 () -> at(node).watch(owner.who(), deployment.id(), 0, Duration.ZERO)
                         .deployment()
                         .succeeded());
-        FakeAgent agent = lab.n(node).agent;
+        FakeAgent agent = lab.node(node).agent;
         SessionKey key = new SessionKey(owner.who().user(), new AppId(name), SessionKey.DEFAULT_NAME);
-        agent.offer(lab.n(node).catalog.find(key).orElseThrow().app(), Optional.empty());
-        Session session = ((Begun.Granted) agent.begin(key, new RequestId("r"))).session();
+        agent.offer(lab.node(node).catalog.find(key).orElseThrow().app(), Optional.empty());
+        Session session = ((StartResult.Granted) agent.startSession(key, new RequestId("r"))).session();
         agent.ready(session.id());
         return session;
     }
 
     private List<String> logReaders(Session session) {
-        return lab.n(2).catalog.logReaders(session).orElseThrow().names();
+        return lab.node(2).catalog.logReaders(session).orElseThrow().names();
     }
 
     private boolean isReady(int node, Session session) {
-        return lab.n(node).agent.current().session(session.id()).orElseThrow().state() instanceof SessionState.Ready;
+        return lab.node(node)
+                        .agent
+                        .current()
+                        .session(session.id())
+                        .orElseThrow()
+                        .state()
+                instanceof SessionState.Ready;
     }
 
     @Test
-    void a_long_secret_is_known_by_its_beginning_where_its_line_was_cut() {
+    void a_long_secret_is_masked_even_in_a_truncated_line() {
         String secret = UUID.randomUUID().toString().repeat(100);
         BuildLog log = new BuildLog(List.of(new SecretValue(secret)));
         log.output("key: " + secret.substring(0, 2000));
@@ -477,27 +497,27 @@ class PublishedAppsTest {
     }
 
     @Test
-    void who_publishes_does_not_become_a_lecturer() throws Exception {
+    void publishing_an_app_does_not_allow_scheduling_courses() throws Exception {
         publish("one", true);
-        Courses courses = new CourseHouse(lab.n(1).catalog).courses;
+        Courses courses = new CourseFixture(lab.node(1).catalog).courses;
         assertThat(courses.appsOf(BEN.who())).isEmpty();
         assertThat(courses.appsOf(ADMIN.who())).hasSize(1);
     }
 
     @Test
-    void two_apps_of_one_name_from_a_partition_get_different_addresses_that_all_nodes_agree_on() throws Exception {
-        lab.n(3).isCutOff = true;
+    void apps_created_with_one_name_during_a_partition_converge_on_distinct_addresses() throws Exception {
+        lab.node(3).isPartitioned = true;
         PublishedApp first = at(1).create(BEN, "report", "");
         lab.clock.advance(Duration.ofSeconds(1));
         PublishedApp second = at(3).create(CLEO, "report", "");
-        lab.n(3).isCutOff = false;
+        lab.node(3).isPartitioned = false;
         lab.replicate();
 
         AppId moved = new AppId("report-" + second.guid().substring(0, 6));
         for (int node = 1; node <= 3; node++) {
             assertThat(at(node).find(BEN.who(), "report").guid()).isEqualTo(first.guid());
             assertThat(at(node).find(CLEO.who(), second.guid()).app()).isEqualTo(moved);
-            assertThat(lab.n(node).book.present())
+            assertThat(lab.node(node).appStore.activeAlerts())
                     .singleElement()
                     .matches(it -> it.what().endsWith("The app that cleo published has moved to /app/" + moved));
         }
@@ -509,7 +529,7 @@ class PublishedAppsTest {
 
         at(1).upload(CLEO, second.guid(), bundle("one"));
         at(1).deploy(CLEO, second.guid(), OptionalInt.empty(), true);
-        assertThat(lab.n(2).book.present()).isEmpty();
+        assertThat(lab.node(2).appStore.activeAlerts()).isEmpty();
     }
 
     @Test
@@ -523,7 +543,7 @@ class PublishedAppsTest {
         assertThat(audience().includes(BEN.who())).isFalse();
         assertThat(audience().isManagedBy(BEN.who())).isFalse();
         assertThat(audience().includes(ADA.who())).isTrue();
-        assertThat(lab.n(2).code(key("ada"))).isEqualTo("one");
+        assertThat(lab.node(2).code(key("ada"))).isEqualTo("one");
 
         lab.accounts.replaceByNewcomer("ada");
         assertThat(audience().includes(ADA.who())).isFalse();
@@ -533,7 +553,7 @@ class PublishedAppsTest {
 
         PublishedApp orphan = at(1).find(ADMIN.who(), "tides");
         assertThat(orphan.owners()).isEmpty();
-        PublishedApp adopted = at(1).permit(ADMIN, orphan, Permissions.onlyOf(new UserId("ben")));
+        PublishedApp adopted = at(1).permit(ADMIN, orphan, Permissions.ownerOnly(new UserId("ben")));
         assertThat(at(3).managed(BEN.who())).containsExactly(adopted);
         assertThat(adopted.authors())
                 .as("the newcomer has not written its code")
@@ -541,60 +561,61 @@ class PublishedAppsTest {
     }
 
     @Test
-    void on_a_full_disk_rights_can_be_taken_away_but_not_granted() throws Exception {
+    void on_a_full_disk_permissions_can_be_revoked_but_not_granted() throws Exception {
         Permissions open = new Permissions(owners("ben"), false, owners("ada"), Set.of());
         PublishedApp app = at(1).permit(BEN, publish("one", true).app(), open);
         at(1).trust(ADMIN, "tides", true);
         for (int node = 1; node <= 3; node++) lab.disk(node).setFull(true);
 
-        PublishedApp closed = at(1).permit(BEN, app, Permissions.onlyOf(new UserId("ben")));
+        PublishedApp closed = at(1).permit(BEN, app, Permissions.ownerOnly(new UserId("ben")));
         assertThat(audience().includes(ADA.who())).isFalse();
         assertThatThrownBy(() -> at(1).permit(BEN, closed, open)).hasMessageContaining("could not save");
         assertThat(at(1).trust(ADMIN, "tides", false).trusted()).isFalse();
         at(1).delete(BEN, "tides");
-        assertThat(lab.n(2).catalog.ids()).doesNotContain(TIDES);
+        assertThat(lab.node(2).catalog.ids()).doesNotContain(TIDES);
     }
 
     @Test
     void an_agent_receives_apps_but_cannot_change_them() throws Exception {
-        lab.n(3).isCutOff = true;
+        lab.node(3).isPartitioned = true;
         at(3).delete(BEN, "tides");
-        Stores.send(lab.n(3).store, false, lab.n(1).store, true);
+        Stores.send(lab.node(3).store, false, lab.node(1).store, true);
         PublishedApp added = at(1).create(BEN, "added", "");
-        Stores.send(lab.n(1).store, true, lab.n(3).store, false);
+        Stores.send(lab.node(1).store, true, lab.node(3).store, false);
 
         assertThat(at(1).managed(BEN.who())).hasSize(2);
-        assertThat(lab.n(3).book.all()).containsExactly(added);
+        assertThat(lab.node(3).appStore.all()).containsExactly(added);
     }
 
     @Test
-    void what_no_version_and_no_session_needs_is_swept() throws Exception {
+    void the_sweep_deletes_files_that_no_version_or_session_needs() throws Exception {
         publish("library", true);
-        PublishingLab.Machine n1 = lab.n(1);
+        PublishingFixture.Machine n1 = lab.node(1);
         Path used =
                 Path.of(n1.catalog.find(TIDES).orElseThrow().app().directory().orElseThrow());
-        InstantSource later = InstantSource.offset(InstantSource.system(), ReleaseSweep.CACHED.multipliedBy(2));
+        InstantSource later =
+                InstantSource.offset(InstantSource.system(), ReleaseCleanup.CACHE_RETENTION.multipliedBy(2));
         List<Digest> all = n1.archives.all();
-        new ReleaseSweep(n1.book, n1.archives, n1.files, Set::of, later).run();
+        new ReleaseCleanup(n1.appStore, n1.archives, n1.files, Set::of, later).run();
         assertThat(n1.archives.all()).containsExactlyInAnyOrderElementsOf(all);
         assertThat(used.resolve("app.R")).exists();
 
         at(1).delete(BEN, "tides");
-        new ReleaseSweep(n1.book, n1.archives, n1.files, () -> Set.of(used), later).run();
+        new ReleaseCleanup(n1.appStore, n1.archives, n1.files, () -> Set.of(used), later).run();
         assertThat(used.resolveSibling("library/tides/DESCRIPTION")).exists();
 
-        new ReleaseSweep(n1.book, n1.archives, n1.files, Set::of, later).run();
+        new ReleaseCleanup(n1.appStore, n1.archives, n1.files, Set::of, later).run();
         try (Stream<Path> left = Files.walk(directory.resolve("n1"))) {
             assertThat(left.filter(Files::isRegularFile)).isEmpty();
         }
     }
 
     private Publishing at(int node) {
-        return lab.n(node).publishing;
+        return lab.node(node).publishing;
     }
 
     private Audience audience() {
-        return lab.n(2).catalog.find(TIDES).orElseThrow().app().audience();
+        return lab.node(2).catalog.find(TIDES).orElseThrow().app().audience();
     }
 
     private static Set<UserId> owners(String... names) {
@@ -616,17 +637,17 @@ class PublishedAppsTest {
                 .findFirst();
     }
 
-    private Deployment begin(int node, String code, boolean activates) throws Exception {
+    private Deployment startDeployment(int node, String code, boolean activates) throws Exception {
         at(node).upload(BEN, "tides", bundle(code));
         return at(node).deploy(BEN, "tides", OptionalInt.empty(), activates);
     }
 
     private Task publish(String code, boolean activates) throws Exception {
-        return end(1, begin(1, code, activates));
+        return awaitEnd(1, startDeployment(1, code, activates));
     }
 
-    /// As a client follows it, with all lines that it got.
-    private Task end(int node, Deployment deployment) throws Exception {
+    /// Polls the deployment until it ends, as a client does. The returned task contains all log lines.
+    private Task awaitEnd(int node, Deployment deployment) throws Exception {
         List<String> lines = new ArrayList<>();
         Task[] last = new Task[1];
         Await.until("the end of the deployment", () -> {

@@ -7,74 +7,76 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import org.carrel.base.http.Answer;
-import org.carrel.base.http.Request.Proof;
+import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.support.FakePublishing;
 import org.carrel.support.TestRequest;
-import org.carrel.web.api.ApiWords;
-import org.carrel.web.rest.ApiHouse;
+import org.carrel.web.api.ApiProtocol;
+import org.carrel.web.rest.RestApiFixture;
 import org.carrel.web.rest.Route;
 import org.junit.jupiter.api.Test;
 
 class PublishedResourcesTest {
-    private static final String APP = ApiWords.PUBLISHED + "/" + FakePublishing.GUID;
+    private static final String APP = ApiProtocol.PUBLISHED + "/" + FakePublishing.GUID;
 
-    private final ApiHouse house = new ApiHouse();
+    private final RestApiFixture fixture = new RestApiFixture();
 
     private Answer.Whole change(String what, String json) throws Exception {
-        return house.askMeant(TestRequest.post(APP + what)
+        return fixture.sendWithCsrf(TestRequest.post(APP + what)
                 .as("ada")
-                .with(ApiWords.CONFIRMATION_HEADER, ApiHouse.CONFIRMED)
+                .with(ApiProtocol.CONFIRMATION_HEADER, RestApiFixture.CONFIRMED)
                 .json(json));
     }
 
     private JsonNode shown() throws Exception {
-        return ApiHouse.body(house.ask(TestRequest.get(APP).as("ada")));
+        return RestApiFixture.body(fixture.send(TestRequest.get(APP).as("ada")));
     }
 
     private static TestRequest withToken(TestRequest request, Scope... scopes) {
-        return request.by(new Principal(new UserId("ada"), Set.of(), Set.of(scopes)), Proof.TOKEN);
+        return request.by(new Principal(new UserId("ada"), Set.of(), Set.of(scopes)), AuthMethod.TOKEN);
     }
 
     @Test
-    void neither_a_cookie_nor_another_token_alone_changes_anything() throws Exception {
-        PublishedApp before = house.published.app;
-        List<Route> changes = house.api.routes().stream()
-                .filter(it -> it.path().text().startsWith(ApiWords.PUBLISHED)
+    void an_unconfirmed_cookie_or_a_token_without_the_publish_scope_changes_nothing() throws Exception {
+        PublishedApp before = fixture.published.app;
+        List<Route> changes = fixture.api.routes().stream()
+                .filter(it -> it.path().text().startsWith(ApiProtocol.PUBLISHED)
                         && !it.method().equals("GET"))
                 .toList();
         assertThat(changes).isNotEmpty();
         for (Route route : changes) {
             TestRequest request =
                     TestRequest.of(route.method(), route.path().text().replace("{app}", FakePublishing.GUID));
-            assertThat(house.askMeant(request.as("ada", "admin")).status())
+            assertThat(fixture.sendWithCsrf(request.as("ada", "admin")).status())
                     .as(route.id())
                     .isEqualTo(401);
-            assertThat(house.ask(withToken(request, Scope.USE, Scope.ADMIN)).status())
+            assertThat(fixture.send(withToken(request, Scope.USE, Scope.ADMIN)).status())
                     .as(route.id())
                     .isEqualTo(403);
         }
-        assertThat(house.published.app).isEqualTo(before);
-        assertThat(house.published.deleted).isFalse();
+        assertThat(fixture.published.app).isEqualTo(before);
+        assertThat(fixture.published.deleted).isFalse();
     }
 
     @Test
     void a_token_for_publishing_reads_and_changes_published_apps_and_nothing_else() throws Exception {
-        assertThat(house.ask(withToken(TestRequest.get(APP), Scope.PUBLISH)).status())
+        assertThat(fixture.send(withToken(TestRequest.get(APP), Scope.PUBLISH)).status())
                 .isEqualTo(200);
-        assertThat(house.ask(withToken(TestRequest.delete(APP), Scope.PUBLISH)).status())
+        assertThat(fixture.send(withToken(TestRequest.delete(APP), Scope.PUBLISH))
+                        .status())
                 .isEqualTo(204);
-        assertThat(house.ask(withToken(TestRequest.get(ApiWords.SESSIONS), Scope.PUBLISH))
+        assertThat(fixture.send(withToken(TestRequest.get(ApiProtocol.SESSIONS), Scope.PUBLISH))
                         .status())
                 .isEqualTo(403);
     }
 
     @Test
-    void a_version_is_previewed_switched_to_and_left_by_its_number() throws Exception {
-        assertThat(ApiHouse.body(change("/versions", "")).get("number").asInt()).isEqualTo(2);
+    void a_version_can_be_previewed_activated_and_rolled_back_by_its_number() throws Exception {
+        assertThat(RestApiFixture.body(change("/versions", "")).get("number").asInt())
+                .isEqualTo(2);
         change("/deployments", "{\"preview\":true}");
         assertThat(shown().get("live").asInt()).isEqualTo(1);
         assertThat(shown().at("/versions/0/previewUrl").asText()).isEqualTo("/app/sales/version-2");
@@ -86,11 +88,11 @@ class PublishedResourcesTest {
     }
 
     @Test
-    void no_answer_has_a_value_a_digest_or_a_path() throws Exception {
+    void no_response_contains_a_secret_value_a_digest_or_a_path() throws Exception {
         List<Answer.Whole> answers = List.of(
                 change("/variables", "{\"set\":{\"KEY\":\"sesame\"}}"),
-                house.ask(TestRequest.get(ApiWords.PUBLISHED).as("ada")),
-                house.ask(TestRequest.get(APP + "/deployments/" + FakePublishing.DEPLOYMENT)
+                fixture.send(TestRequest.get(ApiProtocol.PUBLISHED).as("ada")),
+                fixture.send(TestRequest.get(APP + "/deployments/" + FakePublishing.DEPLOYMENT)
                         .as("ada")));
         for (Answer.Whole answer : answers) {
             assertThat(answer.status()).isEqualTo(200);
@@ -103,11 +105,11 @@ class PublishedResourcesTest {
     }
 
     @Test
-    void permissions_that_are_left_out_stay_and_unknown_users_are_named() throws Exception {
+    void omitted_permissions_are_kept_and_unknown_users_are_reported() throws Exception {
         change("/permissions", "{\"groups\":[\"stats\"]}");
         change("/permissions", "{\"users\":[\"ben\"]}");
         Answer.Whole refused = change("/permissions", "{\"owners\":[\"ada\",\"zzz\"]}");
-        assertThat(ApiHouse.body(refused).get("detail").asText()).startsWith("user not found: \"zzz\";");
+        assertThat(RestApiFixture.body(refused).get("detail").asText()).startsWith("user not found: \"zzz\";");
         for (String senseless : List.of("{\"owners\":[]}", "{\"users\":[null]}", "{\"groups\":[null]}"))
             assertThat(change("/permissions", senseless).status()).isEqualTo(400);
         assertThat(shown().get("permissions"))
@@ -115,7 +117,7 @@ class PublishedResourcesTest {
     }
 
     @Test
-    void an_app_is_held_back_while_path_mode_keeps_somebody_out() throws Exception {
+    void in_path_mode_a_shared_app_is_held_back_until_it_is_trusted() throws Exception {
         assertThat(shown().get("heldBack").asBoolean()).isFalse();
         change("/permissions", "{\"everybody\":true}");
         assertThat(shown().get("heldBack").asBoolean()).isTrue();

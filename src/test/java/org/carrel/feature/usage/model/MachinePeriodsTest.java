@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.idle.ActivitySignals;
 import org.carrel.domain.idle.IdlePolicy;
-import org.carrel.domain.idle.UseSignals;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.EngineGuarantees;
@@ -22,12 +22,12 @@ import org.carrel.feature.pools.model.PoolState;
 import org.carrel.feature.pools.model.RentedMachine;
 import org.carrel.feature.pools.model.Slot;
 import org.carrel.feature.pools.model.SlotToken;
-import org.carrel.feature.usage.api.Drawn;
-import org.carrel.feature.usage.api.Tally;
+import org.carrel.feature.usage.api.ResourceConsumption;
+import org.carrel.feature.usage.api.UsageAggregator;
 import org.carrel.feature.usage.api.UsageQuery;
-import org.carrel.feature.usage.api.UsageQuery.By;
+import org.carrel.feature.usage.api.UsageQuery.GroupBy;
+import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
 import org.carrel.feature.usage.model.MachinePeriods.Model;
-import org.carrel.feature.usage.model.MachinePeriods.Ran;
 import org.junit.jupiter.api.Test;
 
 class MachinePeriodsTest {
@@ -35,7 +35,7 @@ class MachinePeriodsTest {
     private static final SlotToken TOKEN = new SlotToken("rstudio", 7, new Generation(41, 3));
     private static final Model MODEL = new Model("t3.large", 60_000);
 
-    private static UsagePeriod seen(int from, int until, Use use, String owner) {
+    private static UsagePeriod period(int from, int until, UsageCategory use, String owner) {
         return new UsagePeriod(
                 new UsagePeriod.Subject(TOKEN.text(), true),
                 NOON.plusSeconds(60L * from),
@@ -46,28 +46,29 @@ class MachinePeriodsTest {
                 new AppId("rstudio"),
                 "t3.large",
                 "",
-                new Drawn(0, 0, (until - from) * 1000L));
+                new ResourceConsumption(0, 0, (until - from) * 1000L));
     }
 
-    private static Ran ran(int from, int until) {
-        return new Ran(new Run(TOKEN, NOON.plusSeconds(60L * from), NOON.plusSeconds(60L * until)), MODEL);
+    private static FinishedRun ran(int from, int until) {
+        return new FinishedRun(new Run(TOKEN, NOON.plusSeconds(60L * from), NOON.plusSeconds(60L * until)), MODEL);
     }
 
-    /// Two managers saw the same machine, one of them late, and both looked before and after it ran.
+    /// Two pool managers observed the same machine, one of them with a delay. Their observations extend beyond both
+    /// ends of the actual run.
     @Test
-    void a_machine_that_ended_costs_what_its_engine_says_whoever_saw_it() {
-        MachineFacts one = new MachineFacts(
+    void an_ended_machine_is_charged_for_the_run_time_that_the_provider_reports() {
+        MachineUsageRecords one = new MachineUsageRecords(
                 List.of(
-                        seen(-1, 3, Use.BOOTING, "_app.rstudio"),
-                        seen(3, 20, Use.WARM, "_app.rstudio"),
-                        seen(20, 50, Use.USED, "ada")),
+                        period(-1, 3, UsageCategory.BOOTING, "_app.rstudio"),
+                        period(3, 20, UsageCategory.WARM, "_app.rstudio"),
+                        period(20, 50, UsageCategory.USED, "ada")),
                 List.of(ran(0, 60)),
                 List.of());
-        MachineFacts other = new MachineFacts(
-                List.of(seen(5, 22, Use.WARM, "_app.rstudio"), seen(22, 65, Use.USED, "ada")),
+        MachineUsageRecords other = new MachineUsageRecords(
+                List.of(period(5, 22, UsageCategory.WARM, "_app.rstudio"), period(22, 65, UsageCategory.USED, "ada")),
                 List.of(ran(0, 60)),
                 List.of());
-        List<UsagePeriod> settled = one.and(other).settled();
+        List<UsagePeriod> settled = one.merge(other).reconciledPeriods();
         assertThat(settled.stream()
                         .mapToLong(period -> period.length().toMinutes())
                         .sum())
@@ -75,15 +76,15 @@ class MachinePeriodsTest {
         assertThat(settled.stream().mapToLong(period -> period.drawn().money()).sum())
                 .isEqualTo(60_000);
         assertThat(settled.stream()
-                        .filter(period -> period.use() == Use.USED)
+                        .filter(period -> period.use() == UsageCategory.USED)
                         .mapToLong(period -> period.length().toMinutes())
                         .sum())
                 .isEqualTo(40);
     }
 
-    /// As a manager that has just begun hears of ada's machine: hers for 2 h, and unused for 58 min of the 60 it may
-    /// be.
-    private static Slot idle() {
+    /// Returns Ada's slot as a newly started pool manager sees it. The machine has been assigned for 2 hours and
+    /// idle for 58 minutes, with an idle timeout of 60 minutes.
+    private static Slot idleSlot() {
         PoolRules rules = new PoolRules(
                 "rstudio",
                 10,
@@ -97,13 +98,13 @@ class MachinePeriodsTest {
                 EngineGuarantees.EC2);
         RentedMachine rentedMachine = new RentedMachine(
                 TOKEN,
-                RentedMachine.Standing.RUNNING,
+                RentedMachine.Status.RUNNING,
                 NOON,
                 Optional.empty(),
                 new RentedMachine.Notes(true, Optional.empty()),
                 false);
-        UseSignals use = new UseSignals(Duration.ofHours(2), Duration.ofMinutes(58), 0, false, 0);
-        return PoolState.beginning(rules, 1, List.of())
+        ActivitySignals use = new ActivitySignals(Duration.ofHours(2), Duration.ofMinutes(58), 0, false, 0);
+        return PoolState.initial(rules, 1, List.of())
                 .on(new PoolEvent.Listed(List.of(rentedMachine), NOON), NOON)
                 .next()
                 .on(new PoolEvent.Answered(TOKEN, new Ownership.Held(new UserId("ada")), use), NOON)
@@ -117,14 +118,16 @@ class MachinePeriodsTest {
 
     @Test
     void a_machine_that_a_new_manager_finds_idle_was_used_until_then() {
-        Optional<UsagePeriod> first = MachinePeriods.look(Optional.empty(), idle(), MODEL, user -> Set.of(), NOON);
-        Optional<UsagePeriod> next = MachinePeriods.look(first, idle(), MODEL, user -> Set.of(), NOON.plusSeconds(5));
+        Optional<UsagePeriod> first =
+                MachinePeriods.observe(Optional.empty(), idleSlot(), MODEL, user -> Set.of(), NOON);
+        Optional<UsagePeriod> next =
+                MachinePeriods.observe(first, idleSlot(), MODEL, user -> Set.of(), NOON.plusSeconds(5));
         assertThat(List.of(first.orElseThrow(), next.orElseThrow()))
                 .extracting(period -> period.use() + " " + period.from())
                 .containsExactly("USED " + NOON.minus(Duration.ofHours(2)), "IDLE " + NOON.plusSeconds(5));
     }
 
-    private static PoolArrival came(String user, int from, int until, boolean given) {
+    private static PoolArrival arrival(String user, int from, int until, boolean given) {
         return new PoolArrival(
                 new AppId("rstudio"),
                 new UserId(user),
@@ -135,20 +138,20 @@ class MachinePeriodsTest {
                 given);
     }
 
-    /// The machine boots for ada alone, and both are told of: its boot, and her wait for it.
+    /// The machine boots only for Ada. Both the boot and her wait are recorded, but the wait must count only once.
     @Test
-    void who_waited_for_machines_is_told_by_arrivals_alone_also_where_two_managers_were_asked() {
-        MachineFacts facts = new MachineFacts(
-                List.of(seen(0, 2, Use.BOOTING, "ada"), seen(2, 20, Use.USED, "ada")),
+    void waiting_time_comes_only_from_arrivals_and_counts_once_across_managers() {
+        MachineUsageRecords facts = new MachineUsageRecords(
+                List.of(period(0, 2, UsageCategory.BOOTING, "ada"), period(2, 20, UsageCategory.USED, "ada")),
                 List.of(),
                 List.of(
-                        came("ada", 10, 120, true),
-                        came("ada", 0, 119, true),
-                        came("ben", 30, 90, false),
-                        came("ada", 1200, 1203, true)));
-        UsageQuery usageQuery =
-                new UsageQuery(By.APP, List.of(NOON, NOON.plusSeconds(3600)), true, Optional.empty(), Optional.empty());
-        Tally tally = new Tally(usageQuery);
+                        arrival("ada", 10, 120, true),
+                        arrival("ada", 0, 119, true),
+                        arrival("ben", 30, 90, false),
+                        arrival("ada", 1200, 1203, true)));
+        UsageQuery usageQuery = new UsageQuery(
+                GroupBy.APP, List.of(NOON, NOON.plusSeconds(3600)), true, Optional.empty(), Optional.empty());
+        UsageAggregator tally = new UsageAggregator(usageQuery);
         tally.add(facts);
         assertThat(tally.lines()).singleElement().satisfies(line -> {
             assertThat(line.sums().starts()).isEqualTo(2);
@@ -158,22 +161,24 @@ class MachinePeriodsTest {
     }
 
     @Test
-    void a_run_that_nobody_looked_at_was_its_boot() {
-        assertThat(new MachineFacts(List.of(), List.of(ran(0, 4)), List.of()).settled())
+    void an_unobserved_run_counts_as_booting() {
+        assertThat(new MachineUsageRecords(List.of(), List.of(ran(0, 4)), List.of()).reconciledPeriods())
                 .singleElement()
                 .satisfies(period -> {
-                    assertThat(period.use()).isEqualTo(Use.BOOTING);
+                    assertThat(period.use()).isEqualTo(UsageCategory.BOOTING);
                     assertThat(period.drawn().money()).isEqualTo(4000);
                 });
     }
 
     @Test
-    void two_runs_of_one_machine_leave_the_night_between_them_out() {
-        List<UsagePeriod> settled = new MachineFacts(
-                        List.of(seen(0, 10, Use.WARM, "_app.rstudio"), seen(600, 610, Use.USED, "ada")),
+    void the_time_between_two_runs_of_a_machine_is_not_counted() {
+        List<UsagePeriod> settled = new MachineUsageRecords(
+                        List.of(
+                                period(0, 10, UsageCategory.WARM, "_app.rstudio"),
+                                period(600, 610, UsageCategory.USED, "ada")),
                         List.of(ran(0, 10), ran(600, 615)),
                         List.of())
-                .settled();
+                .reconciledPeriods();
         assertThat(settled).extracting(period -> period.length().toMinutes()).containsExactly(10L, 15L);
     }
 }

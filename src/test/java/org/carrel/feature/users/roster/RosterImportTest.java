@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.carrel.auth.registry.UserDesk;
-import org.carrel.feature.users.roster.RosterImport.Step;
-import org.carrel.feature.users.roster.RosterImport.What;
+import org.carrel.auth.registry.UserService;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.UserProfile;
+import org.carrel.feature.users.roster.RosterImport.Action;
+import org.carrel.feature.users.roster.RosterImport.Step;
 import org.carrel.support.RegisteredUsers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,11 +25,11 @@ class RosterImportTest {
     private static final String FIRST = "name,email,group\nJo Ito,j.ito@uni.example,stats\n";
 
     private final RegisteredUsers registered = new RegisteredUsers(List::of, InstantSource.system());
-    private final UserDesk users = registered.users.desk();
+    private final UserService users = registered.users.service();
 
     private Step importOne(String list) throws Exception {
         return new RosterImport(users, _ -> Optional.empty(), Set.of("all"), Set.of("Tutors"))
-                .carryOut(Roster.read(list.getBytes(StandardCharsets.UTF_8))
+                .apply(Roster.read(list.getBytes(StandardCharsets.UTF_8))
                         .people()
                         .getFirst());
     }
@@ -40,7 +40,7 @@ class RosterImportTest {
     void a_later_list_does_not_give_a_newcomers_groups_to_somebody_else(String later) throws Exception {
         importOne(FIRST);
         Step step = importOne(later);
-        assertThat(step.what()).isEqualTo(What.SKIPPED);
+        assertThat(step.what()).isEqualTo(Action.SKIPPED);
         assertThat(step.notes().getFirst()).contains("different person (Jo Ito, j.ito@uni.example)");
         assertThat(users.user(JO).orElseThrow().groups()).containsExactlyInAnyOrder("all", "stats");
     }
@@ -68,7 +68,7 @@ class RosterImportTest {
         assertThat(importOne(FIRST).notes().getFirst()).contains("by name only");
         assertThat(importOne(FIRST).notes()).isEmpty();
         Step moved = importOne("user,name,email\nj.ito,Jo Ito,jo@new.example");
-        assertThat(moved.what()).isEqualTo(What.CHANGED);
+        assertThat(moved.what()).isEqualTo(Action.CHANGED);
         assertThat(moved.notes().getFirst()).contains("replaces", "j.ito@uni.example");
     }
 
@@ -80,14 +80,14 @@ class RosterImportTest {
     @Test
     void a_new_user_with_too_many_groups_is_skipped() throws Exception {
         String groups = IntStream.range(0, 64).mapToObj(i -> "g" + i).collect(Collectors.joining(","));
-        assertThat(importOne("user;group\njo;" + groups).what()).isEqualTo(What.SKIPPED);
+        assertThat(importOne("user;group\njo;" + groups).what()).isEqualTo(Action.SKIPPED);
     }
 
     @Test
     void a_real_name_is_kept_until_the_user_is_removed() throws Exception {
         importOne(FIRST);
-        AccountId account = registered.register.idOf(JO);
-        assertThat(registered.register.realNameOf(account)).contains("Jo Ito");
+        AccountId account = registered.registry.idOf(JO);
+        assertThat(registered.registry.realNameOf(account)).contains("Jo Ito");
         users.remove(JO);
         assertThat(users.profiles().of(account)).isEqualTo(UserProfile.NONE);
     }

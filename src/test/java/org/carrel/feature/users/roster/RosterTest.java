@@ -7,10 +7,10 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.users.roster.Roster.Person;
 import org.carrel.feature.users.roster.Roster.Skipped;
 import org.carrel.feature.users.roster.Roster.UnreadableException;
-import org.carrel.domain.user.UserId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RosterTest {
-    /// Two people, in each form that a class list has come in.
+    /// A German class list of two people. The tests expect the same two people in every list format.
     private static final String GERMAN = """
             Matrikelnummer;Nachname;Vorname;E-Mail-Adresse;Gruppe
             4711;Müller;Ada;ada.m@uni.example;Übung 3
@@ -29,7 +29,7 @@ class RosterTest {
         return Roster.read(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static void hasBoth(Roster roster) {
+    private static void assertBothPeople(Roster roster) {
         assertThat(roster.people()).extracting(Person::user).containsExactly(new UserId("ada.m"), new UserId("ben"));
         assertThat(roster.people().getFirst().profile().name()).isEqualTo("Ada Müller");
         assertThat(roster.people().getFirst().groups()).containsExactly("uebung-3");
@@ -42,8 +42,8 @@ class RosterTest {
     @ValueSource(strings = {"UTF-8", "windows-1252", "UTF-16LE", "UTF-16BE", "UTF-16"})
     void a_list_is_read_in_the_encodings_of_spreadsheets(String charset) throws Exception {
         Roster roster = Roster.read(GERMAN.replace("\n", "\r\n").getBytes(Charset.forName(charset)));
-        hasBoth(roster);
-        assertThat(roster.guessed()).isEqualTo(charset.equals("windows-1252") ? "Windows-1252" : "");
+        assertBothPeople(roster);
+        assertThat(roster.guessedEncoding()).isEqualTo(charset.equals("windows-1252") ? "Windows-1252" : "");
     }
 
     @ParameterizedTest
@@ -57,12 +57,12 @@ class RosterTest {
                 "\"Apellido(s)\";\"Nombre\";\"Dirección de correo\";\"Grupos\"\n\"Müller\";\"Ada\";\"ada.m@uni.example\";\"Übung 3\"\n\"Groß\";\"Ben\";\"ben@uni.example\";\"\"\n",
                 "USER ;Full name:;Group\nAda.M;Ada Müller;Übung 3\nada.m;Ada Müller;Übung 3\nben;Ben Groß;\n",
             })
-    void titles_separators_languages_and_lines_said_twice_change_nothing(String text) throws Exception {
-        hasBoth(read(text));
+    void title_rows_separators_languages_and_duplicate_rows_do_not_affect_the_result(String text) throws Exception {
+        assertBothPeople(read(text));
     }
 
     @Test
-    void who_has_neither_a_user_name_nor_an_address_is_called_by_the_name() throws Exception {
+    void derives_the_user_name_from_the_real_name_if_there_is_no_email_address() throws Exception {
         assertThat(read("Vorname;Nachname\nAnna Maria;von der Heide\nJosé;Núñez\n")
                         .people())
                 .extracting(it -> it.user().value())
@@ -70,7 +70,7 @@ class RosterTest {
     }
 
     @Test
-    void what_makes_nobody_is_skipped_with_its_line_and_the_reason() throws Exception {
+    void skips_invalid_rows_with_the_line_number_and_reason() throws Exception {
         Roster roster = read("""
                 name;e-mail;group
                 Ada Müller;ada@uni.example;
@@ -102,7 +102,7 @@ class RosterTest {
     }
 
     @Test
-    void addresses_copied_out_of_a_mail_are_a_list() throws Exception {
+    void reads_addresses_copied_from_an_email() throws Exception {
         assertThat(read("Ada Müller <ada.m@uni.example>;\n\nben@uni.example,\ncem\n")
                         .people())
                 .extracting(it -> it.user().value())
@@ -110,7 +110,7 @@ class RosterTest {
     }
 
     @Test
-    void a_users_file_is_taken_over_with_its_passwords_and_administrators() throws Exception {
+    void imports_a_users_file_with_its_passwords_and_administrators() throws Exception {
         String hash = "$2y$10$" + "a".repeat(53);
         Roster roster = read("# ours\nchef:" + hash + ":stats,admin\nben:wrong\n");
         assertThat(roster.people()).singleElement().satisfies(chef -> {
@@ -120,9 +120,9 @@ class RosterTest {
         assertThat(roster.skipped()).extracting(Skipped::line).containsExactly(3);
     }
 
-    /// A name in wrong letters would be a wrong user.
+    /// A name that is decoded incorrectly would create the wrong user.
     @Test
-    void letters_that_cannot_be_told_are_refused_with_the_cure() {
+    void rejects_an_unrecognized_encoding_and_suggests_utf_8() {
         for (String[] each : List.of(
                 new String[] {"IBM850", "Müller"},
                 new String[] {"x-MacRoman", "Müller"},
@@ -137,7 +137,7 @@ class RosterTest {
     }
 
     @Test
-    void a_file_that_is_no_list_says_what_to_do() {
+    void rejects_a_file_that_is_not_a_class_list_with_instructions() {
         assertThatThrownBy(() -> Roster.read(new byte[] {'P', 'K', 3, 4, 0})).hasMessageContaining("as CSV");
         assertThatThrownBy(() -> read("Ada Müller\nBen Groß\n")).hasMessageContaining("has no header row");
         assertThatThrownBy(() -> read("name;group\n")).hasMessageContaining("does not list any people");
@@ -145,7 +145,7 @@ class RosterTest {
     }
 
     @Test
-    void a_name_stays_on_its_line() throws Exception {
+    void replaces_control_characters_in_a_name() throws Exception {
         assertThat(read("name;mail\n\"Ada\u001b[1m\nMüller\";a@uni.example\n")
                         .people()
                         .getFirst()
@@ -155,14 +155,14 @@ class RosterTest {
     }
 
     @Test
-    void a_quote_that_is_never_closed_is_a_letter() throws Exception {
+    void an_unclosed_quote_is_an_ordinary_character() throws Exception {
         assertThat(read("name;group\n\"Ada;a\nBen;b\n").people())
                 .extracting(it -> it.user().value())
                 .containsExactly("ada", "ben");
     }
 
     private static List<String> users(Roster roster) {
-        return roster.people().stream().map(it -> it.user().forClients()).toList();
+        return roster.people().stream().map(it -> it.user().externalName()).toList();
     }
 
     /// A slash stands for a line break.

@@ -17,8 +17,8 @@ import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.storage.StoredCopies;
 
-/// The homes, replicas and held copies of one node, in memory. A file is a number. Snapshots and directories that are
-/// set aside for good are not kept, so a file that is only there counts as lost.
+/// An in-memory disk with the homes, replicas and held copies of one node. Each file is represented by a number.
+/// Snapshots and permanently archived directories are not modeled, so a file that exists only in those counts as lost.
 final class HomeDisk implements StoredCopies {
     private final Map<Place, Directory> directories = new TreeMap<>(
             Comparator.comparing(Place::user).thenComparing(Place::kind).thenComparing(Place::time));
@@ -89,7 +89,7 @@ final class HomeDisk implements StoredCopies {
         write(find(user, Kind.HOME), new Directory(home(user).label, all));
     }
 
-    /// The directory disappears, but its label stays.
+    /// Deletes the directory but keeps its label.
     void lose(StoredCopy copy) {
         directories.put(Place.of(copy), new Directory(copy.label(), false, Set.of()));
     }
@@ -122,7 +122,7 @@ final class HomeDisk implements StoredCopies {
     }
 
     @Override
-    public Optional<String> bringBack(StoredCopy held, Owner user, AccountId account, String folder)
+    public Optional<String> returnToUser(StoredCopy held, Owner user, AccountId account, String folder)
             throws IOException {
         Directory home = home(user);
         if (home.label.isOfOtherAccountThan(Optional.of(account)))

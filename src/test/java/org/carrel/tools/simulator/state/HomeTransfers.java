@@ -6,9 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import org.carrel.feature.homes.model.CopyFate.Ownership;
-import org.carrel.feature.homes.model.HomeCheck;
-import org.carrel.feature.homes.model.HomeCheck.Verdict;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.HomeLabel.Transfer;
 import org.carrel.domain.home.Lineage;
@@ -16,22 +13,27 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.home.StoredCopy.Content;
 import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.feature.homes.model.ReplicaHolders;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.homes.model.HomeCheck;
+import org.carrel.feature.homes.model.HomeCheck.Verdict;
+import org.carrel.feature.homes.model.ReplicaHolders;
+import org.carrel.feature.homes.model.StoredCopyDecision.Ownership;
 import org.carrel.tools.simulator.state.HomeDisk.Directory;
 
-/// Moves files between simulated disks as `Replicator`, `OwnReplicas` and `OwnDesk` do between real ones. Those classes
-/// need threads and rsync, so this class repeats their steps and calls the same decisions. Each transfer is atomic.
+/// Moves files between simulated disks as `Replicator`, `LocalReplicaService` and `LocalHomeService` do between real
+/// ones. Those classes need threads and rsync, so this class repeats their steps and calls the same decisions. Each
+/// transfer is atomic.
 final class HomeTransfers {
-    private final Cluster cluster;
+    private final StateSimulationCluster cluster;
 
-    HomeTransfers(Cluster cluster) {
+    HomeTransfers(StateSimulationCluster cluster) {
         this.cluster = cluster;
     }
 
-    /// One round of the replicator and the caretaker. A step that a full disk prevents is left for a later round.
-    void round(Node node) throws InterruptedException {
+    /// Runs one round of the replicator and the caretaker. A step that fails on a full disk is retried in a later
+    /// round.
+    void round(StateSimulationNode node) throws InterruptedException {
         refreshLocations(node);
         List<Owner> users =
                 node.homes.registry.all().entries().keySet().stream().sorted().toList();
@@ -44,7 +46,7 @@ final class HomeTransfers {
         for (StoredCopy copy : node.homeDisk.all()) if (copy.kind() == Kind.HELD) attempt(() -> sendBack(node, copy));
     }
 
-    private static void attempt(Node.Action action) throws InterruptedException {
+    private static void attempt(StateSimulationNode.Action action) throws InterruptedException {
         try {
             action.run();
         } catch (IOException _) {
@@ -53,32 +55,32 @@ final class HomeTransfers {
     }
 
     /// A node reads the locations of the other nodes once after its start.
-    void refreshLocations(Node node) {
-        for (Node peer : cluster.peersOf(node))
-            if (node.askedForLocations.add(peer)) node.homes.registry.learn(peer.homes.registry.all());
+    void refreshLocations(StateSimulationNode node) {
+        for (StateSimulationNode peer : cluster.peersOf(node))
+            if (node.askedForLocations.add(peer)) node.homes.registry.merge(peer.homes.registry.all());
     }
 
     /// Compares a home with its replicas, and starts a recovery if the verdict calls for it.
-    Verdict check(Node node, Owner user) throws IOException, InterruptedException {
+    Verdict check(StateSimulationNode node, Owner user) throws IOException, InterruptedException {
         StoredCopy home = node.homeDisk.find(user, Kind.HOME);
         if (!node.homes.owns(user, home.label())) return new Verdict.Wait();
         List<HomeCheck.Replica> replicas = new ArrayList<>();
-        for (Node holder : cluster.nodes)
-            if (holder.side == node.side)
+        for (StateSimulationNode holder : cluster.nodes)
+            if (holder.partition == node.partition)
                 replicaAt(holder, user)
                         .filter(replica -> node.homes.owns(user, replica.label()))
                         .ifPresent(replicas::add);
         boolean allResponded = cluster.peersOf(node).size() == cluster.nodes.size() - 1;
         Verdict verdict = new HomeCheck(node.name, home, replicas, false, allResponded).verdict();
         if (verdict instanceof Verdict.Recover(var name)) {
-            Node holder = cluster.node(name);
+            StateSimulationNode holder = cluster.node(name);
             if (isHomeOn(node, holder, user)) promote(holder, user);
-            node.homes.registry.learn(holder.homes.registry.all());
+            node.homes.registry.merge(holder.homes.registry.all());
         }
         return verdict;
     }
 
-    Optional<HomeCheck.Replica> replicaAt(Node holder, Owner user) {
+    Optional<HomeCheck.Replica> replicaAt(StateSimulationNode holder, Owner user) {
         StoredCopy copy = holder.homeDisk.find(user, Kind.REPLICA);
         return copy.label()
                 .transfer()
@@ -87,7 +89,7 @@ final class HomeTransfers {
                         holder.name, last.from(), last.at(), copy.label(), copy.content() == Content.EMPTY));
     }
 
-    void promote(Node holder, Owner user) throws IOException, InterruptedException {
+    void promote(StateSimulationNode holder, Owner user) throws IOException, InterruptedException {
         StoredCopy replica = holder.homeDisk.find(user, Kind.REPLICA);
         holder.homes.replaceDirectory(user, () -> {
             holder.homeDisk.install(user, holder.homeDisk.read(replica));
@@ -96,9 +98,9 @@ final class HomeTransfers {
         cluster.log(holder, "makes its replica the home of " + user);
     }
 
-    private void send(Node node, Owner user) throws IOException {
+    private void send(StateSimulationNode node, Owner user) throws IOException {
         StoredCopy home = node.homeDisk.find(user, Kind.HOME);
-        Optional<Node> holder = cluster.peersOf(node).stream()
+        Optional<StateSimulationNode> holder = cluster.peersOf(node).stream()
                 .filter(peer -> replicaAt(peer, user)
                         .filter(it -> it.label().divergesFrom(home.label()))
                         .isPresent())
@@ -106,17 +108,17 @@ final class HomeTransfers {
                 .or(() -> chooseHolder(node, user));
         HomeLabel label = advance(node, home);
         if (holder.isEmpty()) return;
-        Node to = holder.get();
+        StateSimulationNode to = holder.get();
         if (!to.homes.owns(user, label) || !isHomeOn(node, to, user) || !makeRoom(to, user, label)) return;
         Transfer transfer = new Transfer(node.name, to.clock.instant(), to.clock.instant(), "");
         Set<Integer> files = node.homeDisk.home(user).files();
         to.homeDisk.write(
                 to.homeDisk.find(user, Kind.REPLICA),
-                new Directory(label.with(to.register.idOf((UserId) user)).with(transfer), files));
-        cluster.log(node, "replicates the home of " + user + " to " + to + ": " + Homes.sorted(files));
+                new Directory(label.with(to.registry.idOf((UserId) user)).with(transfer), files));
+        cluster.log(node, "replicates the home of " + user + " to " + to + ": " + HomesSimulation.sorted(files));
     }
 
-    private Optional<Node> chooseHolder(Node node, Owner user) {
+    private Optional<StateSimulationNode> chooseHolder(StateSimulationNode node, Owner user) {
         List<ReplicaHolders.Candidate> candidates = cluster.peersOf(node).stream()
                 .map(peer -> new ReplicaHolders.Candidate(
                         peer.name, true, !peer.isFull(), replicaAt(peer, user).map(HomeCheck.Replica::at)))
@@ -124,7 +126,7 @@ final class HomeTransfers {
         return ReplicaHolders.choose(user, candidates).map(cluster::node);
     }
 
-    private HomeLabel advance(Node node, StoredCopy home) throws IOException {
+    private HomeLabel advance(StateSimulationNode node, StoredCopy home) throws IOException {
         String writer = node.run + "."
                 + node.homes.registry.entry(home.user()).orElseThrow().version();
         Lineage lineage = home.label().lineage().orElseGet(this::newLineage);
@@ -134,7 +136,7 @@ final class HomeTransfers {
         }
         if (node.unrecordedHomes.remove(home.user())) lineage = lineage.unrecorded(writer);
         HomeLabel next = home.label().with(lineage.next(writer));
-        if (next.account().isEmpty()) next = next.with(node.register.idOf((UserId) home.user()));
+        if (next.account().isEmpty()) next = next.with(node.registry.idOf((UserId) home.user()));
         node.homeDisk.relabel(home, next);
         return next;
     }
@@ -144,7 +146,7 @@ final class HomeTransfers {
     }
 
     /// @return whether a home with this label may now replace the node's replica
-    private static boolean makeRoom(Node node, Owner user, HomeLabel offered) throws IOException {
+    private static boolean makeRoom(StateSimulationNode node, Owner user, HomeLabel offered) throws IOException {
         StoredCopy replica = node.homeDisk.find(user, Kind.REPLICA);
         Ownership ownership = node.homes.ownershipOf(replica);
         if (ownership == Ownership.UNKNOWN) return false;
@@ -154,7 +156,7 @@ final class HomeTransfers {
         return !replica.label().divergesFrom(offered) || node.homeDisk.hold(replica, false);
     }
 
-    private void retireReplicaBesideHome(Node node, Owner user) throws IOException {
+    private void retireReplicaBesideHome(StateSimulationNode node, Owner user) throws IOException {
         StoredCopy home = node.homeDisk.find(user, Kind.HOME);
         Optional<HomeCheck.Replica> replica = replicaAt(node, user);
         if (replica.isEmpty()
@@ -163,49 +165,51 @@ final class HomeTransfers {
         if (makeRoom(node, user, home.label())) retire(node, node.homeDisk.find(user, Kind.REPLICA));
     }
 
-    private static void retire(Node node, StoredCopy replica) throws IOException {
+    private static void retire(StateSimulationNode node, StoredCopy replica) throws IOException {
         node.homeDisk.write(replica, Directory.NONE.with(replica.label().accountOnly()));
     }
 
-    private void sendBack(Node node, StoredCopy held) throws IOException {
+    private void sendBack(StateSimulationNode node, StoredCopy held) throws IOException {
         Optional<UserId> heir = node.homes.heirOf(held);
-        Optional<Node> home = heir.flatMap(node.homes.registry::of).map(cluster::node);
+        Optional<StateSimulationNode> home =
+                heir.flatMap(node.homes.registry::of).map(cluster::node);
         if (home.filter(cluster.peersOf(node)::contains).isEmpty()) return;
         UserId user = heir.get();
-        Node to = home.get();
+        StateSimulationNode to = home.get();
         Directory target = to.homeDisk.home(user);
-        if (!to.homes.owns(user, held.label().with(node.register.idOf(user)))
+        if (!to.homes.owns(user, held.label().with(node.registry.idOf(user)))
                 || !to.homes.registry.isHere(user)
                 || !to.homes.owns(user, target.label())
                 || !target.exists()) return;
         Set<Integer> files = node.homeDisk.read(held).files();
         to.homeDisk.addToHome(user, files);
-        cluster.log(node, "returns " + Homes.sorted(files) + " to the home of " + user + " on " + to);
+        cluster.log(node, "returns " + HomesSimulation.sorted(files) + " to the home of " + user + " on " + to);
         node.homeDisk.relabel(held, HomeLabel.NONE);
     }
 
-    /// `carrel home move`
-    void move(Node to, UserId user, boolean withFiles) throws IOException, InterruptedException {
-        cluster.peersOf(to).forEach(peer -> to.homes.registry.learn(peer.homes.registry.all()));
-        Optional<Node> home = to.homes.registry.of(user).map(cluster::node).filter(it -> it != to);
+    /// Simulates `carrel home move`.
+    void move(StateSimulationNode to, UserId user, boolean withFiles) throws IOException, InterruptedException {
+        cluster.peersOf(to).forEach(peer -> to.homes.registry.merge(peer.homes.registry.all()));
+        Optional<StateSimulationNode> home =
+                to.homes.registry.of(user).map(cluster::node).filter(it -> it != to);
         if (home.isEmpty()) return;
-        Node from = home.get();
+        StateSimulationNode from = home.get();
         if (!withFiles) {
-            HomeLabel label = HomeLabel.NONE.with(to.register.idOf(user)).with(newLineage());
+            HomeLabel label = HomeLabel.NONE.with(to.registry.idOf(user)).with(newLineage());
             to.homes.replaceDirectory(user, () -> to.homeDisk.install(user, new Directory(label, Set.of())));
         } else {
-            if (from.side != to.side || !from.homes.registry.isHere(user)) return;
+            if (from.partition != to.partition || !from.homes.registry.isHere(user)) return;
             Verdict verdict = check(from, user);
             if (!(verdict instanceof Verdict.Good || verdict instanceof Verdict.DoNotReplicate)) return;
             to.homes.replaceDirectory(user, () -> to.homeDisk.install(user, from.homeDisk.home(user)));
-            from.homes.registry.learn(to.homes.registry.all());
+            from.homes.registry.merge(to.homes.registry.all());
             if (!from.homes.registry.isHere(user) && !from.isFull())
                 from.homeDisk.write(from.homeDisk.find(user, Kind.HOME), Directory.NONE);
         }
         cluster.log(to, "takes the home of " + user + " from " + from + (withFiles ? "" : " without files"));
     }
 
-    private static boolean isHomeOn(Node home, Node accordingTo, Owner user) {
+    private static boolean isHomeOn(StateSimulationNode home, StateSimulationNode accordingTo, Owner user) {
         Optional<NodeName> recorded = accordingTo.homes.registry.of(user);
         return recorded.equals(Optional.of(home.name));
     }

@@ -19,8 +19,9 @@ import org.slf4j.Marker;
 public final class StateSimulator implements AutoCloseable {
     private final Path keyDirectory;
     private final Thread thread = Thread.currentThread();
-    /// The simulated faults would fill the log with errors. Tests in other threads keep their logs.
-    private final TurboFilter silence = new TurboFilter() {
+    /// Suppresses logging on the simulator's thread, because the simulated faults would fill the log with errors.
+    /// Tests in other threads keep their logs.
+    private final TurboFilter logFilter = new TurboFilter() {
         @Override
         public FilterReply decide(
                 Marker marker, Logger logger, Level level, String text, Object[] all, Throwable cause) {
@@ -28,7 +29,7 @@ public final class StateSimulator implements AutoCloseable {
         }
     };
 
-    /// @param violation starts with the name of the invariant
+    /// @param violation a description that starts with the name of the invariant, or empty if all invariants held
     record Result(long seed, List<String> history, Optional<String> violation) {
         @Override
         public String toString() {
@@ -38,10 +39,11 @@ public final class StateSimulator implements AutoCloseable {
 
     StateSimulator() throws IOException {
         keyDirectory = Files.createTempDirectory("carrel-simulator");
-        logging().addTurboFilter(silence);
+        logging().addTurboFilter(logFilter);
     }
 
-    /// The first violation among the seeds from 1 to `lastSeed`, for `PlantedBug`.
+    /// Returns the first violation among the seeds from 1 to `lastSeed`. `PlantedBug` calls this method by
+    /// reflection.
     public static Optional<String> brokenBy(long lastSeed) throws IOException {
         try (StateSimulator simulator = new StateSimulator()) {
             for (long seed = 1; seed <= lastSeed; seed++) {
@@ -55,9 +57,9 @@ public final class StateSimulator implements AutoCloseable {
     Result run(long seed) {
         List<String> history = new ArrayList<>();
         try {
-            new History(seed, keyDirectory, history::add).run();
+            new StateSimulationRun(seed, keyDirectory, history::add).run();
             return new Result(seed, history, Optional.empty());
-        } catch (Violation violation) {
+        } catch (StateInvariantViolation violation) {
             return new Result(seed, history, Optional.of(violation.getMessage()));
         } catch (IOException | InterruptedException | RuntimeException failed) {
             throw new AssertionError(new Result(seed, history, Optional.of(failed.toString())).toString(), failed);
@@ -70,7 +72,7 @@ public final class StateSimulator implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        logging().getTurboFilterList().remove(silence);
+        logging().getTurboFilterList().remove(logFilter);
         Files.deleteIfExists(keyDirectory.resolve("key"));
         Files.delete(keyDirectory);
     }

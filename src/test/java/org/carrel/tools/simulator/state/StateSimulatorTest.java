@@ -6,10 +6,10 @@ import java.io.IOException;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 
-/// A violation prints its seed and its history. To repeat one, run
+/// Runs the state simulator. A violation is printed with its seed and its history. To reproduce a violation, run
 /// `./carrel test --long simulate-state sim.first=SEED sim.histories=1`.
 public class StateSimulatorTest {
-    /// The seeds of the planted bugs must be among these.
+    /// The number of seeds that run by default. The seeds of the planted bugs must be in this range.
     public static final int SEEDS = 100;
 
     @Test

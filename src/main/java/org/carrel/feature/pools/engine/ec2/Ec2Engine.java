@@ -20,14 +20,14 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.carrel.feature.pools.model.Generation;
-import org.carrel.feature.pools.model.PoolEvent;
-import org.carrel.feature.pools.model.PoolEvent.Refusal;
-import org.carrel.feature.pools.model.Rental;
-import org.carrel.feature.pools.model.RentedMachine;
-import org.carrel.feature.pools.model.SlotToken;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.engine.MachineEngine;
+import org.carrel.feature.pools.model.Generation;
+import org.carrel.feature.pools.model.MachineTemplate;
+import org.carrel.feature.pools.model.PoolEvent;
+import org.carrel.feature.pools.model.PoolEvent.Refusal;
+import org.carrel.feature.pools.model.RentedMachine;
+import org.carrel.feature.pools.model.SlotToken;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -51,51 +51,54 @@ import software.amazon.awssdk.services.ec2.model.ShutdownBehavior;
 import software.amazon.awssdk.services.ec2.model.Tag;
 import software.amazon.awssdk.services.ec2.model.TagSpecification;
 
-/// Amazon EC2. A machine is found by its client token, which nobody can change, and never by its tags.
+/// Provides pool machines on Amazon EC2. A machine is identified by its immutable client token, never by its tags.
 ///
-/// Credentials come from where AWS's own programs look: environment, `~/.aws`, the role of the machine this runs on.
-/// Loaded only where a pool is configured: see `Engines`.
+/// Credentials come from the standard AWS sources: the environment, `~/.aws` and the instance role. This class is
+/// loaded only if a pool is configured; see `MachineEngines`.
 public final class Ec2Engine implements MachineEngine {
     private static final Logger log = LoggerFactory.getLogger(Ec2Engine.class);
-    /// of one call, from the first byte to the last
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
-    private static final int PAGE = 1000;
-    /// 1000 machines, and all that ended within the last hour
-    private static final int PAGES_MOST = 20;
-    /// From a container on the machine it is one more than from the machine itself. Source: EC2 user guide, "Configure
-    /// the Instance Metadata Service options"
+    /// The timeout for a complete API call.
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
+    private static final int PAGE_SIZE = 1000;
+    /// The maximum number of result pages, which allows for 1000 machines plus those that terminated within the
+    /// last hour.
+    private static final int MAX_PAGES = 20;
+    /// The metadata hop limit for containers, which are one hop further away than the host. Source: EC2 user guide,
+    /// "Configure the Instance Metadata Service options".
     private static final int HOPS_TO_CONTAINERS = 2;
 
-    private final Rental rental;
+    private final MachineTemplate template;
     private final Ec2Client client;
     private final ThreadLocal<Instant> signedAt = new ThreadLocal<>();
     private final Map<SlotToken, String> ids = new ConcurrentHashMap<>();
     private final Ec2Listing ec2Listing;
 
-    public Ec2Engine(Rental rental, InstantSource time) {
-        this.rental = rental;
-        this.ec2Listing = new Ec2Listing(rental, time);
+    public Ec2Engine(MachineTemplate template, InstantSource time) {
+        this.template = template;
+        this.ec2Listing = new Ec2Listing(template, time);
         AwsHttpService.install();
         Ec2ClientBuilder builder = Ec2Client.builder()
                 .httpClientBuilder(new AwsHttpService()
                         .createHttpClientBuilder()
                         .connectionTimeout(Duration.ofSeconds(5))
-                        .socketTimeout(PATIENCE))
+                        .socketTimeout(CALL_TIMEOUT))
                 .authSchemeProvider(this::signing)
-                .overrideConfiguration(it -> it.apiCallTimeout(PATIENCE).retryStrategy(AwsRetryStrategy.doNotRetry()));
-        if (!rental.region().isEmpty()) builder.region(Region.of(rental.region()));
-        rental.endpoint().map(URI::create).ifPresent(builder::endpointOverride);
+                .overrideConfiguration(
+                        it -> it.apiCallTimeout(CALL_TIMEOUT).retryStrategy(AwsRetryStrategy.doNotRetry()));
+        if (!template.region().isEmpty()) builder.region(Region.of(template.region()));
+        template.endpoint().map(URI::create).ifPresent(builder::endpointOverride);
         this.client = builder.build();
     }
 
-    /// A launch is signed with the time at which it was decided: the engine refuses it some minutes later,
-    /// wherever it lay meanwhile.
-    private List<AuthSchemeOption> signing(Ec2AuthSchemeParams asked) {
-        List<AuthSchemeOption> usual = Ec2AuthSchemeProvider.defaultProvider().resolveAuthScheme(asked);
+    /// Signs a launch request with the time at which the launch was decided. EC2 then rejects the request if it is
+    /// delayed by more than a few minutes.
+    private List<AuthSchemeOption> signing(Ec2AuthSchemeParams parameters) {
+        List<AuthSchemeOption> defaults =
+                Ec2AuthSchemeProvider.defaultProvider().resolveAuthScheme(parameters);
         Instant decided = signedAt.get();
-        if (decided == null) return usual;
+        if (decided == null) return defaults;
         Clock then = Clock.fixed(decided, ZoneOffset.UTC);
-        return usual.stream()
+        return defaults.stream()
                 .map(option -> option.toBuilder()
                         .putSignerProperty(HttpSigner.SIGNING_CLOCK, then)
                         .build())
@@ -105,29 +108,29 @@ public final class Ec2Engine implements MachineEngine {
     @Override
     public List<Found> list() throws IOException {
         List<Found> found = new ArrayList<>();
-        for (Instance instance : describe(filter("client-token", "carrel-" + rental.pool() + "-*")))
-            // the filter's star also finds the pool `lab-2` for `lab`
+        for (Instance instance : describe(filter("client-token", "carrel-" + template.pool() + "-*")))
+            // The wildcard for the pool `lab` also matches the pool `lab-2`.
             token(instance)
-                    .filter(it -> it.pool().equals(rental.pool()))
-                    .ifPresent(token -> found.add(known(token, instance)));
-        forgetBut(found, false);
+                    .filter(it -> it.pool().equals(template.pool()))
+                    .ifPresent(token -> found.add(remember(token, instance)));
+        retainListed(found, false);
         return found;
     }
 
     @Override
     public List<Found> inherited() throws IOException {
-        if (!rental.inherits()) return List.of();
+        if (!template.inherits()) return List.of();
         List<Found> found = new ArrayList<>();
         List<Instance> older = describe(
-                filter("tag:" + Ec2Listing.PURPOSE, rental.purpose()),
-                filter("tag-key", Ec2Listing.USER),
+                filter("tag:" + Ec2Listing.PURPOSE_TAG, template.purpose()),
+                filter("tag-key", Ec2Listing.USER_TAG),
                 filter("instance-state-name", "pending", "running"));
         for (Instance instance : older) {
             if (token(instance).isPresent()) continue;
-            Found machine = known(inheritedToken(instance.instanceId()), instance);
+            Found machine = remember(inheritedToken(instance.instanceId()), instance);
             if (machine.machine().notes().holder().isPresent()) found.add(machine);
         }
-        forgetBut(found, true);
+        retainListed(found, true);
         return found;
     }
 
@@ -135,25 +138,27 @@ public final class Ec2Engine implements MachineEngine {
         return Optional.ofNullable(instance.clientToken()).flatMap(SlotToken::parse);
     }
 
-    /// The same for the same machine. Its round was in 1970, so no launch ever has it; its number is above those of
-    /// all slots.
+    /// Derives a stable token from the ID of an inherited instance. The token uses round 0 (in 1970), which no
+    /// launch uses, and a number above those of all slots.
     private SlotToken inheritedToken(String id) {
         Generation number = new Generation(0, (id.hashCode() & 0x7ffffffe | 1 << 10) + 1);
-        return new SlotToken(rental.pool(), SlotToken.SLOTS_MOST, number);
+        return new SlotToken(template.pool(), SlotToken.MAX_SLOTS, number);
     }
 
-    private Found known(SlotToken token, Instance instance) {
+    private Found remember(SlotToken token, Instance instance) {
         ids.put(token, instance.instanceId());
         return ec2Listing.of(token, instance);
     }
 
-    /// What isn't listed any more is forgotten, of those that are inherited or of the others.
-    private void forgetBut(List<Found> listed, boolean inherited) {
+    /// Removes the cached data of machines that are no longer listed, either for the inherited machines or for the
+    /// pool's own machines.
+    private void retainListed(List<Found> listed, boolean inherited) {
         Set<SlotToken> known =
                 listed.stream().map(found -> found.machine().token()).collect(Collectors.toSet());
-        Predicate<SlotToken> isOver = token -> (token.generation().round() == 0) == inherited && !known.contains(token);
-        ids.keySet().removeIf(isOver);
-        ec2Listing.forget(isOver);
+        Predicate<SlotToken> isUnlisted =
+                token -> (token.generation().round() == 0) == inherited && !known.contains(token);
+        ids.keySet().removeIf(isUnlisted);
+        ec2Listing.forget(isUnlisted);
     }
 
     private static Filter filter(String name, String... values) {
@@ -161,21 +166,22 @@ public final class Ec2Engine implements MachineEngine {
     }
 
     private List<Instance> describe(Filter... filters) throws IOException {
-        DescribeInstancesRequest.Builder asked =
-                DescribeInstancesRequest.builder().maxResults(PAGE).filters(filters);
+        DescribeInstancesRequest.Builder request =
+                DescribeInstancesRequest.builder().maxResults(PAGE_SIZE).filters(filters);
         List<Instance> instances = new ArrayList<>();
         try {
-            for (int page = 0; page < PAGES_MOST; page++) {
-                DescribeInstancesResponse answer = client.describeInstances(asked.build());
-                answer.reservations().forEach(reservation -> instances.addAll(reservation.instances()));
-                String next = answer.nextToken();
+            for (int page = 0; page < MAX_PAGES; page++) {
+                DescribeInstancesResponse response = client.describeInstances(request.build());
+                response.reservations().forEach(reservation -> instances.addAll(reservation.instances()));
+                String next = response.nextToken();
                 if (next == null || next.isEmpty()) return instances;
-                asked.nextToken(next);
+                request.nextToken(next);
             }
         } catch (SdkException failed) {
-            throw new IOException(Ec2Errors.words(failed), failed);
+            throw new IOException(Ec2Errors.describe(failed), failed);
         }
-        throw new IOException("EC2 lists more than " + PAGES_MOST * PAGE + " instances for the pool " + rental.pool());
+        throw new IOException(
+                "EC2 lists more than " + MAX_PAGES * PAGE_SIZE + " instances for the pool " + template.pool());
     }
 
     @Override
@@ -185,33 +191,33 @@ public final class Ec2Engine implements MachineEngine {
             Instance instance =
                     client.runInstances(request(token, bound)).instances().getFirst();
             ids.put(token, instance.instanceId());
-            RentedMachine.Standing standing = Ec2Listing.standing(instance);
+            RentedMachine.Status status = Ec2Listing.status(instance);
             log.info(
                     "machine launched pool={} slot={} id={} token={} standing={}",
-                    rental.pool(),
+                    template.pool(),
                     token.slot(),
                     instance.instanceId(),
                     token,
-                    standing);
-            return new PoolEvent.Launched(token, standing);
+                    status);
+            return new PoolEvent.Launched(token, status);
         } catch (SdkException failed) {
-            if (Ec2Errors.isOver(failed)) return new PoolEvent.Launched(token, RentedMachine.Standing.ENDED);
+            if (Ec2Errors.isTerminated(failed)) return new PoolEvent.Launched(token, RentedMachine.Status.ENDED);
             return refused("launch", token, failed);
         } finally {
             signedAt.remove();
         }
     }
 
-    private PoolEvent.Refused refused(String what, SlotToken token, SdkException failed) {
-        Refusal why = Ec2Errors.of(failed);
+    private PoolEvent.Refused refused(String operation, SlotToken token, SdkException failed) {
+        Refusal reason = Ec2Errors.classify(failed);
         log.warn(
                 "EC2 request failed pool={} call={} token={} as={} cause=\"{}\"",
-                rental.pool(),
-                what,
+                template.pool(),
+                operation,
                 token,
-                why,
-                Ec2Errors.words(failed));
-        return new PoolEvent.Refused(token, why);
+                reason,
+                Ec2Errors.describe(failed));
+        return new PoolEvent.Refused(token, reason);
     }
 
     private RunInstancesRequest request(SlotToken token, Optional<UserId> bound) {
@@ -220,11 +226,12 @@ public final class Ec2Engine implements MachineEngine {
                 .clientToken(token.text())
                 .minCount(1)
                 .maxCount(1)
-                .imageId(rental.image())
-                .instanceType(rental.type())
-                // one that rests switches itself off, and is to be there afterwards
-                .instanceInitiatedShutdownBehavior(rental.isSpot() ? ShutdownBehavior.TERMINATE : ShutdownBehavior.STOP)
-                // a page that a program on the machine can be made to fetch can't carry this header
+                .imageId(template.image())
+                .instanceType(template.type())
+                // A surplus machine shuts itself down, and must still exist afterward.
+                .instanceInitiatedShutdownBehavior(
+                        template.isSpot() ? ShutdownBehavior.TERMINATE : ShutdownBehavior.STOP)
+                // Require IMDSv2, because a forged request (SSRF) cannot include its token header.
                 .metadataOptions(it -> it.httpTokens(HttpTokensState.REQUIRED))
                 .tagSpecifications(List.of(
                         TagSpecification.builder()
@@ -235,27 +242,29 @@ public final class Ec2Engine implements MachineEngine {
                                 .resourceType(ResourceType.VOLUME)
                                 .tags(tags)
                                 .build()));
-        // the older service's machines run R in a container, which had the machine's role
-        if (rental.inherits())
+        // The legacy service's machines run R in a container that has access to the instance role.
+        if (template.inherits())
             run.metadataOptions(
                     it -> it.httpTokens(HttpTokensState.REQUIRED).httpPutResponseHopLimit(HOPS_TO_CONTAINERS));
-        String told = rental.userData(token, bound);
-        if (!told.isEmpty()) run.userData(Base64.getEncoder().encodeToString(told.getBytes(StandardCharsets.UTF_8)));
-        if (!rental.key().isEmpty()) run.keyName(rental.key());
-        if (!rental.groups().isEmpty()) run.securityGroupIds(rental.groups());
-        if (!rental.subnet().isEmpty()) run.subnetId(rental.subnet());
-        if (!rental.profile().isEmpty()) run.iamInstanceProfile(it -> it.name(rental.profile()));
-        if (rental.isSpot()) run.instanceMarketOptions(it -> it.marketType(MarketType.SPOT));
+        String userData = template.userData(token, bound);
+        if (!userData.isEmpty())
+            run.userData(Base64.getEncoder().encodeToString(userData.getBytes(StandardCharsets.UTF_8)));
+        if (!template.key().isEmpty()) run.keyName(template.key());
+        if (!template.groups().isEmpty()) run.securityGroupIds(template.groups());
+        if (!template.subnet().isEmpty()) run.subnetId(template.subnet());
+        if (!template.profile().isEmpty()) run.iamInstanceProfile(it -> it.name(template.profile()));
+        if (template.isSpot()) run.instanceMarketOptions(it -> it.marketType(MarketType.SPOT));
         return run.build();
     }
 
-    /// `Purpose` and `userId` in the words of the older service, for programs that read them.
+    /// Builds the tags for a launch. `Purpose` and `userId` match the legacy service's tags, which other programs
+    /// read.
     private List<Tag> tags(SlotToken token, Optional<UserId> bound) {
-        Map<String, String> tags = new TreeMap<>(rental.tags());
-        tags.putIfAbsent("Name", "carrel " + rental.pool() + " " + token.slot());
-        tags.put(Ec2Listing.PURPOSE, rental.purpose());
-        tags.put(Ec2Listing.SETTINGS, ec2Listing.settings);
-        bound.ifPresent(user -> tags.put(Ec2Listing.USER, user.forClients()));
+        Map<String, String> tags = new TreeMap<>(template.tags());
+        tags.putIfAbsent("Name", "carrel " + template.pool() + " " + token.slot());
+        tags.put(Ec2Listing.PURPOSE_TAG, template.purpose());
+        tags.put(Ec2Listing.SETTINGS_TAG, ec2Listing.fingerprint);
+        bound.ifPresent(user -> tags.put(Ec2Listing.USER_TAG, user.externalName()));
         return tags.entrySet().stream()
                 .map(entry -> tag(entry.getKey(), entry.getValue()))
                 .toList();
@@ -285,17 +294,18 @@ public final class Ec2Engine implements MachineEngine {
     }
 
     @Override
-    public void note(SlotToken token, RentedMachine.Notes notes, Instant now) throws IOException {
+    public void tag(SlotToken token, RentedMachine.Notes notes, Instant now) throws IOException {
         List<Tag> tags = new ArrayList<>();
         if (notes.ready())
-            tags.add(tag(Ec2Listing.READY, ec2Listing.readySince(token).orElse(Ec2Listing.text(now))));
-        tags.add(tag(Ec2Listing.USER, notes.holder().map(UserId::forClients).orElse("")));
+            tags.add(tag(Ec2Listing.READY_TAG, ec2Listing.readySince(token).orElse(Ec2Listing.text(now))));
+        tags.add(tag(
+                Ec2Listing.USER_TAG, notes.holder().map(UserId::externalName).orElse("")));
         write(token, tags);
     }
 
     @Override
     public void used(SlotToken token, Instant at) throws IOException {
-        write(token, List.of(tag(Ec2Listing.USED, Ec2Listing.text(at))));
+        write(token, List.of(tag(Ec2Listing.USED_TAG, Ec2Listing.text(at))));
     }
 
     private void write(SlotToken token, List<Tag> tags) throws IOException {
@@ -307,7 +317,7 @@ public final class Ec2Engine implements MachineEngine {
         try {
             call.run();
         } catch (SdkException failed) {
-            throw new IOException(Ec2Errors.words(failed), failed);
+            throw new IOException(Ec2Errors.describe(failed), failed);
         }
     }
 
@@ -317,8 +327,8 @@ public final class Ec2Engine implements MachineEngine {
         return id;
     }
 
-    /// A machine's address is believed only where it can be one: an engine somewhere else has none on this machine's
-    /// own loopback, nor where machines ask for their credentials.
+    /// Returns whether an address could belong to an instance. Link-local addresses, which include the metadata
+    /// service, are rejected. Loopback addresses are accepted only if the API endpoint is also local.
     static boolean isPlausible(InetAddress address, Optional<String> endpoint) {
         if (address.isAnyLocalAddress() || address.isLinkLocalAddress() || address.isMulticastAddress()) return false;
         return !address.isLoopbackAddress()
@@ -328,7 +338,7 @@ public final class Ec2Engine implements MachineEngine {
                         .isPresent();
     }
 
-    static Optional<InetSocketAddress> at(String address, int port, Optional<String> endpoint) {
+    static Optional<InetSocketAddress> socketAddress(String address, int port, Optional<String> endpoint) {
         InetAddress literal = InetAddress.ofLiteral(address);
         return isPlausible(literal, endpoint) ? Optional.of(new InetSocketAddress(literal, port)) : Optional.empty();
     }

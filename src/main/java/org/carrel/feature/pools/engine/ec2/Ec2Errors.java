@@ -8,7 +8,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
 
-/// What EC2's errors mean for a pool. Source: EC2 API reference, "Error codes for the Amazon EC2 API".
+/// Classifies and describes EC2 errors for a pool. Source: EC2 API reference, "Error codes for the Amazon EC2 API".
 final class Ec2Errors {
     private static final Set<String> THROTTLED = Set.of(
             "RequestLimitExceeded",
@@ -17,7 +17,7 @@ final class Ec2Errors {
             "RequestThrottled",
             "Client.RequestLimitExceeded");
 
-    /// what passes by itself, or when other machines end
+    /// The capacity errors, which clear over time or when other machines terminate.
     private static final Set<String> CAPACITY = Set.of(
             "InsufficientInstanceCapacity",
             "InsufficientHostCapacity",
@@ -31,64 +31,72 @@ final class Ec2Errors {
             "MaxSpotInstanceCountExceeded",
             "SpotMaxPriceTooLow");
 
-    private static final Set<String> PASSING =
+    private static final Set<String> TRANSIENT =
             Set.of("RequestExpired", "Unavailable", "ServiceUnavailable", "InternalError", "InternalFailure");
 
-    /// Of all places that were looked at, one that isn't empty and gave nothing all the same.
-    private static final Pattern GAP = Pattern.compile("(?:WebIdentityToken|Profile)CredentialsProvider\\([^:]*\\): "
-            + "(?!Either the environment variable|Profile file contained no credentials)"
-            + "(.{1,500}?), \\w+CredentialsProvider\\(");
+    /// Extracts the error of a credential source that is configured but failed, from the SDK's list of attempted
+    /// sources.
+    private static final Pattern PROVIDER_FAILURE =
+            Pattern.compile("(?:WebIdentityToken|Profile)CredentialsProvider\\([^:]*\\): "
+                    + "(?!Either the environment variable|Profile file contained no credentials)"
+                    + "(.{1,500}?), \\w+CredentialsProvider\\(");
 
     private Ec2Errors() {}
 
-    /// The token's machine has ended. EC2 says so for as long as it remembers the token.
-    static boolean isOver(SdkException failed) {
-        return failed instanceof AwsServiceException told && code(told).equals("IdempotentInstanceTerminated");
+    /// Returns whether the token's machine has been terminated. EC2 reports this for as long as it remembers the
+    /// token.
+    static boolean isTerminated(SdkException failed) {
+        return failed instanceof AwsServiceException serviceError
+                && code(serviceError).equals("IdempotentInstanceTerminated");
     }
 
-    static Refusal of(SdkException failed) {
-        if (failed instanceof AwsServiceException told) {
-            String code = code(told);
+    static Refusal classify(SdkException failed) {
+        if (failed instanceof AwsServiceException serviceError) {
+            String code = code(serviceError);
             if (code.equals("IdempotentParameterMismatch")) return Refusal.OTHERWISE;
             if (CAPACITY.contains(code)) return Refusal.CAPACITY;
-            if (THROTTLED.contains(code) || told.isThrottlingException()) return Refusal.THROTTLED;
-            return told.statusCode() >= 500 || PASSING.contains(code) ? Refusal.UNANSWERED : Refusal.IMPOSSIBLE;
+            if (THROTTLED.contains(code) || serviceError.isThrottlingException()) return Refusal.THROTTLED;
+            return serviceError.statusCode() >= 500 || TRANSIENT.contains(code)
+                    ? Refusal.UNANSWERED
+                    : Refusal.IMPOSSIBLE;
         }
-        // nothing was sent
-        boolean isUnsigned =
-                failed instanceof SdkClientException && words(failed).contains("credentials");
-        return isUnsigned ? Refusal.IMPOSSIBLE : Refusal.UNANSWERED;
+        // Without credentials, the request was never sent.
+        boolean lacksCredentials =
+                failed instanceof SdkClientException && describe(failed).contains("credentials");
+        return lacksCredentials ? Refusal.IMPOSSIBLE : Refusal.UNANSWERED;
     }
 
-    /// Nothing was sent.
-    private static boolean isUnsigned(SdkException failed) {
+    /// Returns whether the request was not sent because no credentials were found.
+    private static boolean lacksCredentials(SdkException failed) {
         return failed instanceof SdkClientException
                 && String.valueOf(failed.getMessage()).startsWith("Unable to load credentials");
     }
 
-    private static String unsigned(String said) {
-        Matcher gap = GAP.matcher(said.replaceAll("\\p{Cntrl}", " "));
-        if (!gap.find())
+    private static String describeMissingCredentials(String message) {
+        Matcher failure = PROVIDER_FAILURE.matcher(message.replaceAll("\\p{Cntrl}", " "));
+        if (!failure.find())
             return "no credentials for EC2 were found; attach an IAM role to this machine,"
                     + " or start Carrel with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
-        return gap.group(1).contains("the 'sso' service module")
+        return failure.group(1).contains("the 'sso' service module")
                 ? "the AWS profile uses single sign-on (sso), which Carrel does not"
                         + " support; set AWS_PROFILE to a profile that has `role_arn` or"
                         + " access keys. Alternatively, attach an IAM role to this machine"
-                : "could not load credentials from the AWS configuration: " + gap.group(1);
+                : "could not load credentials from the AWS configuration: " + failure.group(1);
     }
 
-    private static String code(AwsServiceException told) {
-        if (told.awsErrorDetails() == null || told.awsErrorDetails().errorCode() == null) return "";
-        return told.awsErrorDetails().errorCode();
+    private static String code(AwsServiceException serviceError) {
+        if (serviceError.awsErrorDetails() == null
+                || serviceError.awsErrorDetails().errorCode() == null) return "";
+        return serviceError.awsErrorDetails().errorCode();
     }
 
-    /// For people: one line, without request ids.
-    static String words(SdkException failed) {
-        if (isUnsigned(failed)) return unsigned(String.valueOf(failed.getMessage()));
-        String said = failed instanceof AwsServiceException told && !code(told).isEmpty()
-                ? code(told) + ": " + told.awsErrorDetails().errorMessage()
+    /// Returns a one-line description of the error, without request IDs.
+    static String describe(SdkException failed) {
+        if (lacksCredentials(failed)) return describeMissingCredentials(String.valueOf(failed.getMessage()));
+        String message = failed instanceof AwsServiceException serviceError
+                        && !code(serviceError).isEmpty()
+                ? code(serviceError) + ": " + serviceError.awsErrorDetails().errorMessage()
                 : String.valueOf(failed.getMessage());
-        return said.replaceAll("\\p{Cntrl}", " ");
+        return message.replaceAll("\\p{Cntrl}", " ");
     }
 }

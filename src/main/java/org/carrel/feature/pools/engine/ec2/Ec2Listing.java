@@ -16,77 +16,79 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.carrel.feature.pools.model.Rental;
-import org.carrel.feature.pools.model.RentedMachine;
-import org.carrel.feature.pools.model.RentedMachine.Notes;
-import org.carrel.feature.pools.model.RentedMachine.Standing;
-import org.carrel.feature.pools.model.SlotToken;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.engine.MachineEngine.Found;
+import org.carrel.feature.pools.model.MachineTemplate;
+import org.carrel.feature.pools.model.RentedMachine;
+import org.carrel.feature.pools.model.RentedMachine.Notes;
+import org.carrel.feature.pools.model.RentedMachine.Status;
+import org.carrel.feature.pools.model.SlotToken;
 import org.carrel.feature.pools.service.Pools;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.model.Instance;
 import software.amazon.awssdk.services.ec2.model.InstanceStateName;
 import software.amazon.awssdk.services.ec2.model.Tag;
 
-/// Reads what EC2 lists.
+/// Converts EC2 instance descriptions to pool machines.
 final class Ec2Listing {
-    static final String OURS = "carrel:";
-    /// since when it is ready, in seconds since 1970
-    static final String READY = OURS + "ready";
-    /// when its user last did something there, as `READY`
-    static final String USED = OURS + "used";
-    /// what it was launched with, from its launch on
-    static final String SETTINGS = OURS + "settings";
-    /// whose it is, for people and in the older service's word
-    static final String USER = "userId";
+    static final String TAG_PREFIX = "carrel:";
+    /// The tag for the time at which the machine became ready, in seconds since the epoch.
+    static final String READY_TAG = TAG_PREFIX + "ready";
+    /// The tag for the time of the user's last activity, in seconds since the epoch.
+    static final String USED_TAG = TAG_PREFIX + "used";
+    /// The tag for the fingerprint of the launch settings, which is set at launch.
+    static final String SETTINGS_TAG = TAG_PREFIX + "settings";
+    /// The tag for the machine's user. It is informational and has the same name as in the legacy service.
+    static final String USER_TAG = "userId";
 
-    /// on each from its launch on
-    static final String PURPOSE = "Purpose";
+    /// The tag for the pool's purpose, which is set on every machine at launch.
+    static final String PURPOSE_TAG = "Purpose";
 
-    /// `User initiated (2026-05-01 08:15:00 GMT)`. Source: EC2 API reference, "Instance", stateTransitionReason
+    /// Extracts the time from a text such as `User initiated (2026-05-01 08:15:00 GMT)`. Source: EC2 API reference,
+    /// "Instance", stateTransitionReason.
     private static final Pattern ENDED =
             Pattern.compile(".*\\((\\d{4}-\\d{2}-\\d{2} \\d{2}:\\d{2}:\\d{2}) (?:GMT|UTC)\\)");
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
 
-    private final Rental rental;
-    final String settings;
+    private final MachineTemplate template;
+    final String fingerprint;
     private final InstantSource time;
-    /// of those whose end EC2 gives no time for: when it was first seen
+    /// The time at which a machine was first seen as stopped or terminated, if EC2 reports no time.
     private final Map<SlotToken, Instant> ends = new ConcurrentHashMap<>();
     private final Map<SlotToken, String> ready = new ConcurrentHashMap<>();
 
-    Ec2Listing(Rental rental, InstantSource time) {
-        this.rental = rental;
-        this.settings = settings(rental);
+    Ec2Listing(MachineTemplate template, InstantSource time) {
+        this.template = template;
+        this.fingerprint = fingerprint(template);
         this.time = time;
     }
 
-    /// The same for the same image, type and user data, and most probably for no others.
-    private static String settings(Rental rental) {
-        String all = String.join("\n", rental.image(), rental.type(), rental.userData());
+    /// Returns a fingerprint of the image, the instance type and the user data.
+    private static String fingerprint(MachineTemplate template) {
+        String all = String.join("\n", template.image(), template.type(), template.userData());
         return UUID.nameUUIDFromBytes(all.getBytes(StandardCharsets.UTF_8)).toString();
     }
 
     Found of(SlotToken token, Instance instance) {
         Map<String, String> tags = new TreeMap<>();
         for (Tag tag : instance.tags()) tags.put(tag.key(), tag.value());
-        Standing standing = standing(instance);
-        // ended machines lose their tags while they are still listed, and that is no sign of a bad image
-        boolean isBare = standing == Standing.ENDED && !tags.containsKey(PURPOSE);
+        Status status = status(instance);
+        // Terminated machines lose their tags while they are still listed. That must not count as a failure of the
+        // image.
+        boolean hasLostTags = status == Status.ENDED && !tags.containsKey(PURPOSE_TAG);
         Notes notes = new Notes(
-                tags.containsKey(READY) || isBare,
-                Optional.ofNullable(tags.get(USER)).flatMap(UserId::ofClient));
-        // without the tag an earlier release launched it, which says nothing against it
-        boolean isOutdated = !tags.getOrDefault(SETTINGS, settings).equals(settings);
+                tags.containsKey(READY_TAG) || hasLostTags,
+                Optional.ofNullable(tags.get(USER_TAG)).flatMap(UserId::fromExternalName));
+        // A machine without the tag was launched by an earlier Carrel version and is not treated as outdated.
+        boolean isOutdated = !tags.getOrDefault(SETTINGS_TAG, fingerprint).equals(fingerprint);
         RentedMachine rentedMachine = new RentedMachine(
-                token, standing, instance.launchTime(), until(token, instance, standing), notes, isOutdated);
-        Optional<Instant> readySince = time(tags.get(READY));
+                token, status, instance.launchTime(), until(token, instance, status), notes, isOutdated);
+        Optional<Instant> readySince = time(tags.get(READY_TAG));
         readySince.ifPresent(at -> ready.put(token, text(at)));
-        Optional<Instant> used = time(tags.get(USED));
-        Optional<InetSocketAddress> web = at(instance, rental.web());
-        tags.keySet().removeIf(key -> key.startsWith(OURS));
+        Optional<Instant> used = time(tags.get(USED_TAG));
+        Optional<InetSocketAddress> web = socketAddress(instance, template.web());
+        tags.keySet().removeIf(key -> key.startsWith(TAG_PREFIX));
         Pools.Rented rented = new Pools.Rented(
                 instance.instanceId(),
                 instance.instanceTypeAsString(),
@@ -95,10 +97,15 @@ final class Ec2Listing {
                 Optional.ofNullable(instance.keyName()),
                 tags);
         return new Found(
-                rentedMachine, rented, rental.agent().flatMap(port -> at(instance, port)), web, readySince, used);
+                rentedMachine,
+                rented,
+                template.agent().flatMap(port -> socketAddress(instance, port)),
+                web,
+                readySince,
+                used);
     }
 
-    /// as its tag says
+    /// Returns the last listed value of the machine's `READY_TAG` tag.
     Optional<String> readySince(SlotToken token) {
         return Optional.ofNullable(ready.get(token));
     }
@@ -118,37 +125,37 @@ final class Ec2Listing {
         return URI.create("http://" + (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + web.getPort() + "/");
     }
 
-    private Optional<InetSocketAddress> at(Instance instance, int port) {
+    private Optional<InetSocketAddress> socketAddress(Instance instance, int port) {
         return Optional.ofNullable(instance.privateIpAddress())
                 .filter(address -> !address.isEmpty())
-                .flatMap(address -> Ec2Engine.at(address, port, rental.endpoint()));
+                .flatMap(address -> Ec2Engine.socketAddress(address, port, template.endpoint()));
     }
 
-    static Standing standing(Instance instance) {
+    static Status status(Instance instance) {
         InstanceStateName state = instance.state().name();
         return switch (state) {
-            case STOPPED -> Standing.STOPPED;
-            case SHUTTING_DOWN -> Standing.ENDING;
-            case TERMINATED -> Standing.ENDED;
-            case PENDING, RUNNING, STOPPING, UNKNOWN_TO_SDK_VERSION -> Standing.RUNNING;
+            case STOPPED -> Status.STOPPED;
+            case SHUTTING_DOWN -> Status.ENDING;
+            case TERMINATED -> Status.ENDED;
+            case PENDING, RUNNING, STOPPING, UNKNOWN_TO_SDK_VERSION -> Status.RUNNING;
         };
     }
 
-    private Optional<Instant> until(SlotToken token, Instance instance, Standing standing) {
-        if (standing != Standing.STOPPED && standing != Standing.ENDED) {
+    private Optional<Instant> until(SlotToken token, Instance instance, Status status) {
+        if (status != Status.STOPPED && status != Status.ENDED) {
             ends.remove(token);
             return Optional.empty();
         }
         String reason = Optional.ofNullable(instance.stateTransitionReason()).orElse("");
-        Matcher told = ENDED.matcher(reason);
+        Matcher matcher = ENDED.matcher(reason);
         return Optional.of(
-                told.matches()
-                        ? LocalDateTime.parse(told.group(1), TIME).toInstant(ZoneOffset.UTC)
+                matcher.matches()
+                        ? LocalDateTime.parse(matcher.group(1), TIME).toInstant(ZoneOffset.UTC)
                         : ends.computeIfAbsent(token, _ -> time.instant()));
     }
 
-    void forget(Predicate<SlotToken> isOver) {
-        ends.keySet().removeIf(isOver);
-        ready.keySet().removeIf(isOver);
+    void forget(Predicate<SlotToken> isUnlisted) {
+        ends.keySet().removeIf(isUnlisted);
+        ready.keySet().removeIf(isUnlisted);
     }
 }

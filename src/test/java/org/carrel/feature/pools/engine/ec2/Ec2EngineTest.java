@@ -12,20 +12,20 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.domain.user.UserId;
+import org.carrel.feature.pools.engine.MachineEngine.Found;
 import org.carrel.feature.pools.model.Generation;
+import org.carrel.feature.pools.model.MachineTemplate;
 import org.carrel.feature.pools.model.PoolEvent.Launched;
 import org.carrel.feature.pools.model.PoolEvent.Refusal;
 import org.carrel.feature.pools.model.PoolEvent.Refused;
-import org.carrel.feature.pools.model.Rental;
 import org.carrel.feature.pools.model.RentedMachine.Notes;
-import org.carrel.feature.pools.model.RentedMachine.Standing;
+import org.carrel.feature.pools.model.RentedMachine.Status;
 import org.carrel.feature.pools.model.SlotToken;
-import org.carrel.domain.user.UserId;
-import org.carrel.feature.pools.engine.MachineEngine.Found;
 import org.carrel.support.ChildJvm;
 import org.carrel.support.TestClock;
 import org.carrel.support.ec2.FakeEc2;
-import org.carrel.support.ec2.FakeEc2.Trouble;
+import org.carrel.support.ec2.FakeEc2.Fault;
 import org.carrel.support.ec2.FakeInstance;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a pool relies on of its engine, with AWS's own client against `FakeEc2`.
+/// Tests the engine behavior on which pools rely, using the real AWS client against `FakeEc2`.
 class Ec2EngineTest {
     private static final Optional<UserId> ADA = Optional.of(new UserId("ada"));
     private static final Optional<UserId> BEN = Optional.of(new UserId("ben"));
@@ -63,8 +63,8 @@ class Ec2EngineTest {
         return new Ec2Engine(rental(pool, image, false, ec2.endpoint().toString()), time);
     }
 
-    private static Rental rental(String pool, String image, boolean inherits, String endpoint) {
-        return new Rental(
+    private static MachineTemplate rental(String pool, String image, boolean inherits, String endpoint) {
+        return new MachineTemplate(
                 pool,
                 "rstudio",
                 "eu-west-1",
@@ -89,10 +89,10 @@ class Ec2EngineTest {
     }
 
     @Test
-    void one_token_is_one_machine_for_one_user() throws Exception {
+    void a_token_launches_only_one_instance_for_one_user() throws Exception {
         SlotToken one = token("lab", 1);
         for (int i = 0; i < 2; i++)
-            assertThat(engine.launch(one, ADA, time.instant())).isEqualTo(new Launched(one, Standing.RUNNING));
+            assertThat(engine.launch(one, ADA, time.instant())).isEqualTo(new Launched(one, Status.RUNNING));
         assertThat(engine.launch(one, BEN, time.instant())).isEqualTo(new Refused(one, Refusal.OTHERWISE));
         assertThat(ec2.instances()).hasSize(1);
         assertThat(engine.list())
@@ -101,26 +101,27 @@ class Ec2EngineTest {
     }
 
     @Test
-    void the_token_of_a_machine_that_ended_tells_so() throws Exception {
+    void reusing_the_token_of_a_terminated_instance_reports_it_as_ended() throws Exception {
         SlotToken one = token("lab", 1);
         engine.launch(one, ADA, time.instant());
         engine.terminate(one);
-        assertThat(engine.launch(one, ADA, time.instant())).isEqualTo(new Launched(one, Standing.ENDED));
+        assertThat(engine.launch(one, ADA, time.instant())).isEqualTo(new Launched(one, Status.ENDED));
     }
 
-    /// Source: AWS answers so for a token that was refused for want of capacity before, as others have met.
+    /// According to reports from other AWS users, AWS responds this way to a token that it previously rejected for
+    /// lack of capacity.
     @Test
-    void what_was_refused_for_want_of_capacity_is_to_be_had_for_the_same_user_only() {
+    void a_token_rejected_for_lack_of_capacity_can_be_retried_only_for_the_same_user() {
         SlotToken one = token("lab", 1);
-        ec2.trouble(Trouble.SOLD_OUT);
+        ec2.fault(Fault.SOLD_OUT);
         engine.launch(one, ADA, time.instant());
-        ec2.trouble(Trouble.NONE);
+        ec2.fault(Fault.NONE);
         assertThat(engine.launch(one, BEN, time.instant())).isEqualTo(new Refused(one, Refusal.OTHERWISE));
-        assertThat(engine.launch(one, ADA, time.instant())).isEqualTo(new Launched(one, Standing.RUNNING));
+        assertThat(engine.launch(one, ADA, time.instant())).isEqualTo(new Launched(one, Status.RUNNING));
     }
 
     @Test
-    void a_container_on_a_machine_reaches_its_role_where_the_older_service_s_did() {
+    void an_imported_pool_allows_two_metadata_hops_so_that_containers_can_use_the_role() {
         engine.launch(token("lab", 1), ADA, time.instant());
         try (Ec2Engine imported =
                 new Ec2Engine(rental("old", "ami-1", true, ec2.endpoint().toString()), time)) {
@@ -129,15 +130,15 @@ class Ec2EngineTest {
         assertThat(ec2.instances()).extracting(FakeInstance::metadataHops).containsExactly(1, 2);
     }
 
-    /// Lists with each of the profiles that are named behind the engine's address.
+    /// Lists the instances with each AWS profile. The arguments are the endpoint followed by the profile names.
     static final class Listing {
-        static void main(String[] words) {
-            // that of the program, which doesn't know the jars of EC2
+        static void main(String[] arguments) {
+            // Imitate Carrel's context class loader, which cannot see the EC2 JARs.
             Thread.currentThread().setContextClassLoader(ClassLoader.getPlatformClassLoader());
-            for (String profile : List.of(words).subList(1, words.length)) {
+            for (String profile : List.of(arguments).subList(1, arguments.length)) {
                 System.setProperty("aws.profile", profile);
                 try (Ec2Engine engine =
-                        new Ec2Engine(rental("lab", "ami-1", false, words[0]), InstantSource.system())) {
+                        new Ec2Engine(rental("lab", "ami-1", false, arguments[0]), InstantSource.system())) {
                     System.out.println(engine.list());
                 } catch (IOException refused) {
                     System.out.println(refused.getMessage());
@@ -148,7 +149,7 @@ class Ec2EngineTest {
 
     @Test
     @Tag("slow")
-    void a_profile_may_name_a_role_and_is_told_what_it_lacks() throws Exception {
+    void a_profile_can_assume_a_role_and_unusable_profiles_get_a_clear_error() throws Exception {
         String endpoint = ec2.endpoint().toString();
         Path profiles = Files.writeString(directory.resolve("config"), """
                 [profile keys]
@@ -176,17 +177,17 @@ class Ec2EngineTest {
                 "AWS_ENDPOINT_URL_STS",
                 endpoint);
         Process process = ChildJvm.start(Listing.class, environment, endpoint, "role", "loose", "person", "none");
-        List<String> said = process.inputReader().lines().toList();
-        assertThat(said).hasSize(4).noneMatch(line -> line.contains("Provider"));
-        assertThat(said.getFirst()).isEqualTo("[]");
+        List<String> output = process.inputReader().lines().toList();
+        assertThat(output).hasSize(4).noneMatch(line -> line.contains("Provider"));
+        assertThat(output.getFirst()).isEqualTo("[]");
         assertThat(ec2.calls()).containsExactly("AssumeRole", "DescribeInstances");
-        assertThat(said.get(1)).contains("'nobody'");
-        assertThat(said.get(2)).contains("uses single sign-on (sso)");
-        assertThat(said.get(3)).contains("attach an IAM role to this machine");
+        assertThat(output.get(1)).contains("'nobody'");
+        assertThat(output.get(2)).contains("uses single sign-on (sso)");
+        assertThat(output.get(3)).contains("attach an IAM role to this machine");
     }
 
     @Test
-    void a_call_that_was_decided_long_ago_takes_no_place() {
+    void a_stale_launch_request_creates_no_instance() {
         SlotToken one = token("lab", 1);
         Instant decided = time.instant();
         time.advance(Duration.ofMinutes(6));
@@ -209,18 +210,18 @@ class Ec2EngineTest {
     }
 
     @Test
-    void every_refusal_has_its_meaning() throws Exception {
+    void maps_each_aws_error_to_a_refusal_reason() throws Exception {
         SlotToken one = token("lab", 1);
-        Map<Trouble, Refusal> meanings = Map.of(
-                Trouble.THROTTLES, Refusal.THROTTLED,
-                Trouble.SOLD_OUT, Refusal.CAPACITY,
-                Trouble.ANSWER_LOST, Refusal.UNANSWERED);
-        for (Trouble trouble : List.of(Trouble.THROTTLES, Trouble.SOLD_OUT, Trouble.ANSWER_LOST)) {
-            ec2.trouble(trouble);
-            assertThat(engine.launch(one, ADA, time.instant())).isEqualTo(new Refused(one, meanings.get(trouble)));
+        Map<Fault, Refusal> meanings = Map.of(
+                Fault.THROTTLES, Refusal.THROTTLED,
+                Fault.SOLD_OUT, Refusal.CAPACITY,
+                Fault.ANSWER_LOST, Refusal.UNANSWERED);
+        for (Fault fault : List.of(Fault.THROTTLES, Fault.SOLD_OUT, Fault.ANSWER_LOST)) {
+            ec2.fault(fault);
+            assertThat(engine.launch(one, ADA, time.instant())).isEqualTo(new Refused(one, meanings.get(fault)));
         }
-        ec2.trouble(Trouble.NONE);
-        assertThat(engine.launch(one, ADA, time.instant())).isEqualTo(new Launched(one, Standing.RUNNING));
+        ec2.fault(Fault.NONE);
+        assertThat(engine.launch(one, ADA, time.instant())).isEqualTo(new Launched(one, Status.RUNNING));
         assertThat(ec2.instances()).hasSize(1);
         try (Ec2Engine wrong = engine("lab", "nonsense")) {
             SlotToken two = token("lab", 2);
@@ -229,14 +230,14 @@ class Ec2EngineTest {
     }
 
     @Test
-    void what_is_written_on_a_machine_is_read_again() throws Exception {
+    void reads_back_the_notes_stored_on_an_instance() throws Exception {
         SlotToken one = token("lab", 1);
         engine.launch(one, Optional.empty(), time.instant());
         Instant ready = time.instant();
-        engine.note(one, new Notes(true, ADA), ready);
+        engine.tag(one, new Notes(true, ADA), ready);
         engine.list();
         time.advance(Duration.ofMinutes(5));
-        engine.note(one, new Notes(true, BEN), time.instant());
+        engine.tag(one, new Notes(true, BEN), time.instant());
         engine.used(one, time.instant());
         Found found = engine.list().getFirst();
         assertThat(found.machine().notes()).isEqualTo(new Notes(true, BEN));
@@ -246,14 +247,13 @@ class Ec2EngineTest {
 
         engine.terminate(one);
         Found ended = engine.list().getFirst();
-        assertThat(ended.machine().standing()).isEqualTo(Standing.ENDED);
+        assertThat(ended.machine().standing()).isEqualTo(Status.ENDED);
         assertThat(ended.machine().until()).contains(time.instant());
         assertThat(ended.web()).isEmpty();
     }
 
     @Test
-    void a_machine_that_was_launched_with_another_image_is_known_and_one_that_does_not_say_is_current()
-            throws Exception {
+    void an_instance_with_another_image_is_outdated_and_one_without_tags_is_not() throws Exception {
         SlotToken one = token("lab", 1);
         engine.launch(one, ADA, time.instant());
         assertThat(engine.list())
@@ -264,7 +264,7 @@ class Ec2EngineTest {
                     .extracting(found -> found.machine().isOutdated())
                     .containsExactly(true);
             next.terminate(one);
-            time.advance(Duration.ofMinutes(11)); // its tags are gone
+            time.advance(Duration.ofMinutes(11)); // The instance's tags have disappeared by now.
             assertThat(next.list())
                     .extracting(found -> found.machine().isOutdated())
                     .containsExactly(false);
@@ -272,7 +272,7 @@ class Ec2EngineTest {
     }
 
     @Test
-    void no_list_leads_a_gateway_to_its_own_machine_or_to_the_engine_s_secrets() {
+    void rejects_loopback_link_local_and_other_special_instance_addresses() {
         Optional<String> aws = Optional.empty();
         for (String address : List.of("127.0.0.1", "::1", "169.254.169.254", "fe80::1", "0.0.0.0", "224.0.0.1"))
             assertThat(Ec2Engine.isPlausible(InetAddress.ofLiteral(address), aws))

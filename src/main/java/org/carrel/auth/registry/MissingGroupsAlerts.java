@@ -1,0 +1,45 @@
+package org.carrel.auth.registry;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.carrel.base.AlertSource;
+import org.carrel.domain.user.Claims;
+import org.carrel.domain.user.ProviderId;
+import org.carrel.domain.user.UserId;
+
+/// Raises an alert when an identity provider withholds a user's groups at sign-in. Entra ID does this for users in more
+/// than 200 groups.
+final class MissingGroupsAlerts implements AlertSource {
+    private static final Duration ALERT_DURATION = Duration.ofDays(1);
+
+    private final InstantSource clock;
+    private final Map<ProviderId, Occurrence> last = new ConcurrentHashMap<>();
+
+    private record Occurrence(UserId user, Instant when) {}
+
+    MissingGroupsAlerts(InstantSource clock) {
+        this.clock = clock;
+    }
+
+    void recordSignIn(UserId user, Claims claims) {
+        if (claims.groups().isEmpty()) last.put(claims.subject().provider(), new Occurrence(user, clock.instant()));
+        else last.values().removeIf(it -> it.user.equals(user));
+    }
+
+    @Override
+    public List<Alert> activeAlerts() {
+        last.values().removeIf(it -> it.when.isBefore(clock.instant().minus(ALERT_DURATION)));
+        return last.entrySet().stream()
+                .map(it -> new Alert(
+                        "users",
+                        "the identity provider " + it.getKey() + " did not send the groups of user "
+                                + it.getValue().user + "; Carrel is using the user's last known groups",
+                        "configure the identity provider to send groups. For Entra ID, configure"
+                                + " it to send only the groups that are assigned to the application"))
+                .toList();
+    }
+}

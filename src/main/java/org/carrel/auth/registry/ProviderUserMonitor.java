@@ -1,0 +1,86 @@
+package org.carrel.auth.registry;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.carrel.auth.SubjectLookup;
+import org.carrel.auth.SubjectLookup.Status;
+import org.carrel.base.AlertSource;
+import org.carrel.domain.user.ProviderId;
+import org.carrel.domain.user.RegisteredUser;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Periodically checks the status of users at their identity providers. Each provider has its own thread, so that a
+/// slow provider does not delay the others.
+public final class ProviderUserMonitor implements AlertSource, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ProviderUserMonitor.class);
+    private static final Duration POLL_INTERVAL = Duration.ofMinutes(1);
+
+    private final Map<ProviderId, ProviderUserChecks> checks;
+    private final List<Thread> threads = new ArrayList<>();
+
+    /// @param assignedUsers selects the users that this node currently has to check. Each user is assigned to one
+    ///     gateway
+    public ProviderUserMonitor(
+            Map<ProviderId, SubjectLookup> lookups,
+            UserRegistry registry,
+            ProviderEnrolments enrolments,
+            Supplier<Predicate<RegisteredUser>> assignedUsers,
+            InstantSource clock) {
+        checks = new TreeMap<>();
+        lookups.forEach(
+                (id, lookup) -> checks.put(id, new ProviderUserChecks(id, lookup, registry, enrolments, clock)));
+        checks.forEach((id, each) ->
+                threads.add(Thread.ofVirtual().name("users of " + id).start(() -> watch(id, each, assignedUsers))));
+    }
+
+    private static void watch(
+            ProviderId id, ProviderUserChecks checks, Supplier<Predicate<RegisteredUser>> assignedUsers) {
+        try {
+            while (true) {
+                Thread.sleep(POLL_INTERVAL);
+                try {
+                    checks.checkDueUsers(assignedUsers.get());
+                } catch (IOException | RuntimeException failed) {
+                    LOG.error("could not look up users provider={}", id, failed);
+                }
+            }
+        } catch (InterruptedException _) {
+            // The thread is interrupted when the monitor is closed.
+        }
+    }
+
+    /// Checks a user immediately, for callers that need a fresh response.
+    /// @return empty if a check of this user is already in progress, or if the user has no configured provider
+    public Optional<Status> checkNow(RegisteredUser user) throws IOException, InterruptedException {
+        Optional<ProviderUserChecks> providerChecks =
+                user.subject().flatMap(subject -> Optional.ofNullable(checks.get(subject.provider())));
+        return providerChecks.isPresent() ? providerChecks.get().check(user.user()) : Optional.empty();
+    }
+
+    @Override
+    public List<Alert> activeAlerts() {
+        List<Alert> all = new ArrayList<>();
+        checks.forEach((id, each) -> each.outage()
+                .ifPresent(outage -> all.add(new Alert(
+                        "users",
+                        "the identity provider " + id + " has not responded since " + outage.since() + ": "
+                                + outage.reason(),
+                        "restore the connection to the identity provider. Until then, the provider's users"
+                                + " cannot sign in. Users who are already signed in stay signed in for one day"))));
+        return all;
+    }
+
+    @Override
+    public void close() {
+        threads.forEach(Thread::interrupt);
+    }
+}

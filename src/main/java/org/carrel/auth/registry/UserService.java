@@ -1,0 +1,239 @@
+package org.carrel.auth.registry;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.carrel.auth.Account;
+import org.carrel.auth.UserDirectory;
+import org.carrel.auth.file.PasswordHash;
+import org.carrel.auth.registry.RemoteUserNames.Availability;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.ProviderId;
+import org.carrel.domain.user.RegisteredUser;
+import org.carrel.domain.user.RegisteredUser.Administered;
+import org.carrel.domain.user.Subject;
+import org.carrel.domain.user.UserId;
+
+/// Adds, changes and removes users in the user registry. When a method returns, the change is in effect on all
+/// reachable nodes. Other nodes receive the change as soon as they respond again. The methods block, so call them only
+/// on virtual threads.
+public final class UserService {
+    private final UserRegistry registry;
+    private final UserDirectory usersFile;
+    private final RemoteUserNames remoteNames;
+    private final Set<ProviderId> proxies;
+    private final Set<ProviderId> oidcProviders;
+
+    /// Creates a service that has no OpenID Connect providers.
+    public UserService(
+            UserRegistry registry, UserDirectory usersFile, RemoteUserNames remoteNames, Set<ProviderId> proxies) {
+        this(registry, usersFile, remoteNames, proxies, Set.of());
+    }
+
+    /// @param usersFile the users file, whose names are not available to new users
+    /// @param remoteNames checks a new name against the users files of other nodes
+    /// @param proxies the authenticating proxies, which cannot re-authenticate a user
+    /// @param oidcProviders the OpenID Connect providers, some of which cannot re-authenticate a user either
+    public UserService(
+            UserRegistry registry,
+            UserDirectory usersFile,
+            RemoteUserNames remoteNames,
+            Set<ProviderId> proxies,
+            Set<ProviderId> oidcProviders) {
+        this.oidcProviders = Set.copyOf(oidcProviders);
+        this.registry = registry;
+        this.usersFile = usersFile;
+        this.remoteNames = remoteNames;
+        this.proxies = Set.copyOf(proxies);
+    }
+
+    public sealed interface Outcome {
+        record Done(RegisteredUser user) implements Outcome {}
+
+        /// The user is not in the registry, but may be in a users file.
+        record Unknown() implements Outcome {}
+
+        /// @param reason a message that says what to do next
+        record Refused(String reason) implements Outcome {}
+    }
+
+    /// Returns the users, sorted by name.
+    public List<RegisteredUser> list() {
+        return registry.list();
+    }
+
+    public Optional<RegisteredUser> user(UserId name) {
+        return registry.user(name).filter(it -> !it.isRemoved());
+    }
+
+    public UserProfiles profiles() {
+        return registry.profiles();
+    }
+
+    /// Returns the account with this name, or empty if no such user can currently sign in.
+    public Optional<Account> account(UserId name) {
+        return registry.find(name);
+    }
+
+    /// Adds a user.
+    /// @param password the password hash. If it is empty, the user cannot sign in until a password is set
+    public Outcome add(UserId name, Optional<PasswordHash> password, Set<String> groups)
+            throws IOException, InterruptedException {
+        if (usersFile.find(name).isPresent())
+            return new Outcome.Refused(name + " is defined in the users file; edit the user there, or"
+                    + " remove the user from that file and try again");
+        return switch (remoteNames.check(name)) {
+            case Availability.Free() ->
+                create(name, () -> registry.newAccount(name, Optional.empty()), password, groups);
+            case Availability.Taken(var at) ->
+                new Outcome.Refused(name + " is defined in the users file on " + at
+                        + "; choose a different name, or import that file with `carrel user import`");
+            case Availability.Unknown(var by) ->
+                new Outcome.Refused(by + " did not respond, so its users file could not be checked; try again"
+                        + " in a moment, or upgrade that node if it runs an older version");
+        };
+    }
+
+    /// Imports a user from a users file. The file takes precedence until the user's line is deleted. The password
+    /// hash is kept, so existing sign-ins stay valid.
+    public Outcome importFromUsersFile(UserId name, PasswordHash password, Set<String> groups)
+            throws IOException, InterruptedException {
+        return create(name, () -> registry.fromUsersFile(name), Optional.of(password), groups);
+    }
+
+    private Outcome create(
+            UserId name, Supplier<RegisteredUser> account, Optional<PasswordHash> password, Set<String> groups)
+            throws IOException, InterruptedException {
+        if (Account.isReserved(name))
+            return new Outcome.Refused(name + " is a reserved system name; choose a different name");
+        while (true) {
+            Optional<RegisteredUser> before = registry.user(name);
+            if (before.filter(it -> !it.isRemoved()).isPresent())
+                return new Outcome.Refused(
+                        "the user " + name + " already exists; edit that user, or choose a different name");
+            if (registry.isFull())
+                return new Outcome.Refused("the limit of " + UserRegistry.MAX_USERS
+                        + " users has been reached; removed users count toward this limit");
+            Administered initial = Administered.NEW
+                    .withGroups(groups, registry.writer())
+                    .withPassword(password.map(PasswordHash::text).orElse(""), registry.writer());
+            RegisteredUser after = account.get().with(initial);
+            if (registry.replace(before, after)) return new Outcome.Done(after);
+        }
+    }
+
+    /// Sets the groups that the user has in addition to those from an identity provider.
+    public Outcome setGroups(UserId name, Set<String> groups) throws IOException, InterruptedException {
+        return change(name, it -> it.withGroups(groups, registry.writer()));
+    }
+
+    /// Returns whether an administrator may give this user a password in Carrel. LDAP and PAM users already have a
+    /// password at their provider.
+    public boolean mayHavePassword(RegisteredUser user) {
+        return user.subject()
+                .map(Subject::provider)
+                .map(passwordProviders()::contains)
+                .orElse(true);
+    }
+
+    /// Returns the providers whose users may have a password in Carrel.
+    public Set<ProviderId> passwordProviders() {
+        return Stream.concat(proxies.stream(), oidcProviders.stream()).collect(Collectors.toSet());
+    }
+
+    /// Returns true if a password must not sign this user in, because that would bypass the provider's rules (ADR
+    /// 61). This also applies if the provider is missing from this node's settings.
+    public boolean mustSignInAtProvider(UserId name) {
+        return providerOf(name).filter(provider -> !proxies.contains(provider)).isPresent();
+    }
+
+    private Optional<ProviderId> providerOf(UserId name) {
+        return user(name)
+                .filter(_ -> usersFile.find(name).isEmpty())
+                .flatMap(RegisteredUser::subject)
+                .map(Subject::provider);
+    }
+
+    /// Returns whether this user re-authenticates at the provider instead of entering a password.
+    public boolean confirmsByRedirect(UserId name) {
+        return providerOf(name).filter(oidcProviders::contains).isPresent()
+                && user(name).flatMap(it -> it.administered().passwordHash()).isEmpty();
+    }
+
+    /// Sets the user's password. Sign-ins that used the old password become invalid.
+    public Outcome setPassword(UserId name, PasswordHash password) throws IOException, InterruptedException {
+        Optional<RegisteredUser> user = user(name);
+        if (user.filter(it -> !mayHavePassword(it)).isPresent())
+            return new Outcome.Refused(name + " signs in through the identity provider "
+                    + user.get().subject().get().provider() + "; change the password there");
+        return change(name, it -> it.withPassword(password.text(), registry.writer()));
+    }
+
+    /// Disables the user immediately, even on pages that are already open. The user's sessions keep running.
+    public Outcome disable(UserId name) throws IOException, InterruptedException {
+        return change(name, it -> it.disable(registry.writer()));
+    }
+
+    public Outcome enable(UserId name) throws IOException, InterruptedException {
+        return change(name, Administered::enable);
+    }
+
+    /// Removes the user and frees the name. A new user with the same name inherits nothing, unless an administrator
+    /// calls [#handOver].
+    public Outcome remove(UserId name) throws IOException, InterruptedException {
+        if (usersFile.find(name).isEmpty() && registry.historyOf(name).belongsToUsersFile())
+            return removeFormerFileUser(name);
+        Outcome outcome = change(name, Administered::remove);
+        if (outcome instanceof Outcome.Done(var removed)) profiles().erase(removed.id());
+        // A user who is still in the users file is the same person, and keeps the files and apps.
+        if (outcome instanceof Outcome.Done(var removed) && usersFile.find(name).isPresent()) {
+            registry.recordUsersOutsideRegistry(List.of(name));
+            registry.handOver(removed.id(), registry.idOf(name));
+        }
+        return outcome;
+    }
+
+    /// Removes the account of a user who is no longer in the users file. Deleting the line alone does not remove
+    /// the account, because the line may be added again.
+    private Outcome removeFormerFileUser(UserId name) throws IOException, InterruptedException {
+        if (!(remoteNames.check(name) instanceof Availability.Free)) return new Outcome.Unknown();
+        RegisteredUser removed = registry.fromUsersFile(name).with(Administered.NEW.remove());
+        return registry.replace(registry.user(name), removed) ? new Outcome.Done(removed) : remove(name);
+    }
+
+    /// Returns whether any user has ever had this name.
+    public boolean wasUsed(UserId name) {
+        return registry.historyOf(name).nextGeneration() > 0;
+    }
+
+    /// Transfers the files and apps of a removed user to another user. Tokens and sign-ins are never transferred.
+    /// @param from the removed user's name, which may now be the recipient's name
+    /// @return the reason if the transfer was refused
+    public Optional<String> handOver(UserId from, UserId recipient) throws IOException {
+        if (user(recipient).isEmpty() && usersFile.find(recipient).isEmpty())
+            return Optional.of("the user " + recipient + " does not exist; add the user first");
+        Optional<AccountId> removed = registry.lastAbandoned(from);
+        if (removed.isEmpty())
+            return Optional.of("there is nothing to hand over from " + from
+                    + ". Files and apps can be handed over only once, and only from a removed user. If " + from
+                    + " is still a user, remove that user first");
+        registry.handOver(removed.get(), registry.idOf(recipient));
+        return Optional.empty();
+    }
+
+    private Outcome change(UserId name, UnaryOperator<Administered> change) throws IOException, InterruptedException {
+        while (true) {
+            Optional<RegisteredUser> before = user(name);
+            if (before.isEmpty()) return new Outcome.Unknown();
+            Administered now = change.apply(before.get().administered());
+            if (now.equals(before.get().administered())) return new Outcome.Done(before.get());
+            RegisteredUser after = before.get().with(now);
+            if (registry.replace(before, after)) return new Outcome.Done(after);
+        }
+    }
+}

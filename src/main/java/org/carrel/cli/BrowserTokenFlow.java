@@ -1,0 +1,75 @@
+package org.carrel.cli;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import org.carrel.base.http.client.ServerAddress;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiException;
+import org.carrel.web.api.ApiProtocol;
+import org.carrel.web.api.Me;
+import org.carrel.web.api.TokenAnswer;
+import org.carrel.web.api.TokenRequest;
+
+/// Obtains a token that the user approves in a browser, for users who have no password in Carrel.
+///
+/// The flow resembles the device authorization grant (RFC 8628), but the client generates the token and the approval
+/// page receives only its digest. Gateways therefore store no pending requests, and the client can poll any gateway.
+record BrowserTokenFlow(ServerOptions server, CommandEnvironment environment) {
+    private static final Duration APPROVAL_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final long SECONDS_PER_DAY = 86_400;
+    /// The number of digest characters that the user compares with the code on the approval page.
+    private static final int CONFIRMATION_CODE_LENGTH = 8;
+
+    /// Prints the approval link, and waits until the user approves the token.
+    /// @param address an address of Carrel that also works in a browser
+    TokenAnswer requestToken(ServerAddress address, TokenRequest request)
+            throws IOException, CommandException, InterruptedException {
+        if (address instanceof ServerAddress.Local)
+            throw new CommandException(
+                    ExitCode.USAGE, "--browser needs Carrel's web address. Specify the address with --url.");
+        byte[] random = new byte[32];
+        new SecureRandom().nextBytes(random);
+        String token = "carrel_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
+        String digest = TokenRequest.digestOf(token);
+        List<String> scopes = Objects.requireNonNullElse(request.scopes(), List.of("use"));
+        long seconds = Objects.requireNonNullElse(request.expiresIn(), SECONDS_PER_DAY);
+        environment
+                .err()
+                .println("Open the page below. Approve the request only if the page shows the code "
+                        + digest.substring(0, CONFIRMATION_CODE_LENGTH) + ":\n  " + address.text() + "/account?token="
+                        + digest
+                        + "&scopes=" + String.join(",", scopes) + "&expires=" + seconds);
+        ApiClient client = server.configureTrust(ApiClient.withToken(address, token), environment);
+        long deadline = System.nanoTime() + APPROVAL_TIMEOUT.toNanos();
+        while (!isApproved(client)) {
+            if (System.nanoTime() > deadline)
+                throw new CommandException(
+                        ExitCode.NOT_SIGNED_IN,
+                        "The token request was not approved within " + APPROVAL_TIMEOUT.toMinutes()
+                                + " minutes. Run the command again.");
+            Thread.sleep(POLL_INTERVAL);
+        }
+        return new TokenAnswer(
+                token,
+                environment.clock().instant().truncatedTo(ChronoUnit.SECONDS).plusSeconds(seconds),
+                scopes);
+    }
+
+    private static boolean isApproved(ApiClient client) throws IOException {
+        try {
+            client.get(ApiProtocol.ME, Me.class);
+            return true;
+        } catch (ApiException refused) {
+            // A 403 response means that the token is valid but lacks the scope for this request.
+            if (refused.status() == 403) return true;
+            if (refused.status() == 401) return false;
+            throw refused;
+        }
+    }
+}

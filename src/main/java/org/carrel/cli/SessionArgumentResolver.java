@@ -1,0 +1,75 @@
+package org.carrel.cli;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.ApiException;
+import org.carrel.web.api.ApiProtocol;
+import org.carrel.web.api.SessionInfo;
+
+/// Resolves a command-line argument, which is a session ID or an app name, to a session.
+final class SessionArgumentResolver {
+    private static final Pattern ID = Pattern.compile("[a-z2-7]{16}");
+
+    private SessionArgumentResolver() {}
+
+    /// Returns the session that the argument identifies.
+    /// @param idOrApp a session ID or an app name
+    /// @param name the session name, which selects among several sessions of the same app
+    /// @param includeEnded whether to return an ended session if no session is running
+    static SessionInfo find(ApiClient client, String idOrApp, Optional<String> name, boolean includeEnded)
+            throws IOException, CommandException {
+        if (ID.matcher(idOrApp).matches()) {
+            Optional<SessionInfo> byId = byId(client, idOrApp);
+            if (byId.isPresent()) return byId.get();
+        }
+        if (!idOrApp.matches("[a-zA-Z0-9_-]{1,64}"))
+            throw new CommandException(
+                    ExitCode.USAGE, "\"" + Formatting.clean(idOrApp) + "\" is not a valid session ID or app name.");
+        List<SessionInfo> sessions = client
+                .list(
+                        ApiProtocol.SESSIONS + "?app=" + idOrApp + (client.isLocal() ? "&all=true" : ""),
+                        SessionInfo.class)
+                .stream()
+                .filter(session -> name.isEmpty() || session.name().equals(name.get()))
+                .toList();
+        // If a session on an unreachable node has been replaced, select the replacement.
+        List<SessionInfo> live = sessions.stream()
+                .filter(session -> !session.state().equals("ended"))
+                .filter(session -> session.silentSince() == null || session.successor() == null)
+                .toList();
+        if (live.size() > 1) throw new CommandException(ExitCode.USAGE, ambiguityMessage(idOrApp, live));
+        if (live.size() == 1) return live.getFirst();
+        if (includeEnded && !sessions.isEmpty()) return sessions.getFirst();
+        throw new CommandException(
+                ExitCode.NOT_FOUND,
+                "You have no session of the app " + idOrApp + ". To list your sessions, run: carrel sessions");
+    }
+
+    private static String ambiguityMessage(String app, List<SessionInfo> live) {
+        boolean namesAreUnique = live.stream().map(SessionInfo::name).distinct().count() == live.size();
+        return "You have several sessions of " + app + ": "
+                + live.stream()
+                        .map(session -> namesAreUnique
+                                ? session.name()
+                                : session.name() + " on " + session.node() + " (" + session.id() + ")")
+                        .map(Formatting::clean)
+                        .collect(Collectors.joining(", "))
+                + (namesAreUnique
+                        ? ". Choose one with --name, or specify the session ID."
+                        : ". Specify the session ID.");
+    }
+
+    private static Optional<SessionInfo> byId(ApiClient client, String id) throws IOException {
+        try {
+            return Optional.of(client.get(ApiProtocol.SESSIONS + "/" + id, SessionInfo.class));
+        } catch (ApiException error) {
+            // The argument may be an app name that looks like an ID.
+            if (error.status() == 404) return Optional.empty();
+            throw error;
+        }
+    }
+}

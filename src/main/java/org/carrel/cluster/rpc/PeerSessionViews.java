@@ -1,0 +1,393 @@
+package org.carrel.cluster.rpc;
+
+import java.io.IOException;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Collectors;
+import org.carrel.auth.identity.UserStatuses;
+import org.carrel.base.HashTrie;
+import org.carrel.base.http.Feed;
+import org.carrel.cluster.Peers;
+import org.carrel.cluster.transport.PeerCalls;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.Sample;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.ViewPublisher;
+import org.carrel.cluster.view.Views;
+import org.carrel.domain.machine.NodeId;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.Owner;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Combines this node's view with the sessions of all other nodes, which it long-polls over peer connections.
+///
+/// An unreachable node keeps its last reported sessions, because they may still be running. Requests to them are told
+/// that the node is not responding. The sessions are dropped when the node is removed from the cluster, and reappear if
+/// it returns.
+///
+/// The samples of remote sessions are included, but are several seconds old. `View.nodes` contains only this node.
+public final class PeerSessionViews implements Views, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(PeerSessionViews.class);
+    /// The minimum interval between published views. In a burst of starts, a node receives a hundred updates per
+    /// second, and some readers scan all sessions.
+    private static final Duration MIN_PUBLISH_INTERVAL = Duration.ofMillis(50);
+    /// The interval at which samples are fetched from a node that has sessions.
+    private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(10);
+
+    private static final int MAX_SESSIONS = 20_000;
+    /// How long a session passed to `learn` is kept without being in its node's reports. This is longer than a
+    /// report can be in transit.
+    private static final long LEARNED_NANOS = Duration.ofSeconds(3).toNanos();
+
+    private final NodeId me;
+    private final Views own;
+    private final PeerCalls calls;
+    private final InstantSource time;
+    private final ViewPublisher viewPublisher = new ViewPublisher();
+    private final Map<SessionId, Learned> learned = new HashMap<>();
+    private final MergedSessions merged;
+    private final Semaphore updates = new Semaphore(0);
+    private final Thread follower;
+    private final Thread publisher;
+    private final PeerPoller poller;
+    /// The known peers that have left the cluster.
+    private Set<NodeId> gone = Set.of();
+
+    private volatile HashTrie<SocketAddress, PeerState> known = HashTrie.empty();
+    private volatile Merged last;
+
+    /// The latest state of another node.
+    /// @param node the node's ID, or empty before its first report
+    /// @param reported the sessions that the node reported
+    /// @param sessions the reported sessions, plus those passed to `learn`
+    /// @param samples the latest samples of the sessions
+    /// @param isResponding whether the node responded to the last call
+    /// @param since when the node's current process first responded
+    private record PeerState(
+            Optional<NodeId> node,
+            HashTrie<SessionId, Session> reported,
+            Map<SessionId, Session> sessions,
+            Map<SessionId, Sample> samples,
+            boolean isResponding,
+            Instant since) {}
+
+    private record Learned(SocketAddress peer, Session session, long until) {}
+
+    private record Merged(View own, Map<SocketAddress, PeerState> others, View view) {}
+
+    public PeerSessionViews(
+            NodeId me,
+            Views own,
+            ScheduledExecutorService scheduler,
+            Peers peers,
+            PeerCalls calls,
+            UserStatuses users,
+            InstantSource time) {
+        this.merged = new MergedSessions(users);
+        this.time = time;
+        this.me = me;
+        this.own = own;
+        this.calls = calls;
+        View first = own.current();
+        this.last = new Merged(first, known, first);
+        this.follower = Thread.ofVirtual().name("own-view").start(this::followOwn);
+        this.publisher = Thread.ofVirtual().name("cluster-view").start(this::publish);
+        this.poller =
+                new PeerPoller("sessions", scheduler, peers, calls.reachability(), this::createPoll, this::forget);
+    }
+
+    @Override
+    public View current() {
+        Merged present = last;
+        if (present.own == own.current() && present.others == known) return present.view;
+        return merge();
+    }
+
+    private synchronized View merge() {
+        View mine = own.current();
+        Map<SocketAddress, PeerState> others = known;
+        Merged before = last;
+        if (before.own == mine && before.others == others) return before.view;
+        boolean hasChanged = before.own.version() != mine.version();
+        merged.updateLocal(mine);
+        for (SocketAddress peer : HashTrie.differingKeys(before.others, others))
+            hasChanged |= merge(peer, before.others.get(peer), others.get(peer));
+        View view = new View(
+                before.view.version() + (hasChanged ? 1 : 0),
+                merged.sessions(),
+                merged.samples(),
+                mine.nodes(),
+                RestartedNodes.reachable(mine.others(), answering(others), time.instant()),
+                mine.absent());
+        last = new Merged(mine, others, view);
+        return view;
+    }
+
+    /// @return whether the view's version must increase, which new samples alone do not require
+    private boolean merge(SocketAddress peer, @Nullable PeerState before, @Nullable PeerState now) {
+        if (now == null) {
+            merged.updatePeer(peer, Map.of(), Map.of());
+            return true;
+        }
+        return merged.updatePeer(peer, now.sessions, now.samples)
+                || before == null
+                || before.isResponding != now.isResponding;
+    }
+
+    private static Map<NodeId, Instant> answering(Map<SocketAddress, PeerState> others) {
+        Map<NodeId, Instant> answering = new HashMap<>();
+        for (PeerState other : others.values())
+            if (other.isResponding) other.node.ifPresent(node -> answering.put(node, other.since));
+        return answering;
+    }
+
+    @Override
+    public Feed<View> follow() {
+        bringUpToDate();
+        return viewPublisher.follow();
+    }
+
+    @Override
+    public Feed<View> follow(Owner owner) {
+        bringUpToDate();
+        return viewPublisher.follow(owner);
+    }
+
+    private synchronized void bringUpToDate() {
+        View now = current();
+        if (now != viewPublisher.current()) viewPublisher.publish(now);
+    }
+
+    /// Waits until every known node has either reported its sessions or failed to respond.
+    /// @param deadline a value of `System.nanoTime`
+    public void awaitFirstPoll(long deadline) throws InterruptedException {
+        poller.awaitFirstPoll(deadline);
+    }
+
+    private void refresh() {
+        if (updates.availablePermits() == 0) updates.release();
+    }
+
+    private void publish() {
+        try {
+            while (true) {
+                updates.acquire();
+                updates.drainPermits(); // Later changes go into the next view.
+                bringUpToDate();
+                Thread.sleep(MIN_PUBLISH_INTERVAL);
+            }
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Returns the peer address of the node that has the session. If two nodes report it, the one on which it is
+    /// live is preferred.
+    public Optional<SocketAddress> peerOf(SessionId id) {
+        Optional<SocketAddress> ended = Optional.empty();
+        for (Map.Entry<SocketAddress, PeerState> other : known.entrySet()) {
+            Session reported = other.getValue().sessions.get(id);
+            if (reported == null) continue;
+            if (reported.state().isLive()) return Optional.of(other.getKey());
+            ended = Optional.of(other.getKey());
+        }
+        return ended;
+    }
+
+    /// Returns whether the node responds neither on its peer port nor to the other members. Either symptom alone
+    /// could be caused by a firewall.
+    boolean isUnreachable(SessionId id, SocketAddress peer) {
+        View view = current();
+        PeerState state = known.get(peer);
+        return state != null
+                && !state.isResponding
+                && view.session(id).flatMap(view::unreachableSince).isPresent();
+    }
+
+    /// Returns the peer addresses of the nodes that are responding.
+    public Set<SocketAddress> respondingPeers() {
+        Set<SocketAddress> answering = new HashSet<>();
+        known.forEach((peer, other) -> {
+            if (other.isResponding) answering.add(peer);
+        });
+        return answering;
+    }
+
+    /// Adds a session that was just started on another node, before that node reports it. An older report without
+    /// the session may still arrive afterward.
+    void learn(SocketAddress peer, Session session) {
+        synchronized (this) {
+            learned.put(session.id(), new Learned(peer, session, System.nanoTime() + LEARNED_NANOS));
+            PeerState before = known.getOrDefault(
+                    peer, new PeerState(Optional.empty(), HashTrie.empty(), Map.of(), Map.of(), true, time.instant()));
+            put(
+                    peer,
+                    new PeerState(
+                            before.node,
+                            before.reported,
+                            withLearned(peer, before.reported),
+                            before.samples,
+                            before.isResponding,
+                            before.since));
+        }
+        refresh();
+    }
+
+    /// @param reported the sessions that the node itself reported, which take precedence
+    private Map<SessionId, Session> withLearned(SocketAddress peer, HashTrie<SessionId, Session> reported) {
+        long now = System.nanoTime();
+        learned.values().removeIf(one -> one.until - now < 0);
+        HashTrie<SessionId, Session> sessions = reported;
+        for (Learned one : learned.values())
+            if (one.peer.equals(peer) && !reported.containsKey(one.session.id()))
+                sessions = sessions.with(one.session.id(), one.session);
+        return sessions;
+    }
+
+    private void put(SocketAddress peer, PeerState neighbour) {
+        known = known.with(peer, neighbour);
+    }
+
+    private interface Change {
+        PeerState of(PeerState before);
+    }
+
+    private void update(SocketAddress peer, Change change) {
+        synchronized (this) {
+            PeerState before = known.get(peer);
+            if (before == null) return;
+            put(peer, change.of(before));
+        }
+        refresh();
+    }
+
+    private void followOwn() {
+        Set<NodeId> members = Set.of();
+        try (Feed<View> views = own.follow()) {
+            while (!views.ended()) {
+                Optional<View> view = views.next(Duration.ofMinutes(1));
+                if (view.isPresent()) members = updateDeparted(members, view.get());
+                refresh();
+            }
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Records which nodes have left the cluster. A peer that the settings list is still polled afterward.
+    /// @return the current members
+    private Set<NodeId> updateDeparted(Set<NodeId> before, View view) {
+        Set<NodeId> members =
+                view.others().values().stream().map(OtherNode::id).collect(Collectors.toUnmodifiableSet());
+        if (members.equals(before)) return before;
+        synchronized (this) {
+            Set<NodeId> left = new HashSet<>(gone);
+            left.addAll(before);
+            left.removeAll(members);
+            left.retainAll(known.values().stream()
+                    .flatMap(neighbour -> neighbour.node.stream())
+                    .toList());
+            gone = Set.copyOf(left);
+        }
+        return members;
+    }
+
+    /// Forgets a node that has left the cluster, but only after a call to it has failed. A restarted node briefly
+    /// leaves the member list while it rejoins.
+    private synchronized void forgetIfGone(SocketAddress peer) {
+        PeerState state = known.get(peer);
+        if (state != null
+                && !state.isResponding
+                && state.node.filter(gone::contains).isPresent()) forget(peer);
+    }
+
+    private void forget(SocketAddress peer) {
+        synchronized (this) {
+            known = known.without(peer);
+        }
+        refresh();
+    }
+
+    private PeerPoller.Poll createPoll(SocketAddress peer) {
+        return new PeerPoller.Poll() {
+            private Optional<String> mark = Optional.empty();
+            private long sampled = System.nanoTime() - SAMPLE_INTERVAL.toNanos();
+
+            @Override
+            public boolean next() throws IOException, InterruptedException {
+                Duration old = Duration.ofNanos(System.nanoTime() - sampled);
+                boolean watched = hasSessions(peer);
+                boolean samples = watched && old.compareTo(SAMPLE_INTERVAL) >= 0;
+                // A request for samples returns immediately, together with any pending updates.
+                Duration wait =
+                        samples ? Duration.ZERO : watched ? SAMPLE_INTERVAL.minus(old) : NodeMessages.LONG_POLL_TIMEOUT;
+                NodeMessages.SessionsRequest request =
+                        new NodeMessages.SessionsRequest(mark.orElse(null), wait.toMillis(), samples);
+                NodeMessages.SessionsResponse updates =
+                        NodeCalls.SESSIONS.send(calls, peer, request, NodeMessages.LONG_POLL_TIMEOUT.plusSeconds(5));
+                if (new NodeId(updates.nodeId()).equals(me)) return false;
+                if (mark.isEmpty())
+                    log.info("connected to peer door={} node_id={} node={}", peer, updates.nodeId(), updates.node());
+                if (samples) sampled = System.nanoTime();
+                if (samples || !updates.mark().equals(mark.orElse(null))) applyReport(peer, updates);
+                mark = Optional.of(updates.mark());
+                return true;
+            }
+
+            @Override
+            public void failed() {
+                mark = Optional.empty();
+                update(peer, it -> new PeerState(it.node, it.reported, it.sessions, Map.of(), false, it.since));
+                forgetIfGone(peer);
+            }
+        };
+    }
+
+    private boolean hasSessions(SocketAddress peer) {
+        PeerState state = known.get(peer);
+        return state != null && !state.reported.isEmpty();
+    }
+
+    private void applyReport(SocketAddress peer, NodeMessages.SessionsResponse updates) {
+        synchronized (this) {
+            PeerState before = known.get(peer);
+            HashTrie<SessionId, Session> reported =
+                    before == null || updates.whole() ? HashTrie.empty() : before.reported;
+            for (String gone : updates.gone()) reported = reported.without(new SessionId(gone));
+            for (NodeMessages.SessionJson json : updates.sessions()) {
+                Session session = NodeMessageCodec.session(json);
+                reported = reported.with(session.id(), session);
+            }
+            if (reported.size() > MAX_SESSIONS)
+                throw new IllegalArgumentException(
+                        "the node reported " + reported.size() + " sessions, which exceeds the limit");
+            Map<SessionId, Sample> samples = RemoteSamples.merge(
+                    updates.samples(), before == null ? Map.of() : before.samples, reported.keySet());
+            Optional<NodeId> node = Optional.of(new NodeId(updates.nodeId()));
+            // A restarted node does not recognize earlier marks, so it sends a complete report.
+            Instant since = before == null || !before.isResponding || updates.whole() ? time.instant() : before.since;
+            put(peer, new PeerState(node, reported, withLearned(peer, reported), samples, true, since));
+        }
+        refresh();
+    }
+
+    @Override
+    public void close() {
+        poller.close();
+        follower.interrupt();
+        publisher.interrupt();
+        viewPublisher.close();
+    }
+}

@@ -1,0 +1,110 @@
+package org.carrel.cluster.rpc;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import org.carrel.base.http.Feed;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.jspecify.annotations.Nullable;
+
+/// Provides incremental updates about this node's sessions to other nodes. The first response lists all sessions, and
+/// later responses list the changes since the caller's cursor. During a burst of session starts, sending the full list
+/// for every change cost more than the starts themselves.
+final class SessionUpdates {
+    /// The maximum number of removed sessions to remember. A caller that has missed more removals receives the full
+    /// list.
+    static final int MAX_REMOVED_SESSIONS = 1_000;
+
+    private final Views views;
+    /// Identifies this process in cursors. Cursors from another process are invalid, because the sequence number is
+    /// reset on restart.
+    private final String instanceId =
+            Long.toHexString(ThreadLocalRandom.current().nextLong());
+
+    private final Map<SessionId, TrackedSession> present = new HashMap<>();
+    private final Deque<RemovedSession> removed = new ArrayDeque<>();
+    private long version = -1;
+    private long sequence;
+    private long oldestSequence;
+
+    private record TrackedSession(Session session, long sequence) {}
+
+    private record RemovedSession(SessionId id, long sequence) {}
+
+    /// @param cursor the cursor for the next request
+    /// @param isFullList whether `changed` is the full list, which replaces all earlier updates
+    record Update(String cursor, boolean isFullList, List<Session> changed, List<SessionId> removed) {
+        boolean hasChanges() {
+            return isFullList || !changed.isEmpty() || !removed.isEmpty();
+        }
+    }
+
+    /// @param views the views of this node's agent, not of the whole cluster
+    SessionUpdates(Views views) {
+        this.views = views;
+    }
+
+    /// Returns the changes since the cursor, waiting for a change if necessary. The result is empty if the timeout
+    /// expires first.
+    /// @param cursor the cursor from the previous response, or null to get the full list
+    Update awaitChanges(@Nullable String cursor, Duration timeout) throws InterruptedException {
+        Update update = changesSince(cursor);
+        if (update.hasChanges()) return update;
+        long deadline = System.nanoTime() + timeout.toNanos();
+        try (Feed<View> changes = views.follow()) {
+            while (!update.hasChanges() && !changes.ended() && System.nanoTime() < deadline) {
+                changes.next(Duration.ofNanos(deadline - System.nanoTime()));
+                update = changesSince(cursor);
+            }
+        }
+        return update;
+    }
+
+    private synchronized Update changesSince(@Nullable String cursor) {
+        refresh();
+        long from = sequenceOf(cursor);
+        List<Session> changed = new ArrayList<>();
+        for (TrackedSession tracked : present.values()) if (tracked.sequence > from) changed.add(tracked.session);
+        List<SessionId> removedIds = new ArrayList<>();
+        for (RemovedSession one : removed) if (one.sequence > from && from >= 0) removedIds.add(one.id);
+        return new Update(instanceId + "-" + sequence, from < 0, changed, removedIds);
+    }
+
+    /// Returns the sequence number in the cursor, or -1 if the cursor is missing, invalid or too old.
+    private long sequenceOf(@Nullable String cursor) {
+        if (cursor == null || !cursor.startsWith(instanceId + "-")) return -1;
+        try {
+            long from = Long.parseLong(cursor.substring(instanceId.length() + 1));
+            return from < oldestSequence || from > sequence ? -1 : from;
+        } catch (NumberFormatException none) {
+            return -1;
+        }
+    }
+
+    private void refresh() {
+        View view = views.current();
+        if (view.version() == version) return;
+        version = view.version();
+        sequence++;
+        view.sessions().forEach((id, session) -> {
+            TrackedSession before = present.get(id);
+            if (before == null || !before.session.equals(session))
+                present.put(id, new TrackedSession(session, sequence));
+        });
+        if (present.size() == view.sessions().size()) return;
+        present.keySet().removeIf(id -> {
+            if (view.sessions().containsKey(id)) return false;
+            removed.add(new RemovedSession(id, sequence));
+            return true;
+        });
+        while (removed.size() > MAX_REMOVED_SESSIONS) oldestSequence = removed.remove().sequence;
+    }
+}

@@ -1,0 +1,416 @@
+package org.carrel.config;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.carrel.base.file.FileAccessProbe;
+import org.carrel.base.yaml.Quantities;
+import org.carrel.base.yaml.SettingsReport;
+import org.carrel.base.yaml.SettingsReport.Severity;
+import org.carrel.base.yaml.SourcePosition;
+import org.carrel.cluster.trust.ServerKey;
+import org.carrel.config.Configuration.Loaded;
+import org.carrel.domain.app.App;
+import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Audience;
+import org.carrel.domain.app.FrontRules;
+import org.carrel.domain.app.MachineApp;
+import org.carrel.domain.app.Service;
+import org.carrel.domain.quota.GroupRule;
+import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.SystemAccountMapping;
+import org.carrel.domain.user.UserId;
+import org.carrel.feature.pools.service.PoolSettings;
+
+/// Implements `carrel check [FILE]`, which validates and summarizes the settings without starting anything.
+public final class SettingsCheck {
+    private static final Duration CERTIFICATE_WARNING_PERIOD = Duration.ofDays(14);
+
+    private SettingsCheck() {}
+
+    /// @param exit 0 if Carrel can start with these settings, or 1 if they have errors
+    /// @param text the human-readable report, which ends with a newline
+    public record Outcome(int exit, SettingsReport report, String text) {}
+
+    /// A problem in a file that the settings refer to, such as the users file.
+    /// @param line the number of the ignored line, starting at 1, or 0 if the whole file is unreadable
+    public record Fault(int line, String message) {}
+
+    /// @param count the number of machines that the peers file lists
+    public record PeersFileContents(int count, List<Fault> faults) {}
+
+    /// @param all the users who can sign in
+    public record UsersFileContents(List<Principal> all, List<Fault> faults) {}
+
+    /// The checks of this machine that other packages implement.
+    public interface MachineChecks {
+        /// Returns the reason why the app cannot start on this node, if any.
+        Optional<String> startProblem(App app);
+
+        /// Parses an existing users file.
+        UsersFileContents users(Path file);
+
+        /// Parses an existing peers file.
+        PeersFileContents peers(Path file);
+
+        /// Returns the reason why the Carrel server will be unable to read the file, or empty if the file is
+        /// readable or does not exist.
+        Optional<FileAccessProbe.AccessProblem> readProblem(Path file);
+
+        /// Returns the problems that prevent users from signing in with the provider.
+        List<String> faults(ProviderSettings provider);
+
+        /// Returns the differences from other nodes' users files, as reported by the Carrel server that runs on
+        /// this machine.
+        List<String> differingUsers();
+
+        /// Returns the reason why sessions' memory limits cannot be enforced on this machine, if any.
+        Optional<String> memoryLimitProblem();
+
+        /// Returns the reason why this machine cannot replicate home directories, if any.
+        Optional<String> replicationProblem();
+
+        /// Returns the reasons why some users cannot use the system accounts that they are mapped to.
+        List<String> accountProblems(SystemAccountMapping accounts);
+
+        /// Returns the reason why users with a system account cannot open a session with the given PAM service,
+        /// if any.
+        Optional<String> pamProblem(String service);
+    }
+
+    public static Outcome run(Configuration configuration, MachineChecks checks) {
+        Loaded loaded = configuration.load();
+        SettingsReport report = loaded.report();
+        String summary = "";
+        if (loaded instanceof Loaded.Usable usable) {
+            SettingsReport.Collector more = new SettingsReport.Collector();
+            List<App> apps = apps(usable.settings(), configuration, more);
+            if (Files.exists(configuration.path()))
+                checks.readProblem(configuration.path())
+                        .ifPresent(readProblem -> more.warning(
+                                SourcePosition.of(configuration.name()),
+                                readProblem.message()
+                                        + "; until this is fixed, changes to apps take effect only after a restart"));
+            users(usable.settings(), apps, checks, more);
+            for (ProviderSettings provider : usable.settings().providers())
+                checkProvider(provider, SourcePosition.of(configuration.name()), checks, more);
+            usable.settings().cluster().peersFile().ifPresent(file -> peers(file, checks, more));
+            usable.settings().tls().ifPresent(tls -> checkCertificate(tls, checks, more));
+            if (usable.settings().tls().isEmpty())
+                for (App app : apps)
+                    if (app.service()
+                            .flatMap(Service::front)
+                            .flatMap(FrontRules::encrypted)
+                            .isPresent())
+                        more.error(
+                                SourcePosition.of(configuration.name()),
+                                "apps." + app.id()
+                                        + ".tls-port requires a certificate; add `tls: {certificate: …, key: …}`");
+            for (App app : apps)
+                checks.startProblem(app)
+                        .filter(reason -> app.source().isEmpty()) // The app's source has not been fetched yet.
+                        .ifPresent(reason -> more.warning(
+                                SourcePosition.of(configuration.name()),
+                                "apps." + app.id() + " cannot be started on this node: " + reason));
+            if (!usable.settings().compatibility().piCluster().from().isEmpty())
+                more.warning(
+                        SourcePosition.of(configuration.name()),
+                        "faces.picluster.from allows every program on those networks to list the nodes and change their"
+                                + " service records without a token. This includes users' sessions that run on those networks");
+            checks.memoryLimitProblem()
+                    .ifPresent(reason -> more.warning(
+                            SourcePosition.of(configuration.name()),
+                            "memory limits for sessions cannot be enforced on this node: " + reason));
+            for (String reason : checks.accountProblems(usable.settings().accounts()))
+                more.warning(SourcePosition.of(configuration.name()), reason);
+            usable.settings()
+                    .pamService()
+                    .flatMap(checks::pamProblem)
+                    .ifPresent(reason -> more.warning(SourcePosition.of(configuration.name()), reason));
+            if (usable.settings().sharedHomes().isEmpty()
+                    && usable.settings().replicas().isPresent()
+                    && Files.exists(usable.settings().cluster().key()))
+                checks.replicationProblem()
+                        .ifPresent(reason -> more.warning(
+                                SourcePosition.of(configuration.name()),
+                                "home directories are not replicated to a second node: " + reason));
+            report = report.plus(more.report());
+            summary = summary(usable.settings(), apps);
+        }
+        StringBuilder text = new StringBuilder(report.pretty());
+        text.append(configuration.name()).append(": ");
+        text.append(pluralize(report.count(Severity.ERROR), "error")).append(", ");
+        text.append(pluralize(report.count(Severity.WARNING), "warning")).append('\n');
+        if (!report.hasErrors()) text.append(summary);
+        return new Outcome(report.hasErrors() ? 1 : 0, report, text.toString());
+    }
+
+    /// Checks the users file. Findings do not quote the file, because its lines contain password hashes.
+    private static void users(
+            Settings settings, List<App> apps, MachineChecks checks, SettingsReport.Collector findings) {
+        Path file = settings.usersFile();
+        SourcePosition sourcePosition = SourcePosition.of(file.toString());
+        if (!Files.exists(file)) {
+            findings.error(
+                    sourcePosition,
+                    "the users file does not exist; create an empty file with `install -m 640 /dev/null " + file
+                            + "`, start Carrel, and then add users with `carrel user add NAME`");
+            return;
+        }
+        UsersFileContents people = checks.users(file);
+        reportFaults(file, people.faults(), findings);
+        if (people.faults().stream().anyMatch(fault -> fault.line() == 0)) return;
+        if (people.all().isEmpty()) {
+            if (isRegistryEmpty(settings))
+                findings.warning(
+                        sourcePosition,
+                        "there are no users yet, so people can sign in only through an"
+                                + " identity provider; add a user with: carrel user add NAME");
+        } else {
+            for (App app : apps)
+                if (!app.service().map(Service::anonymous).orElse(false))
+                    checkAudience(app.id(), app.audience(), people.all(), sourcePosition, findings);
+            for (MachineApp app : settings.machines())
+                checkAudience(app.id(), app.audience(), people.all(), sourcePosition, findings);
+        }
+        for (String difference : checks.differingUsers()) findings.warning(sourcePosition, difference);
+        checks.readProblem(file).ifPresent(readProblem -> {
+            if (readProblem.inParentDirectory()) findings.error(sourcePosition, readProblem.message());
+            else
+                findings.warning(
+                        sourcePosition,
+                        readProblem.message() + "; until these permissions are fixed, Carrel does not see changes to"
+                                + " the users file. Restarting Carrel also fixes the permissions");
+        });
+    }
+
+    /// Users added with `carrel user add` are stored in the user registry. A registry that only root can read may
+    /// contain users, so it does not count as empty.
+    private static boolean isRegistryEmpty(Settings settings) {
+        return Stream.of("store/users.jsonl", "auth/register")
+                .map(settings.stateDirectory()::resolve)
+                .allMatch(SettingsCheck::isEmptyOrMissing);
+    }
+
+    private static boolean isEmptyOrMissing(Path file) {
+        try {
+            return Files.size(file) == 0;
+        } catch (IOException unreadable) {
+            return unreadable instanceof NoSuchFileException;
+        }
+    }
+
+    /// Warns if no user may use the app. A misspelled or wrongly capitalized group would otherwise lock everybody
+    /// out unnoticed.
+    private static void checkAudience(
+            AppId app,
+            Audience audience,
+            List<Principal> people,
+            SourcePosition sourcePosition,
+            SettingsReport.Collector findings) {
+        if (audience.visitors().isPresent() || audience.groups().contains(Audience.ADMINISTRATORS)) return;
+        if (people.stream().anyMatch(audience::includes)) return;
+        List<String> named = Stream.concat(
+                        audience.users().stream().map(UserId::value).sorted(),
+                        audience.groups().stream().sorted().map(group -> "the group " + group))
+                .toList();
+        findings.warning(
+                sourcePosition,
+                "apps." + app + " is restricted to " + String.join(", ", named)
+                        + ", but no one in the users file matches. Until a matching user is added (for example, by"
+                        + " an identity provider), only administrators can start the app");
+    }
+
+    /// Checks an identity provider. Problems are only warnings, because the provider may be temporarily
+    /// unavailable.
+    private static void checkProvider(
+            ProviderSettings provider, SourcePosition where, MachineChecks checks, SettingsReport.Collector findings) {
+        for (Path file : provider.mechanism().files())
+            checks.readProblem(file)
+                    .ifPresent(
+                            readProblem -> findings.warning(SourcePosition.of(file.toString()), readProblem.message()));
+        if (provider.mechanism() instanceof OidcSettings oidc)
+            for (String warning : oidc.warnings())
+                findings.warning(where, "sign-in.providers." + provider.id() + ": " + warning);
+        for (String fault : checks.faults(provider))
+            findings.warning(where, "users cannot sign in with sign-in.providers." + provider.id() + ": " + fault);
+    }
+
+    /// Checks the peers file. A missing file is only a warning, because Carrel starts without the file and rereads
+    /// it periodically.
+    private static void peers(Path file, MachineChecks checks, SettingsReport.Collector findings) {
+        SourcePosition sourcePosition = SourcePosition.of(file.toString());
+        Optional<FileAccessProbe.AccessProblem> readProblem = checks.readProblem(file);
+        if (!Files.exists(file))
+            findings.warning(
+                    sourcePosition, "the peers file does not exist; Carrel will read it as soon as it is created");
+        else if (readProblem.isPresent())
+            findings.warning(sourcePosition, readProblem.get().message());
+        else {
+            PeersFileContents contents = checks.peers(file);
+            reportFaults(file, contents.faults(), findings);
+            if (contents.count() == 0) findings.warning(sourcePosition, "the peers file lists no nodes");
+        }
+    }
+
+    private static void reportFaults(Path file, List<Fault> faults, SettingsReport.Collector findings) {
+        for (Fault fault : faults) {
+            if (fault.line() == 0) findings.error(SourcePosition.of(file.toString()), fault.message());
+            else
+                findings.warning(
+                        new SourcePosition(file.toString(), fault.line(), 1),
+                        fault.message() + "; this line is ignored");
+        }
+    }
+
+    private static void checkCertificate(Settings.Tls tls, MachineChecks checks, SettingsReport.Collector findings) {
+        for (Path file : List.of(tls.certificate(), tls.key())) {
+            Optional<FileAccessProbe.AccessProblem> readProblem = checks.readProblem(file);
+            readProblem.ifPresent(reason -> findings.error(SourcePosition.of(file.toString()), reason.message()));
+            if (readProblem.isPresent()) return;
+        }
+        try {
+            Instant expiresAt = ServerKey.read(tls.certificate(), tls.key()).expiresAt();
+            if (Instant.now().plus(CERTIFICATE_WARNING_PERIOD).isAfter(expiresAt))
+                findings.warning(
+                        SourcePosition.of(tls.certificate().toString()),
+                        "the certificate expires at " + expiresAt
+                                + "; renew it before then. Carrel loads the new certificate without a restart");
+        } catch (ServerKey.UnusableException unusable) {
+            findings.error(SourcePosition.of(unusable.file().toString()), unusable.reason());
+        }
+    }
+
+    /// Returns the apps from both the settings file and the apps directory.
+    public static List<App> apps(Settings settings, Configuration configuration) {
+        return apps(settings, configuration, new SettingsReport.Collector());
+    }
+
+    private static List<App> apps(Settings settings, Configuration configuration, SettingsReport.Collector findings) {
+        List<App> apps = new ArrayList<>(settings.apps());
+        Set<AppId> taken = new HashSet<>();
+        apps.forEach(app -> taken.add(app.id()));
+        settings.machines().forEach(app -> taken.add(app.id()));
+        new AppsDirectory(settings, configuration.kinds())
+                .scan(taken, findings)
+                .forEach(found -> found.app().ifPresent(apps::add));
+        return apps;
+    }
+
+    private static String summary(Settings settings, List<App> apps) {
+        String origins = settings.contentDomain()
+                .map(domain -> "each session has its own host name under *." + domain)
+                .orElse("path mode: all sessions use the portal's host name, which is safe only for trusted apps");
+        return "  listens on "
+                + String.join(
+                        ", ", settings.listen().stream().map(Object::toString).toList()) + "\n  "
+                + origins + "\n  node " + settings.node().name() + " provides "
+                + Quantities.format(settings.node().capacity().total().memoryBytes() >> 20 << 20) + " of memory and "
+                + settings.node().capacity().total().cpuMillis() / 1000.0 + " cores for at most "
+                + settings.node().capacity().sessions() + " sessions\n  apps: "
+                + Stream.concat(
+                                apps.stream().map(app -> app.id() + " (" + app.kind() + ")"),
+                                settings.machines().stream().map(app -> app.id() + " (pool " + app.pool() + ")"))
+                        .reduce((all, next) -> all + ", " + next)
+                        .orElse("none")
+                + proxies(settings)
+                + groups(settings)
+                + providers(settings)
+                + pools(settings)
+                + settings.compatibility()
+                        .maat()
+                        .map(maat -> "\n  serves Maât load balancers on " + maat.listen()
+                                + ", counting processes named " + maat.process())
+                        .orElse("")
+                + (settings.compatibility().shinyProxy() ? "\n  ShinyProxy compatibility is enabled" : "")
+                + "\n  audit log: " + settings.stateDirectory().resolve("audit/audit.jsonl") + "\n";
+    }
+
+    /// Describes the headers that trusted proxies must overwrite. Carrel cannot verify that they do, and otherwise
+    /// any client can impersonate any user.
+    private static String proxies(Settings settings) {
+        StringBuilder text = new StringBuilder();
+        for (ProviderSettings provider : settings.providers())
+            if (provider.mechanism() instanceof HeaderSettings way)
+                text.append("\n  trusts the proxies at ")
+                        .append(way.from().stream().map(Object::toString).collect(Collectors.joining(", ")))
+                        .append(" to identify users for sign-in.providers.")
+                        .append(provider.id())
+                        .append("; each proxy must overwrite the request headers ")
+                        .append(way.user())
+                        .append(" and ")
+                        .append(way.groups())
+                        .append(" in every location that forwards to Carrel. In nginx:\n    proxy_set_header ")
+                        .append(way.user())
+                        .append(" $remote_user;\n    proxy_set_header ")
+                        .append(way.groups())
+                        .append(" \"\";");
+        return text.toString();
+    }
+
+    private static String groups(Settings settings) {
+        if (settings.groups().rules().isEmpty()) return "";
+        return "\n  group limits (a user in several groups gets the most"
+                + " generous limit; the app's limits also apply):\n"
+                + settings.groups().rules().entrySet().stream()
+                        .sorted(Map.Entry.comparingByKey())
+                        .map(group -> "    " + group.getKey() + ": " + formatRule(group.getValue()))
+                        .collect(Collectors.joining("\n"));
+    }
+
+    private static String providers(Settings settings) {
+        StringBuilder text = new StringBuilder();
+        for (ProviderSettings provider : settings.providers())
+            if (provider.mechanism() instanceof OidcSettings oidc) {
+                ProviderAddresses ours =
+                        new ProviderAddresses(oidc.portal().orElseGet(settings::portal), provider.id());
+                text.append("\n  register these URLs for sign-in.providers.").append(provider.id());
+                text.append(" at ").append(oidc.issuer()).append(":\n    redirect URI: ");
+                text.append(ours.callback())
+                        .append("\n    post-logout redirect URI: ")
+                        .append(ours.signedOut());
+                text.append("\n    back-channel logout URI (session ID required): ")
+                        .append(ours.backChannel());
+            }
+        return text.toString();
+    }
+
+    /// Formats a group's rule in the syntax of the settings file.
+    public static String formatRule(GroupRule rule) {
+        return QuotaReader.format(rule);
+    }
+
+    private static String pools(Settings settings) {
+        StringBuilder text = new StringBuilder();
+        for (PoolSettings pool : settings.pools())
+            text.append("\n  pool ")
+                    .append(pool.name())
+                    .append(": up to ")
+                    .append(pluralize(pool.rules().max(), "machine"))
+                    .append(" on EC2 (")
+                    .append(pool.rental().type())
+                    .append(", ")
+                    .append(pool.rental().image())
+                    .append("), ")
+                    .append(
+                            pool.rental().agent().isPresent()
+                                    ? "at least " + pool.rules().minFree() + " kept ready for new users"
+                                    : "launched on demand");
+        return text.toString();
+    }
+
+    private static String pluralize(long count, String word) {
+        return count + " " + word + (count == 1 ? "" : "s");
+    }
+}

@@ -1,0 +1,51 @@
+package org.carrel.domain.placement;
+
+import java.util.Comparator;
+import java.util.List;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.machine.Resources;
+import org.carrel.domain.node.NodeLoad;
+
+/// Determines the order in which nodes with free capacity are tried for a new session.
+public interface PlacementStrategy {
+    /// @param load the load that the node has just reported
+    record Offer(NodeName node, NodeLoad load) {}
+
+    /// Prefers the node with the lowest utilization. This is the default.
+    PlacementStrategy SPREAD = (offers, demand) -> sorted(offers, emptiestFirst(demand));
+
+    /// Prefers the node with the fewest sessions, regardless of their size. Starting sessions are included.
+    PlacementStrategy FEWEST_SESSIONS = (offers, demand) ->
+            sorted(offers, Comparator.comparingInt(offer -> offer.load().live()));
+
+    /// Prefers the fullest node below the high-water mark, so that elastic nodes can become empty. While any
+    /// session is starting, sessions are spread instead, because concurrent starts on one node slow each other
+    /// down.
+    PlacementStrategy PACK = (offers, demand) -> {
+        boolean quiet = offers.stream()
+                .allMatch(offer -> offer.load().starting() + offer.load().queued() == 0);
+        return quiet ? sorted(offers, fullestFirst(demand)) : sorted(offers, emptiestFirst(demand));
+    };
+
+    /// The utilization up to which `PACK` fills a node, in millionths of its capacity.
+    long HIGH_WATER = 900_000;
+
+    /// @param offers the offers in rendezvous order of the session key, which breaks ties
+    /// @return the same offers, best first
+    List<Offer> ranked(List<Offer> offers, Resources demand);
+
+    private static Comparator<Offer> emptiestFirst(Resources demand) {
+        return Comparator.comparingLong(offer -> offer.load().utilizationWith(demand));
+    }
+
+    private static Comparator<Offer> fullestFirst(Resources demand) {
+        return Comparator.comparingLong((Offer offer) -> {
+            long fill = offer.load().utilizationWith(demand);
+            return fill <= HIGH_WATER ? -fill : fill;
+        });
+    }
+
+    private static List<Offer> sorted(List<Offer> offers, Comparator<Offer> by) {
+        return offers.stream().sorted(by).toList();
+    }
+}

@@ -1,0 +1,39 @@
+package org.carrel.domain.quota;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.carrel.domain.session.SessionKey;
+
+/// Counts the sessions under each limit while the admission of waiting requests is simulated.
+final class LimitUsage {
+    private final SessionCount sessionCount;
+    private final Set<SessionKey> taken;
+    /// The cached counts for the scopes that have been queried.
+    private final Map<LimitScope, Integer> counts = new HashMap<>();
+
+    /// @param permitted the sessions that have a permit but may not have started yet
+    LimitUsage(SessionCount sessionCount, Set<SessionKey> permitted) {
+        this.sessionCount = sessionCount;
+        this.taken = new HashSet<>(permitted);
+        taken.addAll(sessionCount.liveKeys());
+    }
+
+    int of(LimitScope scope) {
+        return counts.computeIfAbsent(scope, any -> (int)
+                taken.stream().filter(key -> sessionCount.counts(scope, key)).count());
+    }
+
+    Optional<Limit> reached(List<Limit> limits) {
+        return limits.stream()
+                .filter(limit -> of(limit.counted()) >= limit.most())
+                .findFirst();
+    }
+
+    void add(SessionKey key) {
+        if (taken.add(key)) counts.replaceAll((scope, number) -> sessionCount.counts(scope, key) ? number + 1 : number);
+    }
+}

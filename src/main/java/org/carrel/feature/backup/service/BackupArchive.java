@@ -1,0 +1,161 @@
+package org.carrel.feature.backup.service;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.zip.GZIPInputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.carrel.base.file.OutgoingTransfer;
+import org.carrel.base.json.Json;
+
+/// The layout of a backup, and the code that reads it. A backup is a gzipped tar archive with these entries:
+///
+///     manifest.json             the nodes and the parts that they announced
+///     key.tar/000000            the cluster key, if the node that made the backup has it
+///     n1/files.tar/000000       a node's settings, apps and state, in pieces of at most 1 MiB
+///     n1/ledger.db/000000
+///     n1/homes/ada.tar/000000
+///     end.json                  the checksums of the complete parts; an archive without this entry is invalid
+///
+/// Parts are split into pieces because tar needs an entry's size in advance, and the size of a home is not known until
+/// it has been read. Extracting to standard output joins the pieces: `tar xzOf FILE n1/homes/ada.tar | tar t`.
+public final class BackupArchive {
+    /// Format 2 has the same layout as format 1. The higher number prevents versions without a replicated store
+    /// from restoring the backup.
+    static final int FORMAT = 2;
+    static final String MANIFEST = "manifest.json";
+    static final String END = "end.json";
+    public static final String KEY = "key.tar";
+    private static final int MAX_JSON_BYTES = 16 << 20;
+
+    private BackupArchive() {}
+
+    /// @param format the version of this layout
+    /// @param made   when the backup was started
+    public record Manifest(int format, Instant made, List<NodeEntry> nodes) {}
+
+    /// Describes one node in the backup.
+    /// @param settings the absolute path of the node's settings file
+    /// @param state the absolute path of the node's state directory
+    /// @param parts the parts that the node announced. `Trailer` lists the parts that were received
+    public record NodeEntry(String name, String version, String settings, String state, List<String> parts) {}
+
+    /// The last entry of an archive.
+    /// @param parts the parts that were received completely
+    /// @param missing a message for each item that is not in the backup
+    public record Trailer(List<CompletePart> parts, List<String> missing) {}
+
+    /// A part that was received completely.
+    /// @param name the name of the part, prefixed with the name of its node
+    /// @param sum the SHA-256 checksum in hexadecimal
+    public record CompletePart(String name, long bytes, String sum) {}
+
+    /// An archive that was read to its end.
+    public record Checked(Manifest manifest, Trailer end) {}
+
+    /// Receives the parts in the order of the archive.
+    public interface PartConsumer {
+        /// @param part the name of the part, prefixed with the name of its node
+        /// @param from the part's content. Any content that is left unread is skipped
+        void accept(String part, InputStream from) throws IOException, InterruptedException;
+    }
+
+    /// Reads the whole archive and verifies the checksum of every part.
+    /// @throws IOException if the archive is damaged or truncated, or has a newer format
+    public static Checked check(InputStream archive) throws IOException, InterruptedException {
+        Map<String, CompletePart> found = new HashMap<>();
+        Checked checked = read(archive, (part, from) -> {
+            MessageDigest sum = OutgoingTransfer.sha256();
+            long bytes = new DigestInputStream(from, sum).transferTo(OutputStream.nullOutputStream());
+            found.put(part, new CompletePart(part, bytes, HexFormat.of().formatHex(sum.digest())));
+        });
+        for (CompletePart expected : checked.end().parts())
+            if (!expected.equals(found.get(expected.name())))
+                throw new IOException("the archive is damaged: " + expected.name() + " does not match its checksum");
+        return checked;
+    }
+
+    /// Reads the archive and passes each part to the consumer. This method does not close the stream.
+    public static Checked read(InputStream archive, PartConsumer consumer) throws IOException, InterruptedException {
+        InputStream unpacked = new BufferedInputStream(new GZIPInputStream(archive, 64 << 10), 64 << 10);
+        TarArchiveInputStream tar = Tarballs.reader(unpacked);
+        Optional<String> entry = nextName(tar);
+        if (entry.isEmpty() || !entry.get().equals(MANIFEST)) throw new IOException("the file is not a Carrel backup");
+        Manifest manifest = json(tar, Manifest.class);
+        if (manifest.format() > FORMAT)
+            throw new IOException("the backup was created by a newer version of Carrel;"
+                    + " restore it with that version or a later one");
+        entry = nextName(tar);
+        while (entry.isPresent() && !entry.get().equals(END)) {
+            String name = entry.get();
+            int piece = name.lastIndexOf('/');
+            if (piece < 0) throw new IOException("the archive is damaged: unexpected entry " + name);
+            PartInput part = new PartInput(tar, name.substring(0, piece));
+            consumer.accept(part.name, part);
+            entry = part.skipToNextEntry();
+        }
+        if (entry.isEmpty()) throw new IOException("the archive is incomplete, because the backup was interrupted");
+        Trailer end = json(tar, Trailer.class);
+        // gzip and age verify their last checksums only when their streams are read to the end.
+        unpacked.transferTo(OutputStream.nullOutputStream());
+        archive.transferTo(OutputStream.nullOutputStream());
+        return new Checked(manifest, end);
+    }
+
+    private static Optional<String> nextName(TarArchiveInputStream tar) throws IOException {
+        return Optional.ofNullable(tar.getNextEntry()).map(TarArchiveEntry::getName);
+    }
+
+    private static <T> T json(InputStream from, Class<T> type) throws IOException {
+        byte[] bytes = from.readNBytes(MAX_JSON_BYTES + 1);
+        if (bytes.length > MAX_JSON_BYTES) throw new IOException("the archive is damaged: its manifest is too large");
+        return Json.readResponse(bytes, type);
+    }
+
+    /// Joins the pieces of one part.
+    private static final class PartInput extends InputStream {
+        private final TarArchiveInputStream tar;
+        private final String name;
+        private Optional<String> next = Optional.empty();
+        private boolean finished;
+
+        PartInput(TarArchiveInputStream tar, String name) {
+            this.tar = tar;
+            this.name = name;
+        }
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+        }
+
+        @Override
+        public int read(byte[] into, int offset, int length) throws IOException {
+            if (length == 0) return 0;
+            while (!finished) {
+                int read = tar.read(into, offset, length);
+                if (read > 0) return read;
+                next = nextName(tar);
+                finished = next.filter(entry -> entry.startsWith(name + "/")).isEmpty();
+            }
+            return -1;
+        }
+
+        /// @return the name of the first entry after this part
+        Optional<String> skipToNextEntry() throws IOException {
+            transferTo(OutputStream.nullOutputStream());
+            return next;
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package org.carrel.feature.backup.service;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import org.carrel.base.AlertSource;
+import org.carrel.feature.backup.age.AgeRecipient;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes a backup whenever one is due, and then deletes the expired ones. All state is in the `BackupDirectory`.
+public final class BackupScheduler implements AlertSource, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(BackupScheduler.class);
+    /// Gives this node time to join its cluster.
+    private static final Duration INITIAL_DELAY = Duration.ofMinutes(5);
+
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration RETRY_INTERVAL = Duration.ofHours(1);
+
+    private final Plan plan;
+    private final BackupDirectory directory;
+    private final Writer writer;
+    private final InstantSource time;
+    private Optional<Thread> thread = Optional.empty();
+    private volatile Optional<Alert> alert = Optional.empty();
+
+    /// @param to the directory to which backups are written
+    /// @param keep the number of newest backups to keep
+    public record Plan(BackupSchedule times, Path to, AgeRecipient lock, int keep) {}
+
+    /// Writes an unencrypted archive of the whole cluster.
+    public interface Writer {
+        BackupOutcome write(OutputStream to) throws IOException, InterruptedException;
+    }
+
+    public static BackupScheduler open(Plan plan, Writer writer, InstantSource time) {
+        BackupScheduler scheduler = new BackupScheduler(plan, writer, time);
+        scheduler.thread =
+                Optional.of(Thread.ofVirtual().name("backup-calendar").start(scheduler::run));
+        return scheduler;
+    }
+
+    /// Creates a scheduler without a background thread. The caller must call `runIfDue`.
+    BackupScheduler(Plan plan, Writer writer, InstantSource time) {
+        this.plan = plan;
+        this.directory = new BackupDirectory(plan.to());
+        this.writer = writer;
+        this.time = time;
+    }
+
+    private void run() {
+        try {
+            Thread.sleep(INITIAL_DELAY);
+            while (true) Thread.sleep(runIfDue() ? CHECK_INTERVAL : RETRY_INTERVAL);
+        } catch (InterruptedException closing) {
+            // The next backup deletes an unfinished file.
+        }
+    }
+
+    /// Creates a backup if one is due.
+    /// @return false if the backup failed
+    boolean runIfDue() throws InterruptedException {
+        try {
+            if (directory.backups().ceiling(plan.times().lastDueTime(time.instant())) == null) createBackup();
+            // Read from the directory, so that the alert survives a restart.
+            alert = directory.backups().reversed().stream().findFirst().flatMap(this::alertIfIncomplete);
+            return true;
+        } catch (IOException | RuntimeException failed) {
+            log.error("backup failed target_directory={} cause=\"{}\"", plan.to(), failed.toString());
+            alert = Optional.of(new Alert(
+                    "backup",
+                    "could not write a backup to " + plan.to() + ": " + cause(failed),
+                    "fix the cause, and check that the directory is owned by the user that Carrel runs as."
+                            + " Carrel tries again in one hour; to create a backup now, run: carrel backup FILE"));
+            return false;
+        }
+    }
+
+    /// Describes a failure. The message of a `FileSystemException` is often only a path, so the exception type is
+    /// added.
+    private static String cause(Exception failed) {
+        return failed instanceof FileSystemException file && file.getReason() == null
+                ? file.getClass().getSimpleName() + " at " + file.getFile()
+                : String.valueOf(failed.getMessage());
+    }
+
+    private void createBackup() throws IOException, InterruptedException {
+        Instant started = time.instant();
+        List<String> missing = directory.write(started, plan.lock(), writer).missing();
+        log.info(
+                "backup created file={} bytes={} missing={} took_s={}",
+                directory.file(started),
+                Files.size(directory.file(started)),
+                missing.size(),
+                Duration.between(started, time.instant()).toSeconds());
+        missing.forEach(what -> log.warn("backup is incomplete: {}", what));
+        directory.deleteExpired(plan.keep());
+    }
+
+    private Optional<Alert> alertIfIncomplete(Instant started) {
+        List<String> missing = directory.outcome(started).missing();
+        if (missing.isEmpty()) return Optional.empty();
+        return Optional.of(new Alert(
+                "backup",
+                "the backup " + directory.file(started) + " is incomplete: " + missing.getFirst()
+                        + (missing.size() == 1 ? "" : ", and " + (missing.size() - 1) + " more"),
+                "see the log for a full list of what was not backed up. Fix the"
+                        + " cause, then create a new backup with: carrel backup FILE"));
+    }
+
+    @Override
+    public List<Alert> activeAlerts() {
+        return alert.stream().toList();
+    }
+
+    @Override
+    public void close() {
+        thread.ifPresent(Thread::interrupt);
+    }
+}

@@ -1,0 +1,50 @@
+package org.carrel.feature.backup.service;
+
+import java.io.IOException;
+import java.util.List;
+
+/// Provides one node's data for a backup, either locally or over a peer connection. Every method may block.
+///
+/// The collecting node lists the parts with `content`. It then calls `open` for each part and reads it piece by piece.
+public interface BackupService {
+    /// The maximum size of a piece.
+    int MAX_PIECE_BYTES = 1 << 20;
+
+    /// The maximum number of parts of one node, which allows one for each user's home and a few more.
+    int MAX_PARTS = 25_000;
+
+    Content content() throws IOException, InterruptedException;
+
+    /// Starts reading the current state of a part. Reading is canceled if no piece is requested for several
+    /// minutes.
+    /// @param part one of the parts that `content` lists
+    /// @return the handle with which pieces are requested
+    /// @throws IOException if the call fails or too many parts are open
+    String open(String part) throws IOException, InterruptedException;
+
+    /// Returns the next piece, or repeats the previous one. If the disk delivers nothing for several seconds, the
+    /// piece is empty and more pieces follow.
+    /// @param number the piece's number, starting at 0
+    Piece piece(String handle, long number) throws IOException, InterruptedException;
+
+    /// @param version the node's Carrel version
+    /// @param settings the absolute path of the node's settings file, whether or not the file exists
+    /// @param state the absolute path of the node's state directory
+    /// @param sharedHomes whether homes are on a shared file system, so that only one node needs to provide them
+    /// @param parts the names of the parts, which consist of letters, digits and `/ . _ @ -`
+    record Content(String version, String settings, String state, boolean sharedHomes, List<String> parts) {
+        public Content {
+            parts = List.copyOf(parts);
+        }
+    }
+
+    /// @param bytes at most `MAX_PIECE_BYTES` bytes
+    /// @param last whether this is the last piece
+    /// @param sum the hex SHA-256 of the whole part in the last piece, otherwise empty
+    /// @param missing in the last piece, one message for each item that could not be read
+    record Piece(byte[] bytes, boolean last, String sum, List<String> missing) {
+        public Piece {
+            missing = List.copyOf(missing);
+        }
+    }
+}

@@ -1,0 +1,174 @@
+package org.carrel.feature.homes.service;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.carrel.cluster.rpc.NodeMessageCodec;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.service.HomeService.Answer;
+import org.jspecify.annotations.Nullable;
+
+/// The JSON messages for locating and moving home directories.
+public final class HomeMessages {
+    private HomeMessages() {}
+
+    public record Locations(List<Line> homes) {
+        public Locations {
+            NodeMessageCodec.requireField(homes, "homes");
+        }
+
+        public static Locations of(HomeLocations locations) {
+            return new Locations(locations.entries().entrySet().stream()
+                    .map(one -> Line.of(one.getKey(), one.getValue()))
+                    .toList());
+        }
+
+        HomeLocations locations() {
+            if (homes.size() > HomeLocations.MAX_ENTRIES)
+                throw new IllegalArgumentException("too many home directories in one message");
+            Map<Owner, HomeLocations.Entry> entries = new HashMap<>();
+            for (Line line : homes) entries.put(Owner.parse(line.user()), line.entry());
+            return new HomeLocations(entries);
+        }
+    }
+
+    /// @param account absent if the sender runs an earlier version, or if the owner is not a person
+    public record Line(
+            String user,
+            String node,
+            long version,
+            @Nullable String account) {
+        public Line {
+            NodeMessageCodec.requireField(user, "user");
+            NodeMessageCodec.requireField(node, "node");
+        }
+
+        static Line of(Owner user, HomeLocations.Entry entry) {
+            return new Line(
+                    user.value(),
+                    entry.node().value(),
+                    entry.version(),
+                    entry.account().map(AccountId::value).orElse(null));
+        }
+
+        public HomeLocations.Entry entry() {
+            return new HomeLocations.Entry(
+                    new NodeName(node), version, Optional.ofNullable(account).map(AccountId::new));
+        }
+    }
+
+    public record Fetch(String user, boolean files) {
+        public Fetch {
+            NodeMessageCodec.requireField(user, "user");
+        }
+    }
+
+    public record OfUser(String user) {
+        public OfUser {
+            NodeMessageCodec.requireField(user, "user");
+        }
+    }
+
+    public record Open(String user, String to) {
+        public Open {
+            NodeMessageCodec.requireField(user, "user");
+            NodeMessageCodec.requireField(to, "to");
+        }
+    }
+
+    /// @param refused the reason for a refusal, or null
+    public record Opened(@Nullable String parcel, @Nullable String refused) {
+        public static Opened of(Answer<String> answer) {
+            return switch (answer) {
+                case Answer.Done<String>(var parcel) -> new Opened(parcel, null);
+                case Answer.Refused<String>(var why) -> new Opened(null, why);
+            };
+        }
+    }
+
+    public record Cancel(String parcel) {
+        public Cancel {
+            NodeMessageCodec.requireField(parcel, "parcel");
+        }
+    }
+
+    public record PieceRequest(String parcel, long number) {
+        public PieceRequest {
+            NodeMessageCodec.requireField(parcel, "parcel");
+        }
+    }
+
+    /// @param bytes the data, which is base64-encoded in JSON
+    public record Piece(byte[] bytes, @Nullable String sum) {
+        public Piece {
+            NodeMessageCodec.requireField(bytes, "bytes");
+        }
+
+        public static Piece of(HomeService service, PieceRequest request) throws InterruptedException {
+            try {
+                HomeService.Piece piece = service.piece(request.parcel(), request.number());
+                return new Piece(piece.bytes(), piece.sum().orElse(null));
+            } catch (IOException failed) {
+                // Return the failure as a refusal, so that the caller can show its message to the user.
+                throw new IllegalArgumentException(failed.getMessage(), failed);
+            }
+        }
+    }
+
+    /// @param refused the reason why no move was started, or null
+    public record MaybeMove(@Nullable Move move, @Nullable String refused) {
+        public static MaybeMove of(Optional<HomeService.Move> move) {
+            return new MaybeMove(move.map(Move::of).orElse(null), null);
+        }
+
+        public static MaybeMove of(Answer<HomeService.Move> answer) {
+            return switch (answer) {
+                case Answer.Done<HomeService.Move>(var move) -> new MaybeMove(Move.of(move), null);
+                case Answer.Refused<HomeService.Move>(var why) -> new MaybeMove(null, why);
+            };
+        }
+
+        Optional<HomeService.Move> present() {
+            return Optional.ofNullable(move).map(Move::move);
+        }
+    }
+
+    record Move(String user, @Nullable String from, String to, String state, long bytes, String why, Instant since) {
+        Move {
+            NodeMessageCodec.requireField(user, "user");
+            NodeMessageCodec.requireField(to, "to");
+            NodeMessageCodec.requireField(state, "state");
+            NodeMessageCodec.requireField(why, "why");
+            NodeMessageCodec.requireField(since, "since");
+        }
+
+        static Move of(HomeService.Move move) {
+            return new Move(
+                    move.user().value(),
+                    move.from().map(NodeName::value).orElse(null),
+                    move.to().value(),
+                    move.state().name().toLowerCase(Locale.ROOT),
+                    move.bytes(),
+                    move.reason(),
+                    move.since());
+        }
+
+        HomeService.Move move() {
+            return new HomeService.Move(
+                    Owner.parse(user),
+                    Optional.ofNullable(from).map(NodeName::new),
+                    new NodeName(to),
+                    HomeService.Move.State.valueOf(state.toUpperCase(Locale.ROOT)),
+                    bytes,
+                    why,
+                    since);
+        }
+    }
+}

@@ -1,0 +1,196 @@
+package org.carrel.feature.homes.service;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.base.AlertSource;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.Views;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.Lineage;
+import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.home.StoredCopy.Kind;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.model.StoredCopyDecision;
+import org.carrel.feature.homes.model.StoredCopyDecision.Location;
+import org.carrel.feature.homes.model.StoredCopyDecision.Ownership;
+import org.carrel.feature.homes.service.HomeProblems.Problem;
+import org.carrel.launch.storage.StoredCopies;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Ensures that every home directory and replica on this node belongs to the right account. It labels new directories,
+/// and sets aside those whose account is gone or whose user has a home on another node (see `StoredCopyDecision`).
+/// `HeldCopies` later returns them.
+///
+/// Each round reads the disk and the current accounts instead of relying on events. This also works on a node that was
+/// off when a user was removed.
+public final class HomeReconciler implements AlertSource, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(HomeReconciler.class);
+    /// An account that no node has sent within this time is assumed not to exist, which can happen after an old
+    /// backup is restored.
+    private static final Duration UNKNOWN_ACCOUNT_TIMEOUT = Duration.ofMinutes(2);
+
+    private final Optional<LocalHomes> local;
+    private final HomeOwners owners;
+    private final StoredCopies copies;
+    private final HeldCopies held;
+    private final Views views;
+    private final InstantSource time;
+    private final PeriodicTask rounds;
+    private final HomeProblems failures = new HomeProblems();
+    private final Map<AccountId, Instant> unknownSince = new HashMap<>();
+    /// The accounts that owned the homes before this node synchronized with the cluster. Only the first round uses
+    /// this map.
+    private Map<Owner, AccountId> ownersAtStart;
+
+    /// @param local this node's homes, or empty if homes are on a shared file system
+    /// @param replicator the replicator, without which files cannot be returned to another node
+    public record Parts(
+            NodeName me,
+            Optional<LocalHomes> local,
+            Optional<Replicator> replicator,
+            Accounts accounts,
+            StoredCopies copies,
+            Views views,
+            InstantSource time) {}
+
+    /// @param interval the time between rounds while no account or location changes
+    public HomeReconciler(Parts parts, Duration interval) {
+        this.local = parts.local();
+        this.owners = new HomeOwners(parts.accounts());
+        this.copies = parts.copies();
+        this.views = parts.views();
+        this.time = parts.time();
+        this.held = new HeldCopies(parts);
+        this.ownersAtStart = local.map(LocalHomes::ownersAtStart).orElse(Map.of());
+        this.rounds = new PeriodicTask("homes", "check the owners of home directories", interval, this::runRound);
+    }
+
+    public void start() {
+        owners.accounts().onChange(rounds::runSoon);
+        local.map(LocalHomes::registry).ifPresent(registry -> registry.onChange(rounds::runSoon));
+        rounds.start();
+    }
+
+    /// Checks every directory on this node once.
+    void runRound() throws IOException, InterruptedException {
+        List<StoredCopy> all = copies.all();
+        local.ifPresent(homes -> homes.formerHomes().update(all));
+        Set<Owner> failed = new HashSet<>();
+        boolean hasHeldMore = false;
+        for (StoredCopy copy : all) {
+            if (!copy.user().hasPersistentHome() || copy.kind() == Kind.HELD) continue;
+            try {
+                hasHeldMore |= reconcile(copy);
+            } catch (IOException failure) {
+                failed.add(copy.user());
+                if (failures.put(copy.user(), problem(failure)))
+                    log.warn("could not update a home directory user={} cause={}", copy.user(), failure.toString());
+            }
+        }
+        failures.retain(failed::contains);
+        ownersAtStart = Map.of();
+        held.returnAll((hasHeldMore ? copies.all() : all)
+                .stream().filter(copy -> copy.kind() == Kind.HELD).toList());
+    }
+
+    /// @return whether the copy is held now
+    private boolean reconcile(StoredCopy copy) throws IOException {
+        Owner user = copy.user();
+        if (local.filter(homes -> homes.isChanging(user)).isPresent()) return false;
+        return switch (fate(copy).action()) {
+            case KEEP -> false;
+            case SET_ACCOUNT -> {
+                AccountId current = owners.current(user).orElseThrow();
+                boolean isUnlabeled = copy.label().account().isEmpty();
+                yield relabel(
+                        copy, copy.label().with(isUnlabeled ? ownersAtStart.getOrDefault(user, current) : current));
+            }
+            case START_LINEAGE -> {
+                local.ifPresent(homes -> homes.formerHomes().remove(user));
+                yield relabel(copy, copy.label().with(Lineage.start(UUID.randomUUID())));
+            }
+            case HOLD_FOR_ACCOUNT -> hold(copy, true);
+            case HOLD_FOR_RETURN -> hold(copy, false);
+            case CLAIM -> {
+                local.orElseThrow().registry().claim(user);
+                log.info("found a home directory that had no recorded location user={}", user);
+                yield false;
+            }
+        };
+    }
+
+    /// Changes a copy's label and checks the copy again, because the new label may require another action.
+    private boolean relabel(StoredCopy copy, HomeLabel label) throws IOException {
+        return copies.relabel(copy, label) && !label.equals(copy.label()) && reconcile(copy.with(label));
+    }
+
+    private boolean hold(StoredCopy copy, boolean isAccountGone) throws IOException {
+        if (!copies.hold(copy, isAccountGone)) return false;
+        local.ifPresent(homes -> homes.formerHomes().remove(copy.user()));
+        log.info(
+                "set aside a user's files user={} copy={} because=\"{}\"",
+                copy.user(),
+                copy.kind(),
+                isAccountGone ? "the account was renamed or removed" : "the home directory is on another node");
+        return true;
+    }
+
+    private StoredCopyDecision fate(StoredCopy copy) {
+        Owner user = copy.user();
+        Location location = local.map(homes -> homes.registry()
+                        .of(user)
+                        .map(node -> node.equals(homes.me()) ? Location.HERE : Location.ELSEWHERE)
+                        .orElse(Location.NOWHERE))
+                .orElse(Location.SHARED);
+        boolean isInUse = location == Location.ELSEWHERE
+                && copy.label().lineage().isPresent()
+                && local.orElseThrow().inUse(views.current()).contains(user);
+        boolean wasHome =
+                local.filter(homes -> homes.formerHomes().contains(user)).isPresent();
+        return new StoredCopyDecision(copy, ownership(copy), location, isInUse, wasHome);
+    }
+
+    private Ownership ownership(StoredCopy copy) {
+        Ownership ownership = owners.of(copy.user(), copy.label().account());
+        if (ownership != Ownership.UNKNOWN) return ownership;
+        AccountId account = copy.label().account().orElseThrow();
+        // During a network partition, the account may exist on the unreachable nodes and be using its shared home right
+        // now.
+        boolean isCutOff = views.current().others().values().stream()
+                .anyMatch(other -> other.state() == OtherNode.State.UNREACHABLE);
+        if (isCutOff && local.isEmpty()) unknownSince.remove(account);
+        Instant since = unknownSince.computeIfAbsent(account, _ -> time.instant());
+        return time.instant().isBefore(since.plus(UNKNOWN_ACCOUNT_TIMEOUT)) ? Ownership.UNKNOWN : Ownership.GONE;
+    }
+
+    private Problem problem(IOException failure) {
+        return new Problem(
+                "could not label or set aside the files of ",
+                " on " + held.node() + ": " + failure.getMessage(),
+                "Carrel will retry. Check the disk that stores the home directories");
+    }
+
+    @Override
+    public List<Alert> activeAlerts() {
+        return Stream.concat(failures.alerts().stream(), held.alerts().stream()).toList();
+    }
+
+    @Override
+    public void close() {
+        rounds.close();
+    }
+}

@@ -1,0 +1,68 @@
+package org.carrel.feature.homes.service;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.user.Owner;
+
+/// One node's operations for locating and moving home directories, called locally or over a peer connection. Every
+/// method may block.
+///
+/// The destination node drives a move. It calls `open` on the source node, reads the archive piece by piece, and then
+/// calls `arrived`. Until then, the source remains the home node, so an interrupted move changes nothing.
+public interface HomeService {
+    /// The maximum size of a piece.
+    int MAX_PIECE_BYTES = 1 << 20;
+
+    /// Returns the locations of the current users' homes, as this node knows them.
+    HomeLocations locations() throws IOException, InterruptedException;
+
+    /// Starts moving the user's home to this node.
+    /// @param files false to leave the files where they are and start with an empty home
+    /// @return the started move, or the reason for a refusal
+    Answer<Move> fetch(Owner user, boolean files) throws IOException, InterruptedException;
+
+    /// Returns the latest move of the user's home to this node since the node started.
+    Optional<Move> latest(Owner user) throws IOException, InterruptedException;
+
+    /// Makes the source node refuse new sessions that use the home, and start packing the home. The move is
+    /// canceled if no piece is requested for a minute.
+    /// @return the ID of the archive, or the reason for a refusal
+    Answer<String> open(Owner user, NodeName to) throws IOException, InterruptedException;
+
+    /// Returns the next piece, or repeats the previous one.
+    /// @param number the piece's number, starting at 0
+    Piece piece(String archiveId, long number) throws IOException, InterruptedException;
+
+    /// Tells the source node that the move has failed, so that the user's sessions can start on it again
+    /// immediately.
+    void cancel(String archiveId) throws IOException, InterruptedException;
+
+    /// Tells the source node that the move is complete, so that it sets its copy aside.
+    void arrived(Owner user, HomeLocations.Entry home) throws IOException, InterruptedException;
+
+    /// @param bytes at most `MAX_PIECE_BYTES` bytes
+    /// @param sum the hex SHA-256 of the whole archive, present in the last piece
+    record Piece(byte[] bytes, Optional<String> sum) {}
+
+    /// @param from the previous home node, or empty if there was none
+    /// @param bytes the number of archive bytes received so far
+    /// @param reason the reason for a failure, otherwise an empty string
+    record Move(
+            Owner user, Optional<NodeName> from, NodeName to, State state, long bytes, String reason, Instant since) {
+        public enum State {
+            COPYING,
+            DONE,
+            FAILED
+        }
+    }
+
+    sealed interface Answer<T> {
+        record Done<T>(T value) implements Answer<T> {}
+
+        /// @param reason the reason for the refusal, including what to do
+        record Refused<T>(String reason) implements Answer<T> {}
+    }
+}

@@ -1,0 +1,379 @@
+package org.carrel.feature.homes.service;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.carrel.base.AlertSource;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.Views;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.HomeLabel.Transfer;
+import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.machine.NodeId;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.model.ReplicaLimits;
+import org.carrel.feature.homes.service.HomeService.Answer;
+import org.carrel.launch.storage.ReplicaFiles;
+import org.carrel.launch.storage.StoredCopies;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Receives replicas of home directories from other nodes, and promotes a replica to the home when the home is lost or
+/// unreachable.
+public final class LocalReplicaService implements ReplicaService, AutoCloseable {
+    /// How often a transfer compares the contents of all files, which reads the whole home on both nodes.
+    static final Duration VERIFY_EVERY = Duration.ofDays(7);
+
+    private static final Logger log = LoggerFactory.getLogger(LocalReplicaService.class);
+    private static final int MAX_TRANSFERS = 8;
+    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(20);
+    /// The timeout is short, because the next Carrel process waits for this one to exit.
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration PRUNE_EVERY = Duration.ofHours(1);
+    /// How long the notice about a returned folder is shown to administrators.
+    private static final Duration NOTICE_TIME = Duration.ofDays(3);
+    private static final DateTimeFormatter MINUTE = DateTimeFormatter.ofPattern("yyyy-MM-dd HH.mm");
+
+    private final LocalHomes homes;
+    private final HomeRegistry registry;
+    private final NodeId me;
+    private final StoredCopies copies;
+    private final ReplicaFiles files;
+    private final ReplicaList list;
+    private final StoredReplicas stored;
+    private final DiskReserve reserve;
+    private final long bytesPerSecond;
+    private final Views views;
+    private final InstantSource time;
+    private final PeriodicTask pruning;
+    private final Map<String, IncomingReplica> transfers = new ConcurrentHashMap<>();
+    private final Set<Owner> restoring = ConcurrentHashMap.newKeySet();
+    /// The users whose last transfer failed while it was verifying.
+    private final Set<Owner> unverified = ConcurrentHashMap.newKeySet();
+
+    private volatile AlertSource problems = List::of;
+
+    /// @param directory the directory for the list of replicas, which must be on the same disk as the replicas
+    public LocalReplicaService(
+            LocalHomes homes,
+            NodeId me,
+            StoredCopies copies,
+            ReplicaFiles files,
+            Path directory,
+            ReplicaLimits limits,
+            Views views,
+            InstantSource time) {
+        this(homes, me, copies, files, directory, limits, DiskReserve.of(directory, limits.freePercent()), views, time);
+    }
+
+    LocalReplicaService(
+            LocalHomes homes,
+            NodeId me,
+            StoredCopies copies,
+            ReplicaFiles files,
+            Path directory,
+            ReplicaLimits limits,
+            DiskReserve reserve,
+            Views views,
+            InstantSource time) {
+        this.homes = homes;
+        this.registry = homes.registry();
+        this.me = me;
+        this.copies = copies;
+        this.files = files;
+        this.list = new ReplicaList(directory.resolve("replicas"));
+        this.stored = new StoredReplicas(registry, copies, files, list, time);
+        this.reserve = reserve;
+        this.bytesPerSecond = limits.bytesPerSecond();
+        this.views = views;
+        this.time = time;
+        this.pruning = new PeriodicTask("snapshots", "delete old snapshots", PRUNE_EVERY, stored::pruneAll);
+    }
+
+    /// @param localAlerts this node's alerts, which other nodes show to their administrators; must not block
+    public void start(AlertSource localAlerts) {
+        problems = localAlerts;
+        pruning.start();
+    }
+
+    @Override
+    public Inventory inventory() throws IOException {
+        List<Replica> restored = list.restored().stream()
+                .filter(one -> registry.isHere(one.user()))
+                .toList();
+        return new Inventory(stored.replicas(), restored, returned(), storageProblem(), problems.activeAlerts());
+    }
+
+    private List<Returned> returned() {
+        return list.returned(time.instant()).stream()
+                .filter(one -> registry.of(one.user()).isPresent())
+                .toList();
+    }
+
+    private Optional<String> storageProblem() {
+        return files.transferProblem().or(() -> reserve.problem(0));
+    }
+
+    StoredReplicas stored() {
+        return stored;
+    }
+
+    // ---- transfers
+
+    @Override
+    public Answer<String> receive(Offer offer, NodeId from) throws IOException {
+        transfers.values().removeIf(one -> {
+            boolean isAbandoned = one.idleTime().compareTo(IDLE_TIMEOUT) > 0;
+            if (isAbandoned) one.close();
+            return isAbandoned;
+        });
+        Owner user = offer.user();
+        Optional<NodeName> sender = name(from);
+        if (sender.isEmpty() || !maySend(sender.get(), offer))
+            return new Answer.Refused<>("the receiving node refused the home directory of " + user
+                    + ", because that node has a different location or owner on record");
+        if (transfers.size() >= MAX_TRANSFERS)
+            return new Answer.Refused<>("too many home directories are already being copied to the node");
+        if (restoring.contains(user) || !stored.tryLock(user))
+            return new Answer.Refused<>("the home directory of " + user + " is already being copied");
+        boolean isStarted = false;
+        try {
+            Optional<String> refusal = offer.isReturn() ? storageProblem() : prepareReplica(offer);
+            if (refusal.isPresent()) return new Answer.Refused<>(refusal.get());
+            String name = UUID.randomUUID().toString();
+            transfers.put(name, new IncomingReplica(user, (in, out) -> run(offer, sender.get(), in, out)));
+            isStarted = true;
+            return new Answer.Done<>(name);
+        } finally {
+            if (!isStarted) stored.unlock(user);
+        }
+    }
+
+    private boolean maySend(NodeName sender, Offer offer) {
+        Owner user = offer.user();
+        if (!registry.owners().owns(user, offer.label())) return false;
+        if (!offer.isReturn())
+            return !sender.equals(homes.me()) && registry.of(user).equals(Optional.of(sender));
+        // Earlier versions do not send the account of returned files, so the sender must then be a former node of this
+        // home.
+        return registry.isHere(user)
+                && (offer.label().account().isPresent()
+                        || list.restored().stream()
+                                .anyMatch(one ->
+                                        one.user().equals(user) && one.home().equals(sender)));
+    }
+
+    private Optional<String> prepareReplica(Offer offer) throws IOException {
+        return stored.prepareToReceive(offer.user(), offer.label())
+                .or(this::storageProblem)
+                .or(() -> list.hasRoomFor(offer.user())
+                        ? Optional.empty()
+                        : Optional.of("the node already stores the maximum number of replicas"));
+    }
+
+    private Optional<NodeName> name(NodeId node) {
+        if (node.equals(me)) return Optional.of(homes.me());
+        return views.current().others().values().stream()
+                .filter(other -> other.id().equals(node))
+                .map(OtherNode::name)
+                .findFirst();
+    }
+
+    private void run(Offer offer, NodeName sender, InputStream in, OutputStream out)
+            throws IOException, InterruptedException {
+        try {
+            if (offer.isReturn()) receiveReturn(offer, sender, in, out);
+            else receiveReplica(offer, sender, in, out);
+        } finally {
+            stored.unlock(offer.user());
+        }
+    }
+
+    private void receiveReplica(Offer offer, NodeName sender, InputStream in, OutputStream out)
+            throws IOException, InterruptedException {
+        Owner user = offer.user();
+        Instant started = time.instant();
+        HomeLabel label = offer.label()
+                .with(registry.owners().current(user).orElseThrow())
+                .with(new Transfer(sender, started, verifiedAt(user, started), ""));
+        files.receive(user, label, bytesPerSecond, in, out);
+        unverified.remove(user);
+        StoredCopy replica = stored.refresh(user);
+        log.info(
+                "wrote the replica of a home directory user={} home_node={} took_ms={} missing=\"{}\"",
+                user,
+                sender,
+                Duration.between(started, time.instant()).toMillis(),
+                replica.label().transfer().map(Transfer::missing).orElse(""));
+        stored.prune(user);
+    }
+
+    /// Returns `now` if this transfer is to verify the replica. After a verification has failed, the next transfer is
+    /// an ordinary one, so that a home that is too large to verify is still replicated.
+    private Instant verifiedAt(Owner user, Instant now) {
+        // The replicas of an earlier version are first verified after a week, and not all during the upgrade.
+        Optional<Instant> last = stored.of(user)
+                .map(replica ->
+                        replica.label().transfer().map(Transfer::verified).orElse(replica.at()));
+        boolean isDue = last.map(at -> !now.isBefore(at.plus(VERIFY_EVERY))).orElse(true);
+        return last.isEmpty() || isDue && unverified.add(user) ? now : last.get();
+    }
+
+    private void receiveReturn(Offer offer, NodeName sender, InputStream in, OutputStream out)
+            throws IOException, InterruptedException {
+        Owner user = offer.user();
+        if (!registry.owners()
+                .owns(user, copies.find(user, StoredCopy.Kind.HOME).label()))
+            throw new IOException("the home directory of " + user + " still belongs to another account");
+        NodeName origin = offer.label().transfer().map(Transfer::from).orElse(sender);
+        Optional<String> folder =
+                files.receiveIntoFolder(user, folderName(origin, time.instant()), bytesPerSecond, in, out);
+        list.recordReturn(user, sender, folder.map(name -> new Returned(user, origin, time.instant(), name)));
+        log.info(
+                "received the files from a user's previous home directory user={} from={} files_differ={}",
+                user,
+                sender,
+                folder.isPresent());
+    }
+
+    static String folderName(NodeName origin, Instant now) {
+        return "from " + origin + " " + MINUTE.withZone(ZoneId.systemDefault()).format(now);
+    }
+
+    @Override
+    public void write(String transfer, byte[] bytes) throws IOException {
+        findTransfer(transfer).write(bytes);
+    }
+
+    @Override
+    public Piece read(String transfer) throws IOException {
+        IncomingReplica known = findTransfer(transfer);
+        boolean isOver = true;
+        try {
+            Piece piece = known.read();
+            isOver = piece.last();
+            return piece;
+        } finally {
+            if (isOver) transfers.remove(transfer);
+        }
+    }
+
+    /// Finds a transfer, and cancels it if the disk has become too full.
+    private IncomingReplica findTransfer(String transfer) throws IOException {
+        IncomingReplica known = transfers.get(transfer);
+        if (known == null) throw new IOException("the transfer no longer exists on this node");
+        reserve.problem(known.receivedBytes()).ifPresent(known::fail);
+        return known;
+    }
+
+    // ---- replicas that become homes
+
+    @Override
+    public Answer<Replica> restore(Owner user) throws IOException, InterruptedException {
+        Optional<NodeName> home = registry.of(user);
+        if (registry.isHere(user))
+            return new Answer.Refused<>("the home directory of " + user + " is already on " + homes.me());
+        if (home.map(views.current().others()::get)
+                .filter(other -> other.state() != OtherNode.State.UNREACHABLE)
+                .isPresent())
+            return new Answer.Refused<>("the home directory of " + user + " is on " + home.orElseThrow()
+                    + ", which is reachable; to move the home directory, use `carrel home move`");
+        return promote(user);
+    }
+
+    @Override
+    public Answer<Replica> recover(Owner user, NodeId from) throws IOException, InterruptedException {
+        Optional<NodeName> sender = name(from);
+        if (sender.isEmpty() || !sender.equals(registry.of(user)))
+            return new Answer.Refused<>("only the node that stores the home directory of " + user + " can recover it");
+        return promote(user);
+    }
+
+    /// Makes the replica the user's home.
+    Answer<Replica> promote(Owner user) throws IOException, InterruptedException {
+        if (!restoring.add(user))
+            return new Answer.Refused<>("the home directory is being restored from its replica; try again in a minute");
+        try {
+            // A transfer from a node that has just failed would hold the lock until it is abandoned.
+            for (IncomingReplica one : transfers.values()) if (one.user().equals(user)) one.cancel(CANCEL_TIMEOUT);
+            if (!stored.tryLock(user))
+                return new Answer.Refused<>("the replica is being updated; try again in a minute");
+            try {
+                return promoteLocked(user);
+            } finally {
+                stored.unlock(user);
+            }
+        } finally {
+            restoring.remove(user);
+        }
+    }
+
+    private Answer<Replica> promoteLocked(Owner user) throws IOException, InterruptedException {
+        stored.refresh(user);
+        Optional<Replica> replica = stored.of(user);
+        if (replica.isEmpty())
+            return new Answer.Refused<>("the home directory of " + user + " has no replica on " + homes.me());
+        homes.replaceDirectory(user, copies, () -> files.restore(user));
+        list.recordPromotion(replica.get());
+        log.info(
+                "restored a home directory from its replica user={} from={} replica_time={}",
+                user,
+                replica.get().home(),
+                replica.get().at());
+        return new Answer.Done<>(replica.get());
+    }
+
+    /// Records the homes that other nodes have restored from replicas.
+    void recordRestoredHomes(Map<NodeName, Inventory> responses) throws IOException {
+        for (Map.Entry<NodeName, Inventory> each : responses.entrySet()) {
+            Predicate<Owner> isThere = user -> registry.of(user).equals(Optional.of(each.getKey()));
+            list.mergeRestored(isThere, each.getValue().restored());
+            for (Replica restored : each.getValue().restored())
+                if (restored.home().equals(homes.me()) && isThere.test(restored.user()))
+                    homes.formerHomes().noteRestoredElsewhere(restored.user());
+        }
+    }
+
+    /// Returns notices about the users who have two differing sets of files.
+    List<AlertSource.Alert> returnedFiles() {
+        HomeProblems notices = new HomeProblems();
+        for (Returned folder : returned())
+            if (folder.at().plus(NOTICE_TIME).isAfter(time.instant()))
+                notices.put(
+                        folder.user(),
+                        new HomeProblems.Problem(
+                                "the files of ",
+                                " differed between " + folder.from() + " and " + homes.me() + ". The files from "
+                                        + folder.from() + " are now in a folder in the home directory on " + homes.me(),
+                                "Ask the users to check the folder whose name starts with \"from " + folder.from()
+                                        + "\". This notice disappears after three days"));
+        return notices.alerts();
+    }
+
+    /// Cancels the incoming transfers, and waits briefly until they no longer touch the replicas.
+    @Override
+    public void close() {
+        pruning.close();
+        transfers.values().forEach(IncomingReplica::close);
+        try {
+            for (IncomingReplica one : transfers.values()) one.cancel(CLOSE_TIMEOUT);
+        } catch (InterruptedException hurry) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package org.carrel.feature.homes.service;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs a task on its own thread at regular intervals, and sooner on request.
+final class PeriodicTask implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(PeriodicTask.class);
+    /// The minimum pause between rounds, which combines a burst of requests into one round.
+    private static final Duration MIN_PAUSE = Duration.ofMillis(100);
+    /// The timeout is short, because a round may be blocked on a hanging disk.
+    private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
+
+    private final Semaphore requests = new Semaphore(0);
+    private final Thread thread;
+
+    interface Task {
+        void run() throws IOException, InterruptedException;
+    }
+
+    /// @param description completes the log message "could not ..."
+    PeriodicTask(String name, String description, Duration interval, Task task) {
+        thread = Thread.ofPlatform().daemon().name(name).unstarted(() -> repeat(description, interval, task));
+    }
+
+    /// The first round starts at once.
+    void start() {
+        thread.start();
+    }
+
+    void runSoon() {
+        requests.release();
+    }
+
+    private void repeat(String description, Duration interval, Task task) {
+        try {
+            while (true) {
+                requests.drainPermits();
+                try {
+                    task.run();
+                } catch (IOException | RuntimeException failed) {
+                    if (!thread.isInterrupted()) log.warn("could not {} cause={}", description, failed.toString());
+                }
+                Thread.sleep(MIN_PAUSE);
+                requests.tryAcquire(interval.toMillis(), TimeUnit.MILLISECONDS);
+            }
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+        try {
+            if (thread.isAlive()) thread.join(CLOSE_TIMEOUT);
+        } catch (InterruptedException hurry) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

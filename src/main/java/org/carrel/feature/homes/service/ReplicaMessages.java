@@ -1,0 +1,204 @@
+package org.carrel.feature.homes.service;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.carrel.base.AlertSource;
+import org.carrel.cluster.rpc.NodeMessageCodec;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.service.HomeService.Answer;
+import org.jspecify.annotations.Nullable;
+
+/// Defines the JSON messages about replicas of home directories.
+public final class ReplicaMessages {
+    private ReplicaMessages() {}
+
+    /// @param label the label in the format of `HomeLabel.text`, or null if an earlier version sent the message
+    record Replica(
+            String user,
+            String home,
+            Instant at,
+            String missing,
+            @Nullable String label,
+            boolean empty) {
+        Replica {
+            NodeMessageCodec.requireField(user, "user");
+            NodeMessageCodec.requireField(home, "home");
+            NodeMessageCodec.requireField(at, "at");
+            NodeMessageCodec.requireField(missing, "missing");
+        }
+
+        static Replica of(ReplicaService.Replica replica) {
+            return new Replica(
+                    replica.user().value(),
+                    replica.home().value(),
+                    replica.at(),
+                    replica.missing(),
+                    replica.label().text(),
+                    replica.isEmpty());
+        }
+
+        ReplicaService.Replica replica() {
+            return new ReplicaService.Replica(
+                    Owner.parse(user), new NodeName(home), at, missing, labelOf(label), empty);
+        }
+    }
+
+    record Returned(String user, String from, Instant at, String folder) {
+        Returned {
+            NodeMessageCodec.requireField(user, "user");
+            NodeMessageCodec.requireField(from, "from");
+            NodeMessageCodec.requireField(at, "at");
+            NodeMessageCodec.requireField(folder, "folder");
+        }
+
+        static Returned of(ReplicaService.Returned one) {
+            return new Returned(one.user().value(), one.from().value(), one.at(), one.folder());
+        }
+
+        ReplicaService.Returned returned() {
+            return new ReplicaService.Returned(Owner.parse(user), new NodeName(from), at, folder);
+        }
+    }
+
+    /// Lists the replicas that a node stores.
+    /// @param full the reason why the node accepts no new replicas, or null if it accepts them
+    public record Kept(
+            List<Replica> replicas,
+            List<Replica> restored,
+            List<Returned> returned,
+            @Nullable String full,
+            @Nullable List<Problem> problems) {
+        public Kept {
+            NodeMessageCodec.requireField(replicas, "replicas");
+            NodeMessageCodec.requireField(restored, "restored");
+            NodeMessageCodec.requireField(returned, "returned");
+        }
+
+        public static Kept of(ReplicaService.Inventory kept) {
+            return new Kept(
+                    kept.replicas().stream().map(Replica::of).toList(),
+                    kept.restored().stream().map(Replica::of).toList(),
+                    kept.returned().stream().map(Returned::of).toList(),
+                    kept.full().orElse(null),
+                    kept.problems().stream()
+                            .map(one -> new Problem(one.what(), one.next()))
+                            .toList());
+        }
+
+        ReplicaService.Inventory kept() {
+            if (Math.max(replicas.size(), Math.max(restored.size(), returned.size())) > HomeLocations.MAX_ENTRIES)
+                throw new IllegalArgumentException("the message lists too many replicas");
+            return new ReplicaService.Inventory(
+                    replicas.stream().map(Replica::replica).toList(),
+                    restored.stream().map(Replica::replica).toList(),
+                    returned.stream().map(Returned::returned).toList(),
+                    Optional.ofNullable(full),
+                    problems == null
+                            ? List.of()
+                            : problems.stream()
+                                    .limit(AlertSource.MAX_ALERTS)
+                                    .map(one -> new AlertSource.Alert("files", one.what(), one.next()))
+                                    .toList());
+        }
+    }
+
+    record Problem(String what, String next) {
+        Problem {
+            NodeMessageCodec.requireField(what, "what");
+            NodeMessageCodec.requireField(next, "next");
+        }
+    }
+
+    private static HomeLabel labelOf(@Nullable String text) {
+        return text == null ? HomeLabel.NONE : HomeLabel.parse(text);
+    }
+
+    /// @param rest the value of `Offer.isReturn`
+    /// @param label the label in the format of `HomeLabel.text`, or null if an earlier version sent the message
+    public record Receive(
+            String user, boolean rest, @Nullable String label) {
+        public Receive {
+            NodeMessageCodec.requireField(user, "user");
+        }
+
+        static Receive of(ReplicaService.Offer offer) {
+            return new Receive(
+                    offer.user().value(), offer.isReturn(), offer.label().text());
+        }
+
+        public ReplicaService.Offer offer() {
+            return new ReplicaService.Offer(Owner.parse(user), labelOf(label), rest);
+        }
+    }
+
+    /// @param refused the reason why the transfer was rejected, or null if it was accepted
+    public record Receiving(
+            @Nullable String transfer, @Nullable String refused) {
+        public static Receiving of(Answer<String> answer) {
+            return switch (answer) {
+                case Answer.Done<String>(var transfer) -> new Receiving(transfer, null);
+                case Answer.Refused<String>(var reason) -> new Receiving(null, reason);
+            };
+        }
+    }
+
+    /// @param bytes the data, encoded as Base64 in JSON
+    public record Write(String transfer, byte[] bytes) {
+        public Write {
+            NodeMessageCodec.requireField(transfer, "transfer");
+            NodeMessageCodec.requireField(bytes, "bytes");
+        }
+    }
+
+    public record Read(String transfer) {
+        public Read {
+            NodeMessageCodec.requireField(transfer, "transfer");
+        }
+    }
+
+    /// @param bytes the data, encoded as Base64 in JSON
+    /// @param failed the error that ended the transfer, or null if there was no error
+    public record Piece(
+            byte[] bytes, boolean last, @Nullable String failed) {
+        public Piece {
+            NodeMessageCodec.requireField(bytes, "bytes");
+        }
+
+        public static Piece of(ReplicaService service, Read request) throws InterruptedException {
+            try {
+                ReplicaService.Piece piece = service.read(request.transfer());
+                return new Piece(piece.bytes(), piece.last(), null);
+            } catch (IOException broken) {
+                return new Piece(new byte[0], true, String.valueOf(broken.getMessage()));
+            }
+        }
+
+        ReplicaService.Piece piece() throws IOException {
+            if (failed != null) throw new IOException(failed);
+            return new ReplicaService.Piece(bytes, last);
+        }
+    }
+
+    /// @param refused the reason why the home was not restored, or null on success
+    public record Restored(
+            @Nullable Replica replica, @Nullable String refused) {
+        public static Restored of(Answer<ReplicaService.Replica> answer) {
+            return switch (answer) {
+                case Answer.Done<ReplicaService.Replica>(var replica) -> new Restored(Replica.of(replica), null);
+                case Answer.Refused<ReplicaService.Replica>(var reason) -> new Restored(null, reason);
+            };
+        }
+
+        Answer<ReplicaService.Replica> answer() {
+            return replica == null
+                    ? new Answer.Refused<>(
+                            refused == null ? "the node refused the request without giving a reason" : refused)
+                    : new Answer.Done<>(replica.replica());
+        }
+    }
+}

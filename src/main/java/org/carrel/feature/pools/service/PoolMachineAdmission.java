@@ -1,0 +1,330 @@
+package org.carrel.feature.pools.service;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import org.carrel.domain.access.AccessPolicy;
+import org.carrel.domain.kind.ProxyRules;
+import org.carrel.domain.route.MachinePath;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.UserId;
+import org.carrel.feature.pools.model.SlotState;
+import org.carrel.session.access.AccessRequest;
+import org.carrel.session.access.AccessRequest.Traffic;
+import org.carrel.session.access.Admission;
+import org.carrel.session.access.Lease;
+import org.carrel.session.access.Machines;
+import org.carrel.session.access.SessionRoute;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Extends session admission, so that users can also access the cloud machines assigned to them. The pool managers
+/// determine who owns a machine. They are queried for each admission, and concurrent admissions share one query. They
+/// are also polled every few seconds once a user has been admitted.
+public final class PoolMachineAdmission implements Admission, Machines, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(PoolMachineAdmission.class);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+    /// How long a cached owner remains valid while the pool manager does not respond. The period is short, because
+    /// the cloud provider reuses the addresses of terminated machines.
+    private static final long CACHE_TTL_NANOS = Duration.ofSeconds(30).toNanos();
+
+    /// How long to suspend queries after the pool managers fail to respond. A query can block, and every request
+    /// for an unknown session triggers one.
+    private static final long BACKOFF_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /// The startup period during which requests wait instead of being refused. A pool manager needs several seconds
+    /// after it starts to learn who owns each machine.
+    private static final Duration STARTUP_GRACE = Duration.ofSeconds(20);
+
+    private static final long ACTIVITY_REPORT_INTERVAL_NANOS =
+            Duration.ofSeconds(1).toNanos();
+
+    /// The maximum number of requests that may wait for a query. Every request for an unknown session triggers a
+    /// query, and each waiting request counts against the gateway's limit on concurrent page requests.
+    private static final int MAX_WAITING = 250;
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final Admission sessions;
+    private final Pools pools;
+    private final ProxyRules rules;
+    private final long startupGrace;
+    /// The thread that polls the pool managers. It starts when the first user is admitted.
+    private @Nullable Thread poller;
+    private volatile Snapshot snapshot =
+            new Snapshot(Map.of(), Optional.empty(), false, OptionalLong.empty(), System.nanoTime());
+    private final long opened = System.nanoTime();
+    /// Ensures that only one thread at a time queries the pool managers.
+    private final Semaphore queryPermit = new Semaphore(1);
+    private volatile long lastFailureAt = System.nanoTime() - BACKOFF_NANOS;
+
+    /// A cloud machine that is assigned to a user.
+    /// @param id the cloud provider's ID for the machine
+    /// @param web the URL of the machine's web server, or empty while the machine boots
+    private record Machine(String id, String pool, UserId user, Optional<URI> web) {}
+
+    /// A cached machine assignment.
+    /// @param at the `System.nanoTime` at which the pool was queried
+    private record CachedMachine(Machine machine, long at) {
+        boolean isFresh() {
+            return System.nanoTime() - at < CACHE_TTL_NANOS;
+        }
+    }
+
+    /// The result of querying all pools.
+    /// @param incompleteReason the reason why the result may be incomplete
+    /// @param hasUnknownOwners whether some machine may have an owner that it has not reported yet
+    /// @param unlistedSince the `System.nanoTime` since which a cloud provider has not listed its machines. A
+    ///     provider that never lists them is assumed to have none
+    /// @param at the `System.nanoTime` at which the pools were queried
+    private record Snapshot(
+            Map<SessionId, CachedMachine> machines,
+            Optional<String> incompleteReason,
+            boolean hasUnknownOwners,
+            OptionalLong unlistedSince,
+            long at) {}
+
+    private PoolMachineAdmission(Admission sessions, Pools pools, ProxyRules rules, Duration startupGrace) {
+        this.startupGrace = startupGrace.toNanos();
+        this.sessions = sessions;
+        this.pools = pools;
+        this.rules = rules;
+    }
+
+    /// Creates an instance with the default startup period.
+    /// @param sessions the admission for ordinary sessions, which is consulted first
+    /// @param rules the rules for rewriting requests to machines
+    public static PoolMachineAdmission open(Admission sessions, Pools pools, ProxyRules rules) {
+        return new PoolMachineAdmission(sessions, pools, rules, STARTUP_GRACE);
+    }
+
+    /// @param startupGrace the startup period to use instead of `STARTUP_GRACE`
+    static PoolMachineAdmission open(Admission sessions, Pools pools, ProxyRules rules, Duration startupGrace) {
+        return new PoolMachineAdmission(sessions, pools, rules, startupGrace);
+    }
+
+    @Override
+    public Verdict admit(AccessRequest accessRequest) throws InterruptedException {
+        Verdict verdict = sessions.admit(accessRequest);
+        boolean mayBeMachine = verdict instanceof Verdict.Absent
+                && accessRequest.kind() != Traffic.TCP
+                && accessRequest.by().user() instanceof UserId
+                && AccessPolicy.opensSessions(accessRequest.by());
+        if (!mayBeMachine) return verdict;
+        try {
+            Machine machine = find(accessRequest.session());
+            if (machine == null || !machine.user().equals(accessRequest.by().user())) return verdict;
+            if (machine.web().isEmpty()) return new Verdict.Booting();
+            URI address = machine.web().get();
+            InetSocketAddress web = new InetSocketAddress(address.getHost(), port(address));
+            if (web.isUnresolved())
+                return new Verdict.Unreachable("could not resolve the address of the cloud machine: " + web);
+            startPoller();
+            return new Verdict.Open(
+                    new SessionRoute.Rented(web), rules, List.of(), new MachineLease(accessRequest.session(), machine));
+        } catch (IOException failure) {
+            return new Verdict.Unreachable("could not look up the owner of the cloud machine: " + failure.getMessage());
+        }
+    }
+
+    private static int port(URI web) {
+        return web.getPort() < 0 ? 80 : web.getPort();
+    }
+
+    @Override
+    public boolean isAssignedTo(SessionId machine, Owner user) throws InterruptedException {
+        try {
+            return Optional.ofNullable(find(machine))
+                    .filter(it -> it.user().equals(user))
+                    .isPresent();
+        } catch (IOException failure) {
+            return false;
+        }
+    }
+
+    private @Nullable Machine find(SessionId id) throws IOException, InterruptedException {
+        CachedMachine cached = lookUp(id);
+        while (!isServing(cached) && snapshot.hasUnknownOwners() && System.nanoTime() - opened < startupGrace) {
+            Thread.sleep(Duration.ofMillis(250));
+            cached = lookUp(id);
+        }
+        Optional<String> incompleteReason = snapshot.incompleteReason();
+        if (cached == null && incompleteReason.isPresent()) throw new IOException(incompleteReason.get());
+        return cached == null ? null : cached.machine();
+    }
+
+    private static boolean isServing(@Nullable CachedMachine cached) {
+        return cached != null && cached.machine().web().isPresent();
+    }
+
+    private @Nullable CachedMachine lookUp(SessionId id) throws IOException, InterruptedException {
+        try {
+            return refresh().machines().get(id);
+        } catch (IOException failure) {
+            CachedMachine before = snapshot.machines().get(id);
+            if (before == null || !before.isFresh()) throw failure;
+            return before;
+        }
+    }
+
+    /// Returns the result of a query that started after this call, so that it includes a machine that was just
+    /// assigned.
+    private Snapshot refresh() throws IOException, InterruptedException {
+        long calledAt = System.nanoTime();
+        if (queryPermit.getQueueLength() >= MAX_WAITING
+                || !queryPermit.tryAcquire(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
+            throw new IOException("timed out waiting for a response from the nodes that manage the machine pools");
+        try {
+            Snapshot now = snapshot;
+            return now.at() - calledAt > 0 ? now : queryUnlessBackingOff();
+        } finally {
+            queryPermit.release();
+        }
+    }
+
+    private Snapshot queryUnlessBackingOff() throws IOException, InterruptedException {
+        if (System.nanoTime() - lastFailureAt < BACKOFF_NANOS)
+            throw new IOException("the nodes that manage the pools did not respond to the last request");
+        try {
+            snapshot = query(snapshot);
+            return snapshot;
+        } catch (IOException failure) {
+            lastFailureAt = System.nanoTime();
+            throw failure;
+        }
+    }
+
+    private Snapshot query(Snapshot before) throws IOException, InterruptedException {
+        long queriedAt = System.nanoTime();
+        Pools.Listing response = pools.all();
+        Map<SessionId, CachedMachine> machines = new HashMap<>(before.machines());
+        Set<String> listed = response.pools().stream()
+                .filter(Pools.Pool::isListed)
+                .map(pool -> pool.rules().name())
+                .collect(Collectors.toSet());
+        machines.values().removeIf(cached -> listed.contains(cached.machine().pool()) || !cached.isFresh());
+        boolean hasUnknownOwners = listed.size() < response.pools().size();
+        OptionalLong unlistedSince =
+                hasUnknownOwners ? OptionalLong.of(before.unlistedSince().orElse(queriedAt)) : OptionalLong.empty();
+        boolean mayBeMore =
+                !response.unreachable().isEmpty() || queriedAt - unlistedSince.orElse(queriedAt) < startupGrace;
+        for (Pools.Pool pool : response.pools())
+            for (Pools.Place slot : pool.slots()) {
+                hasUnknownOwners |= slot.state() instanceof SlotState.Booting;
+                for (Machine machine : assignedMachines(pool, slot, before))
+                    machines.put(
+                            MachinePath.of(machine.id(), machine.user()).session(),
+                            new CachedMachine(machine, queriedAt));
+            }
+        return new Snapshot(
+                Map.copyOf(machines),
+                response.incompleteReason().filter(_ -> mayBeMore),
+                hasUnknownOwners,
+                unlistedSince,
+                queriedAt);
+    }
+
+    /// Returns the assignment of the machine in a slot. A machine that has not reported its owner since the pool
+    /// manager started keeps its previous owner, because machines are never reassigned. A machine that has never
+    /// reported belongs to the user for whom it was launched, so that this user can wait at its URL.
+    private static List<Machine> assignedMachines(Pools.Pool pool, Pools.Place slot, Snapshot before) {
+        Optional<Pools.Rented> rented = slot.machine();
+        if (rented.isEmpty()) return List.of();
+        String id = rented.get().id();
+        String name = pool.rules().name();
+        return switch (slot.state()) {
+            case SlotState.Assigned assigned ->
+                List.of(new Machine(id, name, assigned.user(), rented.get().web()));
+            case SlotState.Booting booting -> {
+                List<Machine> known = before.machines().values().stream()
+                        .map(CachedMachine::machine)
+                        .filter(machine -> machine.id().equals(id))
+                        .toList();
+                yield known.isEmpty()
+                        ? booting.bound().stream()
+                                .map(user -> new Machine(id, name, user, Optional.empty()))
+                                .toList()
+                        : known;
+            }
+            default -> List.of();
+        };
+    }
+
+    private synchronized void startPoller() {
+        if (poller == null) poller = Thread.ofVirtual().name("machines").start(this::poll);
+    }
+
+    private void poll() {
+        boolean failing = false;
+        try {
+            while (true) {
+                Thread.sleep(POLL_INTERVAL);
+                try {
+                    refresh();
+                    failing = false;
+                } catch (IOException | RuntimeException failure) {
+                    if (!failing)
+                        log.warn("could not look up the owners of cloud machines cause=\"{}\"", failure.toString());
+                    failing = true;
+                }
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        if (poller != null) poller.interrupt();
+    }
+
+    private final class MachineLease implements Lease {
+        private final SessionId id;
+        private final Machine machine;
+        private final AtomicBoolean closed = new AtomicBoolean();
+        private final AtomicLong lastReportedAt = new AtomicLong(System.nanoTime() - ACTIVITY_REPORT_INTERVAL_NANOS);
+
+        MachineLease(SessionId id, Machine machine) {
+            this.id = id;
+            this.machine = machine;
+        }
+
+        @Override
+        public void recordInput(long bytes) {
+            long now = System.nanoTime();
+            long before = lastReportedAt.get();
+            if (bytes > 0
+                    && now - before >= ACTIVITY_REPORT_INTERVAL_NANOS
+                    && lastReportedAt.compareAndSet(before, now)) pools.used(machine.pool(), machine.user());
+        }
+
+        /// Does nothing, because an open page alone must not keep a paid machine running.
+        @Override
+        public void connections(int change) {}
+
+        @Override
+        public boolean stillAllowed() {
+            CachedMachine cached = snapshot.machines().get(id);
+            return !closed.get() && cached != null && cached.isFresh() && machine.equals(cached.machine());
+        }
+
+        @Override
+        public void close() {
+            closed.set(true);
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package org.carrel.feature.publishing.build;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.carrel.feature.publishing.model.PublishingRules;
+import org.carrel.feature.publishing.service.BuildContext;
+import org.carrel.feature.publishing.service.PublishRefusal;
+import org.carrel.launch.BackgroundWorkloads.RunningWorkload;
+import org.carrel.launch.Launcher.WorkloadStatus;
+
+/// Monitors one build job until it ends. It copies the job's output to the build log, and enforces the limits that
+/// neither the untrusted job nor the kernel enforces.
+final class BuildJobMonitor {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Duration MEMORY_CHECK_INTERVAL = Duration.ofSeconds(1);
+    private static final long MAX_OUTPUT_BYTES = 32L << 20;
+    /// The disk space that must stay free. A job that uses it up is stopped.
+    private static final long MIN_FREE_BYTES = 256L << 20;
+    private static final int MAX_LINE_BYTES = 2000;
+    /// The number of output lines that are searched for the cause of a failure.
+    private static final int LAST_LINES = 300;
+    /// A shell reports termination by a signal as 128 plus the signal number.
+    private static final int KILLED = 128 + 9;
+    private static final int FILE_TOO_LARGE = 128 + 25;
+    /// Matches errors about disk limits. `job.sh` prints the first of these messages.
+    private static final Pattern DISK = Pattern.compile("Disk quota exceeded|File size limit exceeded|File too large");
+    /// Matches the messages that compilers print when the kernel kills one of their processes.
+    private static final Pattern MEMORY = Pattern.compile("Killed signal terminated program|^Killed$");
+
+    private final String description;
+    private final BuildContext context;
+    private final PublishingRules rules;
+    private final InstantSource time;
+    private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+    private final Deque<String> last = new ArrayDeque<>();
+    private long printed;
+
+    /// @param description the job's description, as in `BuildStep`
+    BuildJobMonitor(String description, BuildContext context, PublishingRules rules, InstantSource time) {
+        this.description = description;
+        this.context = context;
+        this.rules = rules;
+        this.time = time;
+    }
+
+    /// Waits for the job, and returns normally only if it succeeds.
+    void follow(RunningWorkload job) throws JobFailure, IOException, PublishRefusal, InterruptedException {
+        FileStore disk = Files.getFileStore(job.log());
+        long floor = Math.min(MIN_FREE_BYTES, disk.getUsableSpace() / 2);
+        try (InputStream output = Files.newInputStream(job.log())) {
+            for (long polls = 1; job.status() instanceof WorkloadStatus.Alive; polls++) {
+                read(output);
+                if (time.instant().isAfter(context.deadline()))
+                    throw limitExceeded(
+                            "the build timeout of " + rules.buildTimeout().toSeconds() + " s", "build-timeout");
+                if (disk.getUsableSpace() < floor)
+                    throw new PublishRefusal(
+                            507,
+                            description + " was stopped because the server's disk is full; contact an administrator");
+                if (polls % MEMORY_CHECK_INTERVAL.dividedBy(POLL_INTERVAL) == 0
+                        && job.usage().pssBytes() > rules.buildMemoryBytes()) throw memoryLimitExceeded();
+                Thread.sleep(POLL_INTERVAL);
+            }
+            read(output);
+            endLine();
+        }
+        // If there is no exit status, the kernel may have killed the shell that reports it.
+        int status = job.status() instanceof WorkloadStatus.Exited(var exitStatus) ? exitStatus : KILLED;
+        if (status == 0) return;
+        if (status == FILE_TOO_LARGE || outputMatches(DISK)) throw limitExceeded("the disk space limit", "size");
+        if (status == KILLED || outputMatches(MEMORY)) throw memoryLimitExceeded();
+        throw new JobFailure(description + " failed: " + BuildDiagnosis.of(List.copyOf(last)));
+    }
+
+    private void read(InputStream output) throws IOException, PublishRefusal {
+        byte[] bytes = new byte[8192];
+        for (int count = output.read(bytes); count > 0; count = output.read(bytes)) {
+            printed += count;
+            if (printed > MAX_OUTPUT_BYTES)
+                throw new PublishRefusal(
+                        400,
+                        description + " printed more than " + (MAX_OUTPUT_BYTES >> 20)
+                                + " MiB of output; reduce the output and publish again");
+            for (int i = 0; i < count; i++)
+                if (bytes[i] == '\n' || bytes[i] == '\r') endLine();
+                else if (line.size() < MAX_LINE_BYTES) line.write(bytes[i]);
+        }
+    }
+
+    private void endLine() {
+        String text = line.toString(StandardCharsets.UTF_8);
+        line.reset();
+        if (text.isBlank()) return;
+        context.log().output(text);
+        last.add(text);
+        if (last.size() > LAST_LINES) last.remove();
+    }
+
+    private boolean outputMatches(Pattern pattern) {
+        return last.stream().anyMatch(pattern.asPredicate());
+    }
+
+    private PublishRefusal memoryLimitExceeded() {
+        return limitExceeded("the " + (rules.buildMemoryBytes() >> 20) + " MiB memory limit", "build-memory");
+    }
+
+    private PublishRefusal limitExceeded(String bound, String setting) {
+        return new PublishRefusal(
+                400,
+                description + " exceeded " + bound + "; ask an administrator to raise publishing." + setting
+                        + ". Packages that are already installed are kept");
+    }
+}

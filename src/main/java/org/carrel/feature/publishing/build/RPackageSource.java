@@ -1,0 +1,28 @@
+package org.carrel.feature.publishing.build;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.carrel.feature.publishing.model.Digest;
+import org.carrel.feature.publishing.service.PublishRefusal;
+
+/// Finds and installs R packages for one build.
+interface RPackageSource {
+    Optional<RPackage> findInstalled(String name);
+
+    /// Returns installation advice for an administrator; see `InstallAdvice.instruction`.
+    String installAdvice(List<String> packages);
+
+    Optional<Digest> cached(Digest key) throws IOException;
+
+    /// Runs a build job that lists the packages in the repositories.
+    /// @param wanted the packages whose older versions are also searched for
+    RAvailablePackages search(RPackage.Repositories repositories, List<RPackage> wanted)
+            throws IOException, PublishRefusal, InterruptedException;
+
+    /// Runs a build job that installs a package, and caches the result.
+    /// @param dependencies the package archives that the job can use in addition to the machine's packages
+    /// @throws JobFailure if the installation fails
+    Digest install(RAvailablePackages.Offer offer, List<Digest> dependencies, Digest key)
+            throws IOException, JobFailure, PublishRefusal, InterruptedException;
+}

@@ -1,0 +1,120 @@
+package org.carrel.feature.publishing.connect;
+
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.carrel.auth.identity.SignedTokens;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Handler;
+import org.carrel.base.http.Request;
+import org.carrel.feature.publishing.service.PublishRefusal;
+import org.carrel.feature.publishing.service.Publishing;
+
+/// Serves the part of the Posit Connect API that publishing clients use. See the package documentation for details.
+public final class ConnectApi implements Handler {
+    private static final String API = "/__api__";
+    /// The endpoints that a client polls until the user has confirmed its token.
+    private static final List<String> CURRENT_USER_PATHS = List.of(API + "/users/current", API + "/v1/user");
+
+    private final ConnectAuthenticator authenticator;
+    private final ContentUrlHandler content;
+    private final List<Route> routes;
+
+    private interface Endpoint {
+        Answer.Whole answer(ConnectCall call) throws PublishRefusal, IOException, InterruptedException;
+    }
+
+    /// An API route. All routes enforce the `PUBLISH_TOKEN` rule, because a `ConnectCall` needs the principal that
+    /// `ConnectAuthenticator.publisher` returns.
+    private record Route(String method, Pattern path, Endpoint call) {
+        /// @param path the path pattern, in which `*` matches one segment
+        Route(String method, String path, Endpoint call) {
+            this(method, Pattern.compile(API + path.replace("*", "([^/]+)") + "/?"), call);
+        }
+    }
+
+    /// @param wallTime the clock against which request timestamps are checked
+    public ConnectApi(Publishing publishing, SignedTokens tokens, InstantSource wallTime) {
+        authenticator = new ConnectAuthenticator(publishing, tokens, wallTime);
+        content = new ContentUrlHandler(publishing, authenticator);
+        ConnectContentEndpoints apps = new ConnectContentEndpoints(publishing);
+        ConnectDeployEndpoints deploys = new ConnectDeployEndpoints(publishing);
+        ConnectPermissionEndpoints permissions = new ConnectPermissionEndpoints(publishing);
+        routes = List.of(
+                new Route("GET", "/v1/user", ConnectServerInfoEndpoints::user),
+                new Route(
+                        "GET",
+                        "/server_settings/applications",
+                        _ -> ConnectServerInfoEndpoints.applications(publishing.maxBundleBytes())),
+                new Route("GET", "/server_settings/scheduler", ConnectServerInfoEndpoints::scheduler),
+                new Route("GET", "/server_settings/scheduler/*", ConnectServerInfoEndpoints::scheduler),
+                new Route("GET", "/v1/server_settings/(?:r|python|quarto)", ConnectServerInfoEndpoints::runtimes),
+                new Route("GET", "/v1/content", apps::list),
+                new Route("POST", "/v1/content", apps::create),
+                new Route("GET", "/v1/content/*", apps::get),
+                new Route("PATCH", "/v1/content/*", apps::update),
+                new Route("DELETE", "/v1/content/*", apps::delete),
+                new Route("GET", "/v1/content/*/environment", apps::variables),
+                new Route("PATCH", "/v1/content/*/environment", apps::setVariables),
+                new Route("GET", "/v1/content/*/permissions", permissions::list),
+                new Route("POST", "/v1/content/*/permissions", permissions::grant),
+                new Route("DELETE", "/v1/content/*/permissions/*", permissions::revoke),
+                new Route("GET", "/v1/content/*/bundles", deploys::bundles),
+                new Route("POST", "/v1/content/*/bundles", deploys::upload),
+                new Route("POST", "/v1/content/*/deploy", deploys::deploy),
+                new Route("GET", "/v1/tasks/*", deploys::task),
+                // These endpoints predate /v1. All R clients and older Python clients still use some of them.
+                new Route("GET", "/(?:users/current|me)", ConnectServerInfoEndpoints::user),
+                new Route("GET", "/applications", apps::listApplications),
+                new Route("POST", "/applications", apps::createApplication),
+                new Route("GET", "/applications/*", apps::application),
+                new Route("GET", "/applications/*/config", apps::config),
+                new Route("POST", "/applications/*/upload", deploys::uploadToApplication),
+                new Route("POST", "/applications/*/deploy", deploys::deployApplication),
+                new Route("GET", "/tasks/*", deploys::taskOfApplication));
+    }
+
+    /// Returns the HTTP method and path pattern of each route that requires a publisher.
+    List<Map.Entry<String, Pattern>> calls() {
+        return routes.stream()
+                .map(route -> Map.entry(route.method(), route.path()))
+                .toList();
+    }
+
+    public static boolean handles(String path) {
+        return path.equals(API) || path.startsWith(API + "/") || ContentUrlHandler.handles(path);
+    }
+
+    @Override
+    public Answer answer(Request request) throws IOException, InterruptedException {
+        try {
+            return ContentUrlHandler.handles(request.head().path()) ? content.answer(request) : call(request);
+        } catch (PublishRefusal refusal) {
+            return ConnectResponses.error(refusal.status(), refusal.reason());
+        } catch (InvalidBodyException invalid) {
+            return ConnectResponses.error(400, String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    private Answer.Whole call(Request request) throws PublishRefusal, IOException, InterruptedException {
+        String method = request.head().method();
+        String path = request.head().path();
+        // The R client uses this endpoint to identify a Connect server before the user has signed in.
+        if (method.equals("GET") && path.equals(API + "/server_settings")) return ConnectServerInfoEndpoints.settings();
+        if (method.equals("POST") && path.equals(API + "/tokens")) return ConnectBrowserSignIn.start(request);
+        if (CURRENT_USER_PATHS.contains(path) && authenticator.isUnconfirmed(request))
+            return ConnectBrowserSignIn.unconfirmedResponse();
+        for (Route route : routes) {
+            Matcher matcher = route.path().matcher(path);
+            if (route.method().equals(method) && matcher.matches())
+                return route.call().answer(new ConnectCall(request, authenticator.publisher(request), matcher));
+        }
+        throw new PublishRefusal(
+                404,
+                "Carrel does not support this Posit Connect API endpoint;"
+                        + " only the endpoints for publishing are supported");
+    }
+}

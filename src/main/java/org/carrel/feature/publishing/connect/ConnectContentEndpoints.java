@@ -1,0 +1,184 @@
+package org.carrel.feature.publishing.connect;
+
+import static org.carrel.feature.publishing.connect.ConnectCall.text;
+import static org.carrel.feature.publishing.connect.ConnectResponses.object;
+import static org.carrel.feature.publishing.connect.ConnectResponses.ok;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.carrel.base.http.Answer;
+import org.carrel.domain.app.SecretValue;
+import org.carrel.feature.publishing.model.Permissions;
+import org.carrel.feature.publishing.model.PublishedApp;
+import org.carrel.feature.publishing.service.PublishRefusal;
+import org.carrel.feature.publishing.service.Publishing;
+
+/// The Posit Connect endpoints that find, create, update and delete apps.
+record ConnectContentEndpoints(Publishing publishing) {
+    private static final String NAME_FILTER = "filter=name:";
+    private static final int DEFAULT_PAGE_SIZE = 100;
+
+    Answer.Whole list(ConnectCall call) throws PublishRefusal {
+        return ok(
+                ownedApps(call, Optional.ofNullable(call.request().parameters().get("name"))).stream()
+                        .map(app -> ConnectResponses.content(app, call.portalUrl()))
+                        .toList());
+    }
+
+    Answer.Whole listApplications(ConnectCall call) throws PublishRefusal {
+        List<PublishedApp> all =
+                ownedApps(call, nameFilter(call.request().head().query()));
+        ObjectNode page = object();
+        ArrayNode shown = page.putArray("applications");
+        all.stream()
+                .skip(call.number("start", call.number("offset", 0)))
+                .limit(call.number("count", DEFAULT_PAGE_SIZE))
+                .forEach(app -> shown.add(ConnectResponses.application(app, call.portalUrl())));
+        return ok(page.put("count", shown.size()).put("total", all.size()).put("continuation", ""));
+    }
+
+    /// Extracts the app name filter from a query string, which may contain several `filter` parameters.
+    private static Optional<String> nameFilter(String query) throws PublishRefusal {
+        try {
+            return Arrays.stream(query.split("&"))
+                    .map(pair -> URLDecoder.decode(pair, StandardCharsets.UTF_8))
+                    .filter(pair -> pair.startsWith(NAME_FILTER))
+                    .map(pair -> pair.substring(NAME_FILTER.length()))
+                    .findFirst();
+        } catch (IllegalArgumentException broken) {
+            throw new PublishRefusal(
+                    400,
+                    "the query string contains invalid percent-encoding;"
+                            + " choose an app name without the `%` character");
+        }
+    }
+
+    /// Returns the apps that the caller owns, optionally filtered by name. Clients overwrite the first app that
+    /// matches a name. For that reason, even administrators get only the apps that they own, and apps that the
+    /// caller created are listed first.
+    private List<PublishedApp> ownedApps(ConnectCall call, Optional<String> name) throws PublishRefusal {
+        List<PublishedApp> owned = publishing.managed(call.principal()).stream()
+                .filter(app -> app.owners().contains(call.principal().user()))
+                .filter(app -> name.map(app.names().name()::equals).orElse(true))
+                .sorted(Comparator.comparing(
+                        app -> !app.publisher().equals(call.principal().user())))
+                .toList();
+        return name.isEmpty() || owned.isEmpty() ? owned : requireAuthored(call, owned);
+    }
+
+    /// Keeps only the apps that the caller has published to before, and fails if there are none. Anyone can be made
+    /// an owner without consent, so a matching name alone must not send the caller's code and secrets to another
+    /// user's app.
+    private static List<PublishedApp> requireAuthored(ConnectCall call, List<PublishedApp> named)
+            throws PublishRefusal {
+        List<PublishedApp> authored = named.stream()
+                .filter(app -> app.authors().contains(call.principal().user()))
+                .toList();
+        if (!authored.isEmpty()) return authored;
+        PublishedApp app = named.getFirst();
+        throw new PublishRefusal(
+                409,
+                app.publisher() + " already has an app with this name, and you are one of the app's owners."
+                        + " The first time that you publish to that app, specify the app ID " + app.guid()
+                        + " (use appId, --app-id or --app, depending on your client)."
+                        + " To create your own app, choose a different name");
+    }
+
+    Answer.Whole create(ConnectCall call) throws PublishRefusal, IOException, InterruptedException {
+        return ok(ConnectResponses.content(createApp(call), call.portalUrl()));
+    }
+
+    Answer.Whole createApplication(ConnectCall call) throws PublishRefusal, IOException, InterruptedException {
+        return ok(ConnectResponses.application(createApp(call), call.portalUrl()));
+    }
+
+    private PublishedApp createApp(ConnectCall call) throws PublishRefusal, IOException, InterruptedException {
+        JsonNode body = call.json();
+        Optional<Boolean> everybody = parseAccessType(body);
+        return applyAccessType(
+                call, publishing.create(call.requester(), text(body, "name"), text(body, "title")), everybody);
+    }
+
+    Answer.Whole get(ConnectCall call) throws PublishRefusal {
+        return ok(ConnectResponses.content(findApp(call), call.portalUrl()));
+    }
+
+    Answer.Whole application(ConnectCall call) throws PublishRefusal {
+        return ok(ConnectResponses.application(findApp(call), call.portalUrl()));
+    }
+
+    Answer.Whole config(ConnectCall call) throws PublishRefusal {
+        String page = ConnectResponses.dashboardUrl(findApp(call), call.portalUrl());
+        return ok(object().put("config_url", page).put("logs_url", page + "/logs"));
+    }
+
+    Answer.Whole update(ConnectCall call) throws PublishRefusal, IOException, InterruptedException {
+        JsonNode body = call.json();
+        Optional<Boolean> everybody = parseAccessType(body);
+        PublishedApp app =
+                publishing.rename(call.requester(), call.resourceId(), text(body, "name"), text(body, "title"));
+        return ok(ConnectResponses.content(applyAccessType(call, app, everybody), call.portalUrl()));
+    }
+
+    private static Optional<Boolean> parseAccessType(JsonNode body) throws PublishRefusal {
+        return switch (text(body, "access_type")) {
+            case "" -> Optional.empty();
+            case "acl" -> Optional.of(false);
+            case "logged_in" -> Optional.of(true);
+            default ->
+                throw new PublishRefusal(
+                        400,
+                        "access_type: must be `acl` or `logged_in`, because published apps require users to sign in");
+        };
+    }
+
+    private PublishedApp applyAccessType(ConnectCall call, PublishedApp app, Optional<Boolean> everybody)
+            throws PublishRefusal, InterruptedException {
+        Permissions current = app.permissions();
+        if (everybody.orElse(current.everybody()) == current.everybody()) return app;
+        return publishing.permit(
+                call.requester(),
+                app,
+                new Permissions(current.owners(), !current.everybody(), current.users(), current.groups()));
+    }
+
+    Answer.Whole delete(ConnectCall call) throws PublishRefusal, InterruptedException {
+        publishing.delete(call.requester(), call.resourceId());
+        return ok(object());
+    }
+
+    /// Returns the names of the app's environment variables, without their values.
+    Answer.Whole variables(ConnectCall call) throws PublishRefusal {
+        return ok(findApp(call).variables().values().keySet());
+    }
+
+    Answer.Whole setVariables(ConnectCall call) throws PublishRefusal, IOException, InterruptedException {
+        JsonNode body = call.json();
+        if (!body.isArray())
+            throw new PublishRefusal(
+                    400, "the request body must be a list of objects, each with the fields `name` and `value`");
+        Map<String, Optional<SecretValue>> changes = new HashMap<>();
+        for (JsonNode variable : body)
+            changes.put(
+                    text(variable, "name"),
+                    variable.hasNonNull("value")
+                            ? Optional.of(new SecretValue(text(variable, "value")))
+                            : Optional.empty());
+        PublishedApp changed = publishing.setVariables(call.requester(), call.resourceId(), changes);
+        return ok(changed.variables().values().keySet());
+    }
+
+    private PublishedApp findApp(ConnectCall call) throws PublishRefusal {
+        return publishing.find(call.principal(), call.resourceId());
+    }
+}

@@ -1,0 +1,63 @@
+package org.carrel.feature.publishing.connect;
+
+import static org.carrel.feature.publishing.connect.ConnectResponses.object;
+import static org.carrel.feature.publishing.connect.ConnectResponses.ok;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.carrel.base.http.Answer;
+
+/// The Posit Connect endpoints that describe the server and the current user. Clients call them before publishing.
+final class ConnectServerInfoEndpoints {
+    /// The Posit Connect version that Carrel reports, which clients use to enable features. From this version on,
+    /// the Python client verifies a deployment before making it live.
+    private static final String VERSION = "2025.06.0";
+
+    private static final int USER_IDS = 100_000_000;
+
+    private ConnectServerInfoEndpoints() {}
+
+    static Answer.Whole settings() {
+        ObjectNode settings =
+                object().put("version", VERSION).put("about", "Carrel").put("execution_type", "native");
+        settings.putObject("license").put("allow-apis", true);
+        return ok(settings);
+    }
+
+    /// Returns the current user. The GUID is the user name, so that scripts can refer to users without looking them
+    /// up.
+    static Answer.Whole user(ConnectCall call) {
+        String name = call.principal().user().value();
+        // The R client requires a numeric ID. The ID ends in 1, because R would format a round number as 1e+08.
+        int id = Math.floorMod(name.hashCode(), USER_IDS) * 10 + 1;
+        return ok(object().put("id", id)
+                .put("guid", name)
+                .put("username", name)
+                .put("first_name", name)
+                .put("last_name", "")
+                .put("email", "")
+                .put("user_role", call.principal().isAdmin() ? "administrator" : "publisher")
+                .put("confirmed", true)
+                .put("locked", false));
+    }
+
+    /// Returns the server's application settings.
+    /// @param maxBundleBytes the upload size limit, which is a Carrel extension that `carrel publish` reads
+    static Answer.Whole applications(long maxBundleBytes) {
+        ObjectNode settings = object().put("run_as_current_user", false).put("max_bundle_bytes", maxBundleBytes);
+        settings.putArray("access_types").add("acl").add("logged_in");
+        return ok(settings);
+    }
+
+    /// Returns empty scheduler settings, because clients cannot choose resource limits.
+    static Answer.Whole scheduler(ConnectCall call) {
+        return ok(object());
+    }
+
+    /// Returns an empty list of runtimes, because the installed versions differ between nodes. A deployment that
+    /// finds no suitable R or Python reports the available versions.
+    static Answer.Whole runtimes(ConnectCall call) {
+        ObjectNode runtimes = object().put("api_enabled", true);
+        runtimes.putArray("installations");
+        return ok(runtimes);
+    }
+}

@@ -1,0 +1,34 @@
+package org.carrel.feature.publishing.service;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import org.carrel.feature.publishing.model.Deployment;
+import org.carrel.feature.publishing.model.Digest;
+import org.carrel.feature.publishing.model.PublishedApp;
+import org.carrel.feature.publishing.model.Release;
+
+/// This node's publishing service, which handles both local and remote calls.
+public record LocalPublishService(ArchiveStore archives, ReleaseFetcher keeper, BuildRunner builds)
+        implements PublishService {
+
+    @Override
+    public Optional<String> build(PublishedApp app, Deployment deployment) throws InterruptedException {
+        return builds.start(app, deployment);
+    }
+
+    @Override
+    public Optional<BuildStatus> status(String deployment, int first, Duration wait) throws InterruptedException {
+        return builds.status(deployment, first, wait);
+    }
+
+    @Override
+    public Optional<byte[]> piece(Digest archive, long offset) throws IOException {
+        return archives.piece(archive, offset);
+    }
+
+    @Override
+    public boolean fetchRelease(Release release) throws IOException, InterruptedException {
+        return keeper.awaitDownload(release, MAX_WAIT);
+    }
+}

@@ -1,0 +1,135 @@
+package org.carrel.feature.publishing.service;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.carrel.cluster.Nodes;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.feature.publishing.model.Digest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Provides access to the publishing services of the cluster's nodes. Published apps are served before the node has
+/// joined its cluster, so no nodes are available until `join` is called.
+public final class PublishPeers {
+    private static final Duration ADDRESS_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Logger log = LoggerFactory.getLogger(PublishPeers.class);
+
+    private volatile Supplier<View> view = () -> View.EMPTY;
+    private volatile Nodes nodes = name -> {
+        throw new IOException("this node is still starting");
+    };
+
+    public void join(Views views, Nodes all) {
+        nodes = all;
+        view = views::current;
+    }
+
+    View view() {
+        return view.get();
+    }
+
+    /// @param name the name of any node, including this one
+    PublishService at(NodeName name) throws IOException, InterruptedException {
+        long until = System.nanoTime() + ADDRESS_TIMEOUT.toNanos();
+        while (isAddressUnknown(name) && System.nanoTime() - until < 0) Thread.sleep(POLL_INTERVAL);
+        return nodes.at(name).api(PublishService.class);
+    }
+
+    /// Returns whether the node's peer address is still unknown, which is the case briefly after either node joins.
+    private boolean isAddressUnknown(NodeName name) {
+        OtherNode node = view().others().get(name);
+        return node != null && node.hint().isEmpty() && node.state() != OtherNode.State.UNREACHABLE;
+    }
+
+    /// Returns the other nodes that are not marked as unreachable, in random order.
+    List<OtherNode> reachableNodes() {
+        List<OtherNode> others = new ArrayList<>(view().others().values());
+        others.removeIf(node -> node.state() == OtherNode.State.UNREACHABLE);
+        Collections.shuffle(others);
+        return others;
+    }
+
+    boolean isUnreachable(NodeName name) {
+        OtherNode node = view().others().get(name);
+        return node != null && node.state() == OtherNode.State.UNREACHABLE;
+    }
+
+    /// Downloads an archive from any node that has it, unless it is already stored locally.
+    void fetch(Digest digest, ArchiveStore into) throws IOException, InterruptedException {
+        String reason = "no reachable server has the files";
+        for (OtherNode node : reachableNodes()) {
+            if (into.has(digest)) return;
+            try {
+                PublishService service = at(node.name());
+                Optional<byte[]> first = service.piece(digest, 0);
+                if (first.isPresent()
+                        && !into.copy(new RemoteArchiveStream(service, digest, first.get()))
+                                .equals(digest)) reason = "the files on node " + node.name() + " are corrupt";
+            } catch (InterruptedIOException closing) {
+                throw new InterruptedException("interrupted while downloading an archive");
+            } catch (IOException failed) {
+                log.info(
+                        "could not download an archive from another node node={} cause=\"{}\"",
+                        node.name(),
+                        failed.getMessage());
+            } catch (PublishRefusal refused) {
+                reason = refused.reason();
+            }
+        }
+        if (!into.has(digest)) throw new IOException("could not download the app's files: " + reason);
+    }
+
+    /// Reads an archive from another node, piece by piece.
+    private static final class RemoteArchiveStream extends InputStream {
+        private final PublishService service;
+        private final Digest digest;
+        private ByteArrayInputStream piece;
+        private long fetched;
+        private boolean isLast;
+
+        RemoteArchiveStream(PublishService service, Digest digest, byte[] first) {
+            this.service = service;
+            this.digest = digest;
+            this.piece = take(first);
+        }
+
+        private ByteArrayInputStream take(byte[] bytes) {
+            fetched += bytes.length;
+            isLast = bytes.length < PublishService.MAX_PIECE_BYTES;
+            return new ByteArrayInputStream(bytes);
+        }
+
+        private InputStream currentPiece() throws IOException {
+            try {
+                if (piece.available() == 0 && !isLast)
+                    piece = take(service.piece(digest, fetched)
+                            .orElseThrow(() -> new IOException("the archive no longer exists on the other node")));
+                return piece;
+            } catch (InterruptedException closing) {
+                throw new InterruptedIOException();
+            }
+        }
+
+        @Override
+        public int read() throws IOException {
+            return currentPiece().read();
+        }
+
+        @Override
+        public int read(byte[] into, int offset, int length) throws IOException {
+            return currentPiece().read(into, offset, length);
+        }
+    }
+}

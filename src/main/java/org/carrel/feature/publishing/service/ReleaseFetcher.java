@@ -1,0 +1,221 @@
+package org.carrel.feature.publishing.service;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.carrel.base.AlertSource;
+import org.carrel.domain.app.AppId;
+import org.carrel.feature.publishing.model.AppVersion;
+import org.carrel.feature.publishing.model.Deployment;
+import org.carrel.feature.publishing.model.InstalledPackage;
+import org.carrel.feature.publishing.model.PublishedApp;
+import org.carrel.feature.publishing.model.Release;
+import org.carrel.feature.publishing.model.VersionHistory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Downloads the archives of all built versions to this node, so that the loss of any node loses no release. The
+/// versions that are likely to be started are also unpacked. Failed downloads are retried.
+public final class ReleaseFetcher implements AlertSource, AutoCloseable {
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration CLEANUP_INTERVAL = Duration.ofHours(1);
+    private static final Logger log = LoggerFactory.getLogger(ReleaseFetcher.class);
+
+    private final PublishedAppStore store;
+    private final ArchiveStore archives;
+    private final ReleaseFiles files;
+    private final Toolchain toolchain;
+    private final PublishPeers others;
+    private final boolean runsSessions;
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    /// The downloads that are running or have finished since the last cleanup.
+    private final Map<Wanted, Future<?>> downloads = new ConcurrentHashMap<>();
+    private final Map<Release, String> problems = new ConcurrentHashMap<>();
+    private volatile Map<AppId, String> unavailableApps = Map.of();
+
+    public interface Task {
+        void run() throws IOException, InterruptedException;
+    }
+
+    private record Wanted(Release release, boolean unpacked) {}
+
+    public ReleaseFetcher(
+            PublishedAppStore store,
+            ArchiveStore archives,
+            ReleaseFiles files,
+            Toolchain toolchain,
+            PublishPeers others,
+            boolean runsSessions) {
+        this.store = store;
+        this.archives = archives;
+        this.files = files;
+        this.toolchain = toolchain;
+        this.others = others;
+        this.runsSessions = runsSessions;
+    }
+
+    /// Starts the background thread. Call this method once the other nodes can be reached.
+    /// @param onChange runs at startup and after each change to the published apps
+    public void open(ReleaseCleanup sweep, Task onChange) {
+        threads.execute(() -> {
+            try {
+                runLoop(sweep, onChange);
+            } catch (InterruptedException closing) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    private void runLoop(ReleaseCleanup sweep, Task onChange) throws InterruptedException {
+        long swept = System.nanoTime();
+        while (!threads.isShutdown()) {
+            long position = store.position();
+            boolean isComplete = false;
+            try {
+                onChange.run();
+                isComplete = fetchAll();
+                if (System.nanoTime() - swept >= CLEANUP_INTERVAL.toNanos()) {
+                    swept = System.nanoTime();
+                    sweep.run();
+                    downloads.values().removeIf(Future::isDone);
+                    problems.clear();
+                    continue;
+                }
+            } catch (IOException | RuntimeException broken) {
+                if (!threads.isShutdown())
+                    log.error("could not update the files of published apps on this node", broken);
+            }
+            store.awaitAfter(position, isComplete ? CLEANUP_INTERVAL : RETRY_INTERVAL);
+        }
+    }
+
+    private boolean fetchAll() throws InterruptedException {
+        Map<AppId, String> found = new HashMap<>();
+        boolean isComplete = true;
+        for (PublishedApp app : store.all()) {
+            VersionHistory history = app.history();
+            List<AppVersion> likely = Stream.of(
+                            history.live(),
+                            history.previousLive(),
+                            history.built().findFirst())
+                    .flatMap(Optional::stream)
+                    .toList();
+            for (AppVersion version : history.built().toList()) {
+                Optional<String> lack =
+                        fetch(version.release().orElseThrow(), runsSessions && likely.contains(version));
+                isComplete &= lack.isEmpty();
+                if (history.live().equals(Optional.of(version))) lack.ifPresent(reason -> found.put(app.app(), reason));
+            }
+            for (Deployment deployment : history.deployments()) fetchLog(deployment);
+        }
+        unavailableApps = Map.copyOf(found);
+        return isComplete;
+    }
+
+    /// @return the reason why the release is not available on this node, if any
+    private Optional<String> fetch(Release release, boolean unpacked) throws InterruptedException {
+        try {
+            return await(new Wanted(release, unpacked), RETRY_INTERVAL)
+                    ? Optional.empty()
+                    : Optional.of("the app's files are still being downloaded");
+        } catch (IOException lacks) {
+            return Optional.of(String.valueOf(lacks.getMessage()));
+        }
+    }
+
+    /// Downloads a build log. If that fails, the download is retried when a user opens the log.
+    private void fetchLog(Deployment deployment) throws InterruptedException {
+        try {
+            if (deployment.outcome().log().isPresent())
+                others.fetch(deployment.outcome().log().get(), archives);
+        } catch (IOException gone) {
+            log.debug("could not fetch a build log deployment={}", deployment.id());
+        }
+    }
+
+    /// Downloads a release; see `PublishService.fetchRelease`.
+    boolean awaitDownload(Release release, Duration wait) throws IOException, InterruptedException {
+        return await(new Wanted(release, false), wait);
+    }
+
+    /// Waits for a release, and returns whether sessions can now start with it.
+    /// @throws IOException if the release cannot be downloaded or cannot run on this node
+    boolean awaitRunnable(Release release, Duration wait) throws IOException, InterruptedException {
+        return await(new Wanted(release, true), wait);
+    }
+
+    /// Returns the reason why the release could not run on this node at the last check, if any.
+    Optional<String> problem(Release release) {
+        return Optional.ofNullable(problems.get(release));
+    }
+
+    private boolean await(Wanted wanted, Duration wait) throws IOException, InterruptedException {
+        Future<?> getting = downloads.computeIfAbsent(
+                wanted,
+                _ -> threads.submit(() -> {
+                    download(wanted);
+                    return wanted;
+                }));
+        try {
+            getting.get(wait.toNanos(), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (TimeoutException still) {
+            return false;
+        } catch (ExecutionException failed) {
+            downloads.remove(wanted, getting);
+            throw failed.getCause() instanceof IOException reason ? reason : new IOException(failed.getCause());
+        }
+    }
+
+    private void download(Wanted wanted) throws IOException, InterruptedException {
+        Release release = wanted.release();
+        others.fetch(release.packages(), archives);
+        others.fetch(release.files(), archives);
+        List<InstalledPackage> packages = files.packages(release);
+        for (InstalledPackage one : packages)
+            if (one.archive().isPresent()) {
+                others.fetch(one.archive().get(), archives);
+                files.cache(one.key(), one.archive().get());
+            }
+        if (!wanted.unpacked()) return;
+        Optional<String> problem = toolchain.runProblem(release, packages);
+        problem.ifPresentOrElse(reason -> problems.put(release, reason), () -> problems.remove(release));
+        if (problem.isPresent()) throw new IOException(problem.get());
+        files.install(release);
+    }
+
+    @Override
+    public List<Alert> activeAlerts() {
+        return new TreeMap<>(unavailableApps)
+                .entrySet().stream()
+                        .limit(MAX_ALERTS)
+                        .map(it -> new Alert(
+                                "source",
+                                "the published app " + it.getKey() + " cannot run on this node: " + it.getValue(),
+                                "the app still runs on nodes that meet its requirements;"
+                                        + " this node retries automatically"))
+                        .toList();
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        try {
+            threads.awaitTermination(5, TimeUnit.SECONDS);
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package org.carrel.feature.publishing.service;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.carrel.base.file.WriteFault;
+import org.carrel.cluster.store.WriteRefused;
+import org.carrel.feature.publishing.model.AppRecord;
+import org.carrel.feature.publishing.model.PublishedApp;
+
+/// Wraps the store of published apps for a gateway's requests, so that each change returns only after it has been
+/// replicated.
+public record SynchronousAppStore(PublishedAppStore store, PublishPeers others) {
+    private static final Duration REPLICATION_TIMEOUT = Duration.ofSeconds(2);
+
+    /// Retries a lookup briefly, because the item that a client refers to may not have been replicated from another
+    /// gateway yet.
+    <T> Optional<T> awaitPresent(Supplier<Optional<T>> lookup) {
+        long until = System.nanoTime() + REPLICATION_TIMEOUT.toNanos();
+        while (true) {
+            long position = store.position();
+            Optional<T> found = lookup.get();
+            long left = until - System.nanoTime();
+            if (found.isPresent() || left <= 0 || others.reachableNodes().isEmpty()) return found;
+            try {
+                store.awaitAfter(position, Duration.ofNanos(left));
+            } catch (InterruptedException closing) {
+                Thread.currentThread().interrupt();
+                return found;
+            }
+        }
+    }
+
+    PublishedApp create(AppRecord app) throws PublishRefusal, InterruptedException {
+        return write(() -> store.create(app));
+    }
+
+    /// @param update may throw an `IllegalArgumentException` with a message for the user
+    PublishedApp change(PublishedApp app, UnaryOperator<AppRecord> update) throws PublishRefusal, InterruptedException {
+        return write(() -> store.change(app.guid(), update));
+    }
+
+    private interface Write {
+        PublishedApp run() throws IOException;
+    }
+
+    private PublishedApp write(Write write) throws PublishRefusal, InterruptedException {
+        PublishedApp changed;
+        try {
+            changed = write.run();
+        } catch (WriteRefused refused) {
+            throw new PublishRefusal(409, String.valueOf(refused.getMessage()));
+        } catch (IllegalArgumentException invalid) {
+            throw new PublishRefusal(400, String.valueOf(invalid.getMessage()));
+        } catch (IOException disk) {
+            throw new PublishRefusal(
+                    507,
+                    "the server could not save the change (" + WriteFault.reason(disk) + "); contact an administrator");
+        }
+        store.awaitReplication();
+        return changed;
+    }
+}

@@ -1,0 +1,55 @@
+package org.carrel.feature.usage;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.carrel.cluster.Nodes;
+import org.carrel.cluster.Nodes.Responses;
+import org.carrel.cluster.view.Views;
+import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageQuery;
+import org.carrel.feature.usage.api.UsageReports;
+import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
+import org.carrel.feature.usage.model.MachineUsageRecords;
+
+/// Combines the ledgers of all nodes by querying them concurrently. Unreachable nodes are skipped, and the report lists
+/// them together with the nodes that timed out.
+public final class ClusterLedger implements UsageReports {
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(15);
+
+    private final Views views;
+    private final Nodes nodes;
+
+    public ClusterLedger(Views views, Nodes nodes) {
+        this.views = views;
+        this.nodes = nodes;
+    }
+
+    @Override
+    public Report report(UsageQuery usageQuery) throws InterruptedException {
+        return report(usageQuery, REPORT_TIMEOUT);
+    }
+
+    Report report(UsageQuery usageQuery, Duration timeout) throws InterruptedException {
+        UsageAggregator tally = new UsageAggregator(usageQuery);
+        if (usageQuery.machines()) {
+            Responses<MachineUsageRecords> responses = machines(usageQuery.from(), usageQuery.until(), List.of());
+            tally.add(responses.answers().values().stream()
+                    .reduce(MachineUsageRecords.NOTHING, MachineUsageRecords::merge));
+            return new Report(tally.lines(), responses.unreachable());
+        }
+        Responses<List<UsageAggregator.Line>> responses = nodes.all(
+                views.current(), timeout, node -> node.api(NodeLedger.class).tally(usageQuery));
+        responses.answers().values().forEach(tally::add);
+        return new Report(tally.lines(), responses.unreachable());
+    }
+
+    /// @param runsToShare finished runs to send along, because other nodes may not have them yet
+    Responses<MachineUsageRecords> machines(Instant from, Instant until, List<FinishedRun> runsToShare)
+            throws InterruptedException {
+        return nodes.all(
+                views.current(),
+                REPORT_TIMEOUT,
+                node -> node.api(NodeLedger.class).machines(from, until, runsToShare));
+    }
+}

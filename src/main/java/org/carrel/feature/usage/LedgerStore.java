@@ -1,0 +1,219 @@
+package org.carrel.feature.usage;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import org.carrel.base.file.CaFile;
+import org.carrel.base.file.WriteFault;
+import org.postgresql.ds.PGSimpleDataSource;
+import org.sqlite.SQLiteConfig;
+
+/// A database that contains the ledger's tables: either this node's SQLite file or a shared PostgreSQL server. The
+/// caller must close each connection that it opens.
+public interface LedgerStore {
+    /// Opens a connection, and creates the tables if necessary.
+    /// @throws SQLException with a message that is suitable for administrators
+    Connection open() throws SQLException;
+
+    /// Opens a connection for reading. Even a long read does not block writers.
+    default Connection openToRead() throws SQLException {
+        return open();
+    }
+
+    /// Returns the database's name for use in messages.
+    String name();
+
+    /// Describes a failure for administrators. A missing library appears as a `LinkageError` when one of its
+    /// classes is first used.
+    static String describeFailure(Throwable broken) {
+        return switch (broken) {
+            case SQLException sqlError -> String.valueOf(sqlError.getMessage());
+            case LinkageError gone ->
+                "part of the Carrel installation is missing or damaged (" + gone + "); reinstall and restart Carrel";
+            default -> broken.toString();
+        };
+    }
+
+    /// Returns an SQLite database that only Carrel's system user can access. The first connection loads the native
+    /// library.
+    /// @param directory the database's directory, which is created if necessary
+    static LedgerStore file(Path directory) {
+        return new SqliteStore(directory);
+    }
+
+    /// Moves the database file and SQLite's auxiliary files to another directory. The database must not be open.
+    /// @param target the target directory on the same file system, which is created if necessary
+    /// @return whether the database file existed
+    static boolean moveTo(Path directory, Path target) throws IOException {
+        if (!Files.exists(directory.resolve(SqliteStore.NAME))) return false;
+        Files.createDirectories(target);
+        for (String suffix : List.of("-wal", "-shm", "")) {
+            Path file = directory.resolve(SqliteStore.NAME + suffix);
+            if (Files.exists(file))
+                Files.move(file, target.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+        }
+        return true;
+    }
+
+    /// Copies missing rows from the database in `other` to the database in `directory`. Neither database may be
+    /// open.
+    static void merge(Path directory, Path other) throws IOException {
+        try (Connection connection = file(directory).open();
+                PreparedStatement attach = connection.prepareStatement("attach ? as other");
+                Statement statement = connection.createStatement()) {
+            // Opening the other database upgrades its schema if it is from an earlier version.
+            file(other).open().close();
+            attach.setString(1, other.resolve(SqliteStore.NAME).toString());
+            attach.execute();
+            for (String table : List.of("spell", "run", "arrival"))
+                statement.execute("insert or ignore into main." + table + " select * from other." + table);
+        } catch (SQLException | LinkageError broken) {
+            throw new IOException("could not restore the ledger: " + describeFailure(broken), broken);
+        }
+    }
+
+    /// @param url a PostgreSQL JDBC URL, such as `jdbc:postgresql://host/database`
+    static LedgerStore server(String url, String user, String password) {
+        return new PostgresStore(url, user, password);
+    }
+
+    final class SqliteStore implements LedgerStore {
+        static final String NAME = "ledger.db";
+        /// Twice the size of SQLite's native library.
+        private static final int LIBRARY_BYTES = 2 << 20;
+        private static volatile boolean isLoaded;
+
+        private static final Duration BUSY_TIMEOUT = Duration.ofSeconds(10);
+        private final Path directory;
+        private volatile boolean upgraded;
+
+        private SqliteStore(Path directory) {
+            this.directory = directory;
+        }
+
+        @Override
+        public Connection open() throws SQLException {
+            prepare();
+            Connection connection = connect(SQLiteConfig.TransactionMode.IMMEDIATE);
+            return upgraded ? connection : upgrade(connection);
+        }
+
+        @Override
+        public Connection openToRead() throws SQLException {
+            if (!upgraded) open().close();
+            return connect(SQLiteConfig.TransactionMode.DEFERRED);
+        }
+
+        /// @param mode the transaction mode; writers take the write lock at the start, so that they cannot fail
+        ///     to get it halfway through
+        private Connection connect(SQLiteConfig.TransactionMode mode) throws SQLException {
+            SQLiteConfig config = new SQLiteConfig();
+            config.setJournalMode(SQLiteConfig.JournalMode.WAL); // Readers do not wait for writers.
+            config.setSynchronous(SQLiteConfig.SynchronousMode.NORMAL); // A power cut may lose a few seconds.
+            config.setBusyTimeout((int) BUSY_TIMEOUT.toMillis());
+            config.setTransactionMode(mode);
+            Connection connection = config.createConnection("jdbc:sqlite:" + directory.resolve(NAME));
+            isLoaded = true;
+            return connection;
+        }
+
+        /// Checks that there is space to extract SQLite's native library. The driver never retries a failed
+        /// extraction.
+        private void requireDiskSpace() throws IOException {
+            Path trial = Files.createTempFile(directory, "room", null);
+            try {
+                Files.write(trial, new byte[LIBRARY_BYTES]);
+            } finally {
+                Files.delete(trial);
+            }
+        }
+
+        private Connection upgrade(Connection connection) throws SQLException {
+            try {
+                connection.setAutoCommit(false);
+                LedgerSchema.upgrade(connection);
+                connection.commit();
+                connection.setAutoCommit(true);
+                upgraded = true;
+                return connection;
+            } catch (SQLException failed) {
+                connection.close();
+                throw failed;
+            }
+        }
+
+        private void prepare() throws SQLException {
+            try {
+                Files.createDirectories(directory);
+                WriteFault.ensurePermissions(directory, "rwx------");
+                if (!isLoaded) requireDiskSpace();
+                // Extract the native library here, because /tmp is shared and may be mounted noexec.
+                if (System.getProperty("org.sqlite.tmpdir") == null)
+                    System.setProperty("org.sqlite.tmpdir", directory.toString());
+            } catch (IOException e) {
+                throw new SQLException("cannot write to " + directory + " (" + WriteFault.reason(e) + ")", e);
+            }
+        }
+
+        @Override
+        public String name() {
+            return directory.resolve(NAME).toString();
+        }
+    }
+
+    final class PostgresStore implements LedgerStore {
+        /// An arbitrary advisory lock ID that all nodes use to serialize schema upgrades.
+        private static final long LOCK = 0x6361_7272_656cL;
+
+        private static final int CONNECT_TIMEOUT_SECONDS = 5;
+        private static final int SOCKET_TIMEOUT_SECONDS = 30;
+
+        private final PGSimpleDataSource source = new PGSimpleDataSource();
+        private volatile boolean upgraded;
+
+        private PostgresStore(String url, String user, String password) {
+            source.setUrl(url);
+            if (!user.isEmpty()) source.setUser(user);
+            if (!password.isEmpty()) source.setPassword(password);
+            source.setConnectTimeout(CONNECT_TIMEOUT_SECONDS);
+            source.setLoginTimeout(CONNECT_TIMEOUT_SECONDS);
+            source.setSocketTimeout(SOCKET_TIMEOUT_SECONDS);
+            source.setApplicationName("carrel");
+            // This factory uses Java's default trust store, which the packaged runtime does not have.
+            if (url.contains("DefaultJavaSSLFactory")) CaFile.useMachineByDefault();
+        }
+
+        @Override
+        public Connection open() throws SQLException {
+            Connection connection = source.getConnection();
+            if (upgraded) return connection;
+            try (Statement statement = connection.createStatement()) {
+                connection.setAutoCommit(false);
+                statement.execute("select pg_advisory_xact_lock(" + LOCK + ")");
+                LedgerSchema.upgrade(connection);
+                connection.commit();
+                connection.setAutoCommit(true);
+                upgraded = true;
+                return connection;
+            } catch (SQLException failed) {
+                connection.close();
+                throw failed;
+            }
+        }
+
+        @Override
+        public String name() {
+            // Remove duplicates, because one host may run several servers on different ports.
+            return String.join(",", new LinkedHashSet<>(List.of(source.getServerNames()))) + "/"
+                    + source.getDatabaseName();
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package org.carrel.feature.usage;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.carrel.cluster.rpc.NodeMessageCodec;
+import org.carrel.domain.app.AppId;
+import org.carrel.domain.user.Owner;
+import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageQuery;
+import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
+import org.carrel.feature.usage.model.MachineUsageRecords;
+import org.carrel.feature.usage.model.PoolArrival;
+import org.carrel.feature.usage.model.UsagePeriod;
+import org.jspecify.annotations.Nullable;
+
+/// Defines the JSON messages about the usage ledger.
+public final class UsageMessages {
+    private UsageMessages() {}
+
+    public record Request(
+            UsageQuery.GroupBy by,
+            List<Instant> edges,
+            @Nullable String owner,
+            @Nullable String app) {
+        public Request {
+            NodeMessageCodec.requireField(by, "by");
+            NodeMessageCodec.requireField(edges, "edges");
+        }
+
+        public static Request of(UsageQuery query) {
+            return new Request(
+                    query.by(),
+                    query.edges(),
+                    query.owner().map(Owner::value).orElse(null),
+                    query.app().map(AppId::value).orElse(null));
+        }
+
+        public UsageQuery query() {
+            return new UsageQuery(
+                    by,
+                    edges,
+                    false,
+                    Optional.ofNullable(owner).map(Owner::parse),
+                    Optional.ofNullable(app).map(AppId::new));
+        }
+    }
+
+    public record Lines(List<UsageAggregator.Line> lines) {
+        public Lines {
+            NodeMessageCodec.requireField(lines, "lines");
+        }
+    }
+
+    public record MachineFactsRequest(Instant from, Instant until, List<FinishedRun> told) {
+        public MachineFactsRequest {
+            NodeMessageCodec.requireField(from, "from");
+            NodeMessageCodec.requireField(until, "until");
+            NodeMessageCodec.requireField(told, "told");
+            if (told.size() > NodeLedger.MAX_RUNS)
+                throw new IllegalArgumentException("too many usage records in one message");
+        }
+    }
+
+    /// @param arrivals null if the sending node does not record arrivals yet
+    public record MachineFactsResponse(
+            List<UsagePeriod> seen,
+            List<FinishedRun> runs,
+            @Nullable List<PoolArrival> arrivals) {
+        public MachineFactsResponse {
+            NodeMessageCodec.requireField(seen, "seen");
+            NodeMessageCodec.requireField(runs, "runs");
+        }
+
+        public static MachineFactsResponse of(MachineUsageRecords facts) {
+            return new MachineFactsResponse(facts.seen(), facts.runs(), facts.arrivals());
+        }
+
+        public MachineUsageRecords facts() {
+            return new MachineUsageRecords(
+                    seen, runs, Optional.ofNullable(arrivals).orElse(List.of()));
+        }
+    }
+}

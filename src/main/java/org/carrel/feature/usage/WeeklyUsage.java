@@ -1,0 +1,87 @@
+package org.carrel.feature.usage;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.ZoneId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.carrel.domain.quota.CalendarWeek;
+import org.carrel.domain.user.Owner;
+import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageQuery;
+import org.carrel.feature.usage.api.UsageQuery.GroupBy;
+import org.carrel.feature.usage.api.UsageReports.Report;
+import org.carrel.session.UsedTime;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Computes a user's usage in the current week for quota checks. It queries the nodes, which have the latest data, and
+/// the central database if there is one, which also covers removed nodes. Neither source overstates usage, so the
+/// larger total is used for each app.
+public final class WeeklyUsage implements UsedTime {
+    private static final Logger log = LoggerFactory.getLogger(WeeklyUsage.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    private final ClusterLedger nodes;
+    private final Optional<CentralLedger> central;
+    private final InstantSource time;
+    private final ZoneId zone;
+    private final Duration timeout;
+
+    /// @param zone the time zone that determines when a week starts
+    public WeeklyUsage(ClusterLedger nodes, Optional<CentralLedger> central, InstantSource time, ZoneId zone) {
+        this(nodes, central, time, zone, TIMEOUT);
+    }
+
+    WeeklyUsage(
+            ClusterLedger nodes, Optional<CentralLedger> central, InstantSource time, ZoneId zone, Duration timeout) {
+        this.timeout = timeout;
+        this.nodes = nodes;
+        this.central = central;
+        this.time = time;
+        this.zone = zone;
+    }
+
+    @Override
+    public Used thisWeek(Owner owner) throws InterruptedException {
+        CalendarWeek week = CalendarWeek.of(time.instant(), zone);
+        UsageQuery usageQuery = new UsageQuery(
+                GroupBy.APP, List.of(week.from(), week.until()), false, Optional.of(owner), Optional.empty());
+        long deadline = System.nanoTime() + timeout.toNanos();
+        FutureTask<List<UsageAggregator.Line>> centralQuery = new FutureTask<>(() -> queryCentral(usageQuery));
+        Thread.ofVirtual().name("quota-database").start(centralQuery);
+        try {
+            Report report = nodes.report(usageQuery, timeout);
+            Map<String, Duration> byApp = new HashMap<>();
+            for (List<UsageAggregator.Line> lines : List.of(report.lines(), awaitUntil(deadline, centralQuery)))
+                for (UsageAggregator.Line line : lines)
+                    byApp.merge(line.name(), line.sums().assignedTime(), (a, b) -> a.compareTo(b) > 0 ? a : b);
+            return new Used(byApp, week, report.unreachable());
+        } finally {
+            centralQuery.cancel(true);
+        }
+    }
+
+    /// Queries the central database. It is skipped if it is known to be unavailable, to avoid waiting.
+    private List<UsageAggregator.Line> queryCentral(UsageQuery usageQuery) throws IOException {
+        Optional<CentralLedger> present = central.filter(it -> it.problem().isEmpty());
+        return present.isPresent() ? present.get().report(usageQuery).lines() : List.of();
+    }
+
+    private static List<UsageAggregator.Line> awaitUntil(
+            long deadline, FutureTask<List<UsageAggregator.Line>> centralQuery) throws InterruptedException {
+        try {
+            return centralQuery.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException unavailable) {
+            log.info("could not read usage from the ledger database cause=\"{}\"", unavailable.toString());
+            return List.of();
+        }
+    }
+}

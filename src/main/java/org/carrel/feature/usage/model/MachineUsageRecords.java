@@ -1,0 +1,84 @@
+package org.carrel.feature.usage.model;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.carrel.feature.pools.model.SlotToken;
+import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
+
+/// The usage records of cloud instances. Several nodes may have overlapping or incomplete records of the same instance.
+/// @param seen the periods that pool managers observed
+/// @param runs the finished runs that the pool engines reported
+/// @param arrivals the users' requests for an instance
+public record MachineUsageRecords(List<UsagePeriod> seen, List<FinishedRun> runs, List<PoolArrival> arrivals) {
+    public static final MachineUsageRecords NOTHING = new MachineUsageRecords(List.of(), List.of(), List.of());
+
+    public MachineUsageRecords {
+        seen = List.copyOf(seen);
+        runs = List.copyOf(runs);
+        arrivals = List.copyOf(arrivals);
+    }
+
+    public MachineUsageRecords merge(MachineUsageRecords others) {
+        Set<UsagePeriod> usagePeriods = new HashSet<>(seen);
+        usagePeriods.addAll(others.seen);
+        Map<Object, FinishedRun> byStart = new HashMap<>();
+        for (List<FinishedRun> some : List.of(runs, others.runs))
+            for (FinishedRun ran : some)
+                byStart.putIfAbsent(List.of(ran.run().token(), ran.run().from()), ran);
+        Set<PoolArrival> all = new HashSet<>(arrivals);
+        all.addAll(others.arrivals);
+        return new MachineUsageRecords(List.copyOf(usagePeriods), List.copyOf(byStart.values()), List.copyOf(all));
+    }
+
+    /// Returns the billable periods, without overlaps between the periods of one instance.
+    public List<UsagePeriod> reconciledPeriods() {
+        Map<SlotToken, MachineUsageRecords> byMachine = new HashMap<>();
+        for (UsagePeriod usagePeriod : seen)
+            SlotToken.parse(usagePeriod.subject().name())
+                    .ifPresent(token -> byMachine.merge(
+                            token,
+                            new MachineUsageRecords(List.of(usagePeriod), List.of(), List.of()),
+                            MachineUsageRecords::concat));
+        for (FinishedRun ran : runs)
+            byMachine.merge(
+                    ran.run().token(),
+                    new MachineUsageRecords(List.of(), List.of(ran), List.of()),
+                    MachineUsageRecords::concat);
+        List<UsagePeriod> all = new ArrayList<>();
+        byMachine.forEach((token, facts) -> all.addAll(MachinePeriods.reconcile(token, facts.seen, facts.runs)));
+        return all;
+    }
+
+    /// Returns the arrivals, merging those of a user who asked several pool managers at the same time.
+    public List<PoolArrival> distinctArrivals() {
+        Map<Object, PoolArrival> last = new HashMap<>();
+        Set<PoolArrival> all = new LinkedHashSet<>();
+        for (PoolArrival next : arrivals.stream()
+                .sorted(Comparator.comparing(PoolArrival::from))
+                .toList()) {
+            List<Object> key = List.of(next.pool(), next.user());
+            Optional<PoolArrival> same =
+                    Optional.ofNullable(last.get(key)).filter(it -> next.from().isBefore(it.until()));
+            same.ifPresent(all::remove);
+            PoolArrival one = same.map(it -> it.merge(next)).orElse(next);
+            last.put(key, one);
+            all.add(one);
+        }
+        return List.copyOf(all);
+    }
+
+    private MachineUsageRecords concat(MachineUsageRecords more) {
+        List<UsagePeriod> usagePeriods = new ArrayList<>(seen);
+        usagePeriods.addAll(more.seen);
+        List<FinishedRun> ended = new ArrayList<>(runs);
+        ended.addAll(more.runs);
+        return new MachineUsageRecords(usagePeriods, ended, List.of());
+    }
+}

@@ -1,0 +1,74 @@
+package org.carrel.feature.users;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.carrel.auth.registry.UserProfiles;
+import org.carrel.domain.user.RegisteredUser;
+import org.carrel.domain.user.UserId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Emails the invitations of a class, for as long as a client can wait for a response. Every email that was sent is
+/// recorded, so a repeated request continues with the rest.
+record InvitationBatchMailer(InvitationSender mailer, UserProfiles profiles, InstantSource clock) {
+    /// No email is started after this time.
+    static final Duration TIME_BUDGET = Duration.ofSeconds(15);
+    static final Duration RESEND_AFTER = Duration.ofHours(1);
+    private static final Logger LOG = LoggerFactory.getLogger(InvitationBatchMailer.class);
+    private static final Duration TIME_TO_FINISH = Duration.ofSeconds(10);
+    private static final int MAX_CONCURRENT_EMAILS = 8;
+
+    record Email(RegisteredUser user, String address, String link) {}
+
+    /// @param mailed the users whose email the mail server has accepted, now or recently
+    /// @param unsent the number of emails that were not attempted
+    record Delivery(Set<UserId> mailed, int unsent) {
+        static final Delivery NONE = new Delivery(Set.of(), 0);
+    }
+
+    Delivery send(List<Email> emails) throws InterruptedException {
+        Instant start = clock.instant();
+        Predicate<Email> isSent =
+                email -> profiles.invitationMailed(email.user().id()).isAfter(start.minus(RESEND_AFTER));
+        Queue<Email> queue = new ConcurrentLinkedQueue<>(
+                emails.stream().filter(isSent.negate()).toList());
+        Callable<Object> sender = Executors.callable(() -> sendUntil(start.plus(TIME_BUDGET), queue));
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+        try {
+            threads.invokeAll(
+                    Collections.nCopies(MAX_CONCURRENT_EMAILS, sender),
+                    TIME_BUDGET.plus(TIME_TO_FINISH).toMillis(),
+                    TimeUnit.MILLISECONDS);
+        } finally {
+            threads.shutdownNow();
+        }
+        return new Delivery(
+                emails.stream().filter(isSent).map(it -> it.user().user()).collect(Collectors.toSet()), queue.size());
+    }
+
+    private void sendUntil(Instant deadline, Queue<Email> queue) {
+        while (clock.instant().isBefore(deadline) && !Thread.currentThread().isInterrupted()) {
+            Email email = queue.poll();
+            if (email == null) return;
+            try {
+                mailer.send(email.address(), email.user().user().externalName(), email.link());
+                profiles.recordInvitationMailed(email.user().id(), clock.instant());
+            } catch (IOException refused) {
+                LOG.warn("could not send invitation email user={}", email.user().user(), refused);
+            }
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package org.carrel.feature.users;
+
+import java.util.regex.Pattern;
+import org.carrel.base.http.Request.AuthMethod;
+import org.carrel.feature.users.UserInvitations.Invitation;
+import org.carrel.web.rest.ApiCall;
+import org.carrel.web.rest.PortalAddress;
+
+/// Builds invitation links from the address that the administrator uses. If that address works only on this machine,
+/// the link gets the portal's public address.
+public record InvitationLinkBuilder(PortalAddress local) {
+    private static final Pattern LOOPBACK = Pattern.compile("(localhost|127\\.[0-9.]+|\\[::1])(:[0-9]+)?");
+
+    String build(Invitation invitation, ApiCall apiCall) {
+        boolean isLocalAddress = apiCall.request().authMethod() == AuthMethod.LOCAL
+                || LOOPBACK.matcher(apiCall.head().authority()).matches()
+                        && !LOOPBACK.matcher(local.authority()).matches();
+        String scheme = isLocalAddress ? local.scheme() : apiCall.head().scheme();
+        String authority = isLocalAddress ? local.authority() : apiCall.head().authority();
+        return scheme + "://" + authority + "/invitation?code=" + invitation.code();
+    }
+}

@@ -1,0 +1,113 @@
+package org.carrel.gateway;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.EventLoop;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import org.carrel.base.http.RequestId;
+import org.carrel.cluster.transport.RemoteConnections;
+import org.carrel.gateway.http1.ByteArrayBuilder;
+import org.carrel.gateway.http1.RawRequest;
+import org.carrel.gateway.http1.RawResponse;
+
+/// The clock, buffers and request ID generator that the requests on one event loop share. Only that event loop uses
+/// them, so request handling needs no locks.
+final class EventLoopContext {
+    final EventLoop executor;
+    final GatewayContext parts;
+    final Transport transport;
+    final RawResponse response;
+    final ByteArrayBuilder out = new ByteArrayBuilder(4096);
+    final DeferredFlushes deferredFlushes;
+    final CoalescingSelectStrategy coalescing = new CoalescingSelectStrategy();
+    final SplicePipe splice = new SplicePipe();
+    private final String idPrefix = HexFormat.of().formatHex(randomBytes());
+    private final Optional<RemoteConnections> remote;
+    private RawRequest request;
+    private byte[] responseHead = new byte[1024];
+    private long ids;
+    /// The `System.nanoTime` of the last tick, which is precise enough for inactivity timeouts.
+    long now = System.nanoTime();
+    /// The total size of the request heads of this loop's queued HTTP/2 streams.
+    int waitingHeadBytes;
+
+    EventLoopContext(EventLoop executor, GatewayContext parts, Transport transport) {
+        this.executor = executor;
+        this.parts = parts;
+        this.transport = transport;
+        this.request = newRequest();
+        this.response = new RawResponse(parts.limits.sizes().headFields());
+        this.deferredFlushes = new DeferredFlushes(executor);
+        this.remote = parts.trust.map(trust -> new RemoteConnections(executor, transport.tcp(), trust));
+    }
+
+    /// Updates `now`, for a timeout that is too short to start at the last tick. On an overloaded machine, that tick
+    /// can be seconds ago.
+    long exactNow() {
+        now = System.nanoTime();
+        return now;
+    }
+
+    /// Returns the connector for sessions on other nodes. It exists whenever a lease for a remote session does,
+    /// because both require the cluster key.
+    RemoteConnections remote() {
+        return remote.orElseThrow(() -> new IllegalStateException(
+                "cannot reach a session on another node because this node has no cluster key"));
+    }
+
+    void end() {
+        remote.ifPresent(RemoteConnections::close);
+        splice.close();
+    }
+
+    /// Returns the reusable object into which request heads are parsed.
+    RawRequest request() {
+        return request;
+    }
+
+    /// Gives the last parsed request to the caller, and allocates a new object for the next request.
+    RawRequest detachRequest() {
+        RawRequest kept = request;
+        request = newRequest();
+        return kept;
+    }
+
+    RawRequest newRequest() {
+        return new RawRequest(parts.limits.sizes().headFields());
+    }
+
+    /// Returns the reusable buffer for parsing a response head. Its content is valid until the next response on
+    /// this loop.
+    byte[] headArray(int length) {
+        if (responseHead.length < length) responseHead = new byte[length * 2];
+        return responseHead;
+    }
+
+    /// @return false if the event loop has shut down
+    boolean run(Runnable task) {
+        try {
+            executor.execute(task);
+            return true;
+        } catch (RejectedExecutionException ended) {
+            return false;
+        }
+    }
+
+    RequestId nextId() {
+        return new RequestId(idPrefix + Long.toString(ids++, 36));
+    }
+
+    /// Copies the content of `out` into a new buffer, with `extraCapacity` spare bytes for data that follows.
+    ByteBuf copyOutput(ByteBufAllocator allocator, int extraCapacity) {
+        return allocator.directBuffer(out.length() + extraCapacity).writeBytes(out.array(), 0, out.length());
+    }
+
+    private static byte[] randomBytes() {
+        byte[] bytes = new byte[5];
+        new SecureRandom().nextBytes(bytes);
+        return bytes;
+    }
+}

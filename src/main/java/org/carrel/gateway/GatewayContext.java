@@ -1,0 +1,118 @@
+package org.carrel.gateway;
+
+import io.netty.channel.Channel;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import java.net.InetAddress;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import org.carrel.auth.identity.Identities;
+import org.carrel.cluster.transport.FrontTunnels;
+import org.carrel.cluster.transport.PeerWebSocketEndpoint;
+import org.carrel.cluster.trust.ClusterTrust;
+import org.carrel.cluster.view.Views;
+import org.carrel.domain.machine.AddressRange;
+import org.carrel.domain.route.Addresses;
+import org.carrel.gateway.tls.ListenerTls;
+import org.carrel.session.access.Admission;
+import org.carrel.session.access.Pages;
+import org.carrel.session.access.PathModeRule;
+
+/// The dependencies, limits and counters that all event loops of a gateway share.
+final class GatewayContext {
+    final GatewaySettings settings;
+    final GatewayLimits limits;
+    final Supplier<Addresses> addresses;
+    final Identities identities;
+    final Views views;
+    final Admission admission;
+    /// The credentials for connecting to other nodes, or empty if there is no cluster.
+    final Optional<ClusterTrust> trust;
+    final Pages pages;
+    final GatewayMetrics metrics;
+    final Semaphore pageSlots;
+    final Semaphore eventSlots;
+    /// The permits for HTTP/2 streams beyond the first stream of each connection.
+    final ConnectionPermits streamPermits;
+    private final ConnectionPermits connections;
+    /// The endpoint through which other nodes connect over the public listener.
+    volatile Optional<PeerWebSocketEndpoint> peerEndpoint = Optional.empty();
+    volatile PathModeRule pathMode = PathModeRule.ALL;
+    /// Connects WebSocket clients of the public listener to fronts.
+    volatile FrontTunnels tunnels = FrontTunnels.NONE;
+
+    /// The connections that were transferred to fronts.
+    final ChannelGroup tunnelled = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
+
+    private volatile boolean draining;
+    private volatile boolean handingOff;
+
+    GatewayContext(
+            GatewaySettings settings,
+            Supplier<Addresses> addresses,
+            Identities identities,
+            Views views,
+            Admission admission,
+            Optional<ClusterTrust> trust,
+            Pages pages,
+            GatewayMetrics metrics) {
+        this.settings = settings;
+        this.limits = settings.limits();
+        this.addresses = addresses;
+        this.identities = identities;
+        this.views = views;
+        this.admission = admission;
+        this.trust = trust;
+        this.pages = pages;
+        this.metrics = metrics;
+        this.pageSlots = new Semaphore(limits.counts().concurrentPages());
+        this.eventSlots = new Semaphore(limits.counts().eventStreams());
+        this.streamPermits = new ConnectionPermits(limits.counts(), this::isTrusted);
+        this.connections = new ConnectionPermits(limits.counts(), this::isTrusted);
+    }
+
+    /// Acquires a permit for one connection. The caller must release the permit with `leave`.
+    boolean enter(InetAddress from) {
+        return connections.tryAcquire(from);
+    }
+
+    void leave(InetAddress from) {
+        connections.release(from, 1);
+    }
+
+    boolean isTrusted(InetAddress peer) {
+        for (AddressRange block : settings.trustedProxies()) if (block.contains(peer.getAddress())) return true;
+        return false;
+    }
+
+    /// Enables TLS on the channel if it is configured. Must be called before any other handler is added.
+    void offerTls(Channel channel) {
+        settings.tls()
+                .ifPresent(context -> ListenerTls.offer(
+                        channel, context.get(), limits.timeouts().head()));
+    }
+
+    int connections() {
+        return connections.inUse();
+    }
+
+    boolean isDraining() {
+        return draining;
+    }
+
+    void drain() {
+        draining = true;
+    }
+
+    /// Returns whether a hot restart is in progress. Current requests then finish, no new requests start, and
+    /// connections are handed over.
+    boolean isHandingOff() {
+        return handingOff;
+    }
+
+    void leave() {
+        handingOff = true;
+    }
+}

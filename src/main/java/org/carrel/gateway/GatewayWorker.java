@@ -1,0 +1,81 @@
+package org.carrel.gateway;
+
+import java.util.concurrent.TimeUnit;
+import org.carrel.gateway.http2.ResponseHeaderEncoder;
+
+/// The gateway's state for one event loop: its client connections, leases, router and proxy. Only that event loop may
+/// access an instance.
+final class GatewayWorker {
+    /// The interval between checks for sign-outs. It is short enough that a user's open pages are disconnected
+    /// within a second, including the browser's reaction time.
+    private static final long SIGN_OUT_CHECK_MILLIS = 250;
+
+    final EventLoopContext loop;
+    final ClientConnections clients = new ClientConnections(this::watchForSignOuts);
+    final Leases leases;
+    final RequestRouter router;
+    final ReverseProxy proxy;
+    final ResponseHeaderEncoder answerFields;
+    private final GatewayContext parts;
+    private long checked = System.nanoTime();
+    private long checkedVersion;
+    private long checkedIdentities;
+    private boolean watching;
+
+    GatewayWorker(EventLoopContext loop) {
+        this.loop = loop;
+        this.parts = loop.parts;
+        this.leases = new Leases(loop);
+        this.router = new RequestRouter(loop);
+        this.proxy = new ReverseProxy(leases);
+        this.answerFields = new ResponseHeaderEncoder(parts.limits.sizes().headFields());
+    }
+
+    void startTicking() {
+        long millis = parts.limits.timeouts().precision().toMillis();
+        loop.executor.scheduleAtFixedRate(this::tick, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /// Schedules the next check for sign-outs. The checks repeat as long as there are connections.
+    private void watchForSignOuts() {
+        if (watching) return;
+        watching = true;
+        loop.executor.schedule(this::checkForSignOuts, SIGN_OUT_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void checkForSignOuts() {
+        watching = false;
+        if (!clients.isEmpty()) watchForSignOuts();
+        if (parts.identities.version() != checkedIdentities) tick();
+    }
+
+    private void tick() {
+        long now = System.nanoTime();
+        loop.now = now;
+        boolean recheck = isRecheckDue(now) | leases.takeRevoked();
+        clients.forEach(connection -> {
+            connection.tick(now);
+            if (recheck) connection.recheck();
+        });
+        leases.tick(now, recheck);
+    }
+
+    /// Returns whether the open connections must be authorized again. This is the case after users or sessions have
+    /// changed, and periodically to detect expiry. The versions are read before the checks run, so that no change
+    /// is missed.
+    private boolean isRecheckDue(long now) {
+        checkedIdentities = parts.identities.version();
+        long known = checkedIdentities + parts.views.current().version();
+        boolean longAgo = now - checked > parts.limits.timeouts().recheck().toNanos();
+        if (known == checkedVersion && !longAgo) return false;
+        checkedVersion = known;
+        checked = now;
+        return true;
+    }
+
+    /// Releases the worker's resources. Call this method only after all its connections are out of use.
+    void end() {
+        leases.endAll();
+        loop.end();
+    }
+}

@@ -1,0 +1,59 @@
+package org.carrel.gateway;
+
+import io.netty.channel.Channel;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.carrel.auth.identity.Identities.Identity;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Handler;
+import org.carrel.base.http.RequestId;
+import org.carrel.domain.route.Destination;
+import org.carrel.gateway.http1.ReceivedHead;
+
+/// The router's decision on how to handle a request.
+sealed interface RoutingDecision {
+    /// Sends a fixed response immediately.
+    record Reply(Answer.Whole answer) implements RoutingDecision {}
+
+    /// Passes the request to a page handler or the REST API.
+    /// @param identity the requester's identity, which may be anonymous
+    record Page(ReceivedHead head, Identity identity, Handler handler) implements RoutingDecision {}
+
+    /// Forwards the request to a session's workload.
+    /// @param lease the key of the lease that authorizes forwarding
+    /// @param replicas the replicas tried so far, if the request is for a service
+    /// @param tries the number of earlier attempts with the same session
+    record Proxy(
+            LeaseKey lease,
+            HeadRewriters.RequestContext asked,
+            RequestId id,
+            Optional<ReplicaAttempts> replicas,
+            int tries)
+            implements RoutingDecision {
+        private static final int MAX_ATTEMPTS = 3;
+
+        Destination.InSession destination() {
+            return asked.place();
+        }
+
+        /// Returns this request addressed to another replica of its service, or empty if there is none to try.
+        Optional<Proxy> nextReplica() {
+            return replicas.flatMap(ReplicaAttempts::next)
+                    .map(replica -> new Proxy(
+                            new LeaseKey(replica.id(), lease.by(), lease.kind()), asked.at(replica), id, replicas, 0));
+        }
+
+        /// Returns a retry for the same session, which the session's node must authorize again. The result is
+        /// empty if no attempts remain.
+        Optional<Proxy> retry() {
+            return tries + 1 < MAX_ATTEMPTS
+                    ? Optional.of(new Proxy(lease, asked, id, replicas, tries + 1))
+                    : Optional.empty();
+        }
+    }
+
+    /// Upgrades the connection and transfers it to a non-HTTP handler.
+    /// @param initializer adds the handlers that receive further input
+    /// @param head the upgrade response to send to the client
+    record Upgrade(Consumer<Channel> initializer, String head) implements RoutingDecision {}
+}

@@ -1,0 +1,245 @@
+package org.carrel.gateway.restart;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.carrel.domain.Require.require;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.carrel.auth.identity.Identities;
+import org.carrel.auth.identity.Identities.Identity.Known;
+import org.carrel.base.http.Request.AuthMethod;
+import org.carrel.base.json.Json;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.Owner.Unnamed;
+import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.Scope;
+import org.carrel.gateway.websocket.FrameTracker;
+import org.carrel.session.access.AccessRequest.Traffic;
+import org.jspecify.annotations.Nullable;
+
+/// The messages that two Carrel processes exchange during a hot restart. Each packet contains the message type, a space
+/// and JSON. Unknown fields are ignored, so that different versions can interoperate. An incompatible change requires a
+/// new protocol number.
+///
+/// 1. The successor sends `Ask`.
+/// 2. The predecessor sends `Place` with its standard output, standard error and listening sockets.
+/// 3. The successor sends `Ready`.
+/// 4. The predecessor sends its connections and then `Yours`. `Kept` carries a client's socket, and `Relayed` carries a
+/// client's and a session's socket.
+/// 5. The successor sends `Took`.
+/// 6. The predecessor sends `Kept`, `Relayed` and `Busy` until it has no connections left.
+public sealed interface HandoverMessage {
+    int PROTOCOL = 1;
+
+    /// Asks the running process to describe itself. Sent by `carrel upgrade`.
+    record Who() implements HandoverMessage {}
+
+    /// Describes the running process.
+    /// @param uid the user that started the process; 0 means that it has a privileged starter, whichever user it
+    ///     now runs as
+    /// @param words the command-line arguments, without secrets
+    /// @param environment the environment variables that hold settings, without secrets
+    record Me(long pid, int uid, String version, List<String> words, String directory, Map<String, String> environment)
+            implements HandoverMessage {
+        public Me {
+            requireNonNull(version);
+            requireNonNull(directory);
+            words = List.copyOf(words);
+            environment = Map.copyOf(environment);
+        }
+    }
+
+    /// Requests a hot restart.
+    /// @param takesDoor whether the successor also takes over the peer port's socket; versions that omit this field
+    ///     open their own
+    record Ask(int protocol, long pid, String version, boolean takesDoor) implements HandoverMessage {
+        public Ask {
+            requireNonNull(version);
+        }
+    }
+
+    /// Accepts a hot restart and carries the listening sockets.
+    /// @param uid the user that started the predecessor
+    record Place(long pid, int uid, String version) implements HandoverMessage {
+        public Place {
+            requireNonNull(version);
+        }
+    }
+
+    /// Rejects a request, in place of any other response. The predecessor keeps running.
+    record Refused(String why) implements HandoverMessage {
+        public Refused {
+            requireNonNull(why);
+        }
+    }
+
+    record Ready() implements HandoverMessage {}
+
+    /// Tells the successor to take over.
+    /// @param busy the number of connections that stay with the predecessor until they end
+    record Yours(int busy) implements HandoverMessage {
+        public Yours {
+            require(busy >= 0, "invalid hot restart message: the number of busy connections must not be negative");
+        }
+    }
+
+    record Took() implements HandoverMessage {}
+
+    /// Lists all connections that the predecessor still has.
+    record Busy(List<Use> uses) implements HandoverMessage {
+        public Busy {
+            uses = List.copyOf(uses);
+        }
+    }
+
+    /// @param connections the number of connections from one user to one session, at least 1
+    record Use(Holder holder, int connections) {
+        public Use {
+            requireNonNull(holder);
+            require(connections > 0, "the number of connections from a user to a session must be at least 1");
+        }
+    }
+
+    /// A message that is sent together with sockets.
+    sealed interface Handed extends HandoverMessage {
+        int files();
+    }
+
+    /// Hands over an HTTP connection between two requests.
+    /// @param early the bytes of the next request that have already been read
+    record Kept(byte[] early) implements Handed {
+        public Kept {
+            requireNonNull(early);
+        }
+
+        @Override
+        public int files() {
+            return 1;
+        }
+    }
+
+    /// Hands over a connection that has switched from HTTP to another protocol.
+    /// @param talk the WebSocket state, or null if bytes are relayed without inspection
+    record Relayed(Holder holder, @Nullable Talk talk) implements Handed {
+        public Relayed {
+            requireNonNull(holder);
+        }
+
+        @Override
+        public int files() {
+            return 2;
+        }
+    }
+
+    /// The state of a WebSocket connection.
+    /// @param query the query string of the handshake request
+    /// @param extended whether the session accepted an extension
+    /// @param up the parser state for frames from the browser
+    /// @param down the parser state for frames from the session
+    record Talk(String query, boolean extended, FrameTracker.State up, FrameTracker.State down) {
+        public Talk {
+            requireNonNull(query);
+            requireNonNull(up);
+            requireNonNull(down);
+        }
+    }
+
+    /// The user and session of a connection, with enough detail to authorize the connection again.
+    /// @param claim the value with which the credential's validity is checked again
+    record Holder(
+            String session,
+            String user,
+            List<String> groups,
+            List<String> scopes,
+            String traffic,
+            String proof,
+            String claim) {
+        public Holder {
+            requireNonNull(session);
+            requireNonNull(user);
+            requireNonNull(traffic);
+            requireNonNull(proof);
+            requireNonNull(claim);
+            groups = List.copyOf(groups);
+            scopes = List.copyOf(scopes);
+        }
+
+        public static Holder of(SessionId session, Known known, Traffic traffic) {
+            Principal by = known.principal();
+            return new Holder(
+                    session.value(),
+                    by.user().value(),
+                    by.groups().stream().sorted().toList(),
+                    by.scopes().stream().map(Scope::word).sorted().toList(),
+                    traffic.name(),
+                    known.authMethod().name(),
+                    known.credentialStatus().claim());
+        }
+
+        /// @throws IllegalArgumentException if the session ID is invalid
+        public SessionId sessionId() {
+            return new SessionId(session);
+        }
+
+        /// @throws IllegalArgumentException if the user name is invalid
+        public Principal principal() {
+            return new Principal(
+                    Owner.parse(user),
+                    groups.stream().collect(Collectors.toSet()),
+                    scopes.stream().flatMap(word -> Scope.of(word).stream()).collect(Collectors.toSet()));
+        }
+
+        /// Returns the user's identity, or empty if the credential is no longer valid.
+        /// @throws IllegalArgumentException if the credential type or user name is invalid
+        public Optional<Known> known(Identities identities) {
+            AuthMethod by = AuthMethod.valueOf(proof);
+            // An anonymous client has no credential that could expire. The agent still checks its access again.
+            if (by == AuthMethod.NONE && user.equals(Unnamed.ANYBODY.value())) return Optional.of(Known.ANYBODY);
+            return identities.revalidate(by, claim, principal());
+        }
+
+        /// @throws IllegalArgumentException if the traffic type is unknown
+        public Traffic kind() {
+            return Traffic.valueOf(traffic);
+        }
+    }
+
+    Map<String, Class<? extends HandoverMessage>> TYPES_BY_NAME = Stream.<Class<? extends HandoverMessage>>of(
+                    Who.class,
+                    Me.class,
+                    Ask.class,
+                    Place.class,
+                    Refused.class,
+                    Ready.class,
+                    Yours.class,
+                    Took.class,
+                    Busy.class,
+                    Kept.class,
+                    Relayed.class)
+            .collect(Collectors.toUnmodifiableMap(HandoverMessage::typeName, type -> type));
+
+    static String text(HandoverMessage message) {
+        return typeName(message.getClass()) + " " + Json.text(message);
+    }
+
+    /// Parses a message. Required fields are guaranteed to be present, but their text is not validated.
+    /// @throws IOException if the message is incomplete or has an unknown type
+    static HandoverMessage parse(String text) throws IOException {
+        int space = text.indexOf(' ');
+        Class<? extends HandoverMessage> type = space < 0 ? null : TYPES_BY_NAME.get(text.substring(0, space));
+        if (type == null)
+            throw new IOException("received a control message that this version of Carrel does not support");
+        return Json.readResponse(text.substring(space + 1).getBytes(UTF_8), type);
+    }
+
+    private static String typeName(Class<?> type) {
+        return type.getSimpleName().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,140 @@
+package org.carrel.launch;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.session.Handle;
+import org.carrel.domain.session.SessionId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs one-off background workloads that are not sessions. A workload ends at the latest when its caller closes it.
+/// Running workloads are recorded on disk, so that the next Carrel process can stop and remove any that were left
+/// behind.
+public final class BackgroundWorkloads {
+    /// The proxy variables, which some networks require for outbound access.
+    private static final List<String> PROXIES =
+            List.of("http_proxy", "https_proxy", "no_proxy", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY");
+
+    private static final Logger log = LoggerFactory.getLogger(BackgroundWorkloads.class);
+
+    private final Launcher launcher;
+    private final Path markerDirectory;
+    private final Path run;
+
+    private BackgroundWorkloads(Launcher launcher, Path markerDirectory, Path run) {
+        this.launcher = launcher;
+        this.markerDirectory = markerDirectory;
+        this.run = run;
+    }
+
+    /// Opens the runner and removes leftover workloads. Call this method before the agent starts, because the agent
+    /// would treat them as unknown sessions.
+    /// @param markerDirectory the directory for the marker files of running workloads, which is created if missing
+    /// @param run the parent directory of the sockets
+    public static BackgroundWorkloads open(Launcher launcher, Path markerDirectory, Path run) throws IOException {
+        BackgroundWorkloads workloads =
+                new BackgroundWorkloads(launcher, Files.createDirectories(markerDirectory), run);
+        workloads.removeLeftovers();
+        return workloads;
+    }
+
+    private void removeLeftovers() throws IOException {
+        List<Path> left;
+        try (Stream<Path> all = Files.list(markerDirectory)) {
+            left = all.toList();
+        }
+        if (left.isEmpty()) return;
+        Map<SessionId, Handle> running = new HashMap<>();
+        for (Launcher.Found found : launcher.scan()) running.put(found.id(), found.handle());
+        for (Path marker : left) {
+            SessionId id = new SessionId(marker.getFileName().toString());
+            log.info("stopping a background job left over from the previous run of Carrel session={}", id);
+            end(id, Optional.ofNullable(running.get(id)));
+        }
+    }
+
+    /// @param spec creates the launch specification from a new ID and an endpoint on which nothing has to listen
+    public RunningWorkload start(BiFunction<SessionId, Endpoint, LaunchSpec> spec)
+            throws IOException, LaunchException, InterruptedException {
+        byte[] random = new byte[10];
+        new SecureRandom().nextBytes(random);
+        SessionId id = SessionId.of(random);
+        Files.createFile(markerDirectory.resolve(id.value()));
+        try {
+            Endpoint unused =
+                    new Endpoint.Unix(run.resolve(id.value()).resolve("s").toString());
+            return new RunningWorkload(id, launcher.launch(spec.apply(id, unused)));
+        } catch (LaunchException | InterruptedException | RuntimeException failed) {
+            endOrWarn(id, Optional.empty());
+            throw failed;
+        }
+    }
+
+    /// Returns the proxy variables of the environment. Variables that contain a password are omitted, because
+    /// untrusted code runs with these variables.
+    public static Map<String, String> proxies(Map<String, String> environment) {
+        Map<String, String> open = new HashMap<>(environment);
+        open.keySet().retainAll(PROXIES);
+        if (open.values().removeIf(value -> value.contains("@")))
+            log.warn("app files are downloaded without the HTTP proxy, because other"
+                    + " users' code could read the password in the proxy URL next=\"in"
+                    + " the app's env setting, set a proxy URL that has no password\"");
+        return open;
+    }
+
+    private void endOrWarn(SessionId id, Optional<Handle> handle) {
+        // Clear the interrupt flag, because it would close the channel to the starter before the request is sent.
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            end(id, handle);
+        } catch (IOException left) {
+            log.warn("could not clean up after a background job session={} cause=\"{}\"", id, left.toString());
+        } finally {
+            if (wasInterrupted) Thread.currentThread().interrupt();
+        }
+    }
+
+    private void end(SessionId id, Optional<Handle> handle) throws IOException {
+        // Cleaning also kills all child processes.
+        if (handle.isPresent()) launcher.clean(id, handle.get());
+        launcher.forget(id);
+        Files.deleteIfExists(markerDirectory.resolve(id.value()));
+    }
+
+    /// A running background workload. Closing it kills all its processes and deletes its files and its log.
+    public final class RunningWorkload implements AutoCloseable {
+        private final SessionId id;
+        private final Handle handle;
+
+        private RunningWorkload(SessionId id, Handle handle) {
+            this.id = id;
+            this.handle = handle;
+        }
+
+        public Launcher.WorkloadStatus status() {
+            return launcher.status(handle);
+        }
+
+        public Path log() {
+            return launcher.log(id);
+        }
+
+        public Launcher.Usage usage() throws IOException {
+            return launcher.usage(handle);
+        }
+
+        @Override
+        public void close() {
+            endOrWarn(id, Optional.of(handle));
+        }
+    }
+}

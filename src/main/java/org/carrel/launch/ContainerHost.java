@@ -1,0 +1,59 @@
+package org.carrel.launch;
+
+import java.io.IOException;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.Owner;
+
+/// The privileged host operations that a container launcher needs. They create session directories that belong to the
+/// sessions' users, and connect to the container engine.
+public interface ContainerHost {
+    /// Creates the session's directory with its `tmp` directory and the given files, and the session's socket
+    /// directory. Also creates the user's home if it is missing.
+    /// @param keepsFiles whether the session requires the user's home
+    /// @param files the startup files. An entry for the session's user is prepended to files named `passwd` and
+    ///     `group`
+    /// @throws LaunchException if the session was already started
+    RunAs createDirectories(SessionId id, Owner user, boolean keepsFiles, Map<String, String> files)
+            throws LaunchException, InterruptedException;
+
+    /// Waits until the user's home is accessible; see `Launcher.awaitHome`.
+    void awaitHome(Owner user) throws LaunchException, InterruptedException;
+
+    /// Atomically replaces one of the session's startup files; see `Launcher.replaceFile`.
+    void replaceFile(SessionId id, String name, String text) throws IOException;
+
+    /// Returns the path of the session's directory, which may not exist yet.
+    Path directory(SessionId id);
+
+    Path sockets(SessionId id);
+
+    /// Returns the path of the session's log, which is initially empty and is written by Carrel.
+    Path log(SessionId id);
+
+    /// Deletes all of the session's files except its log. Call this method only after all of the session's
+    /// processes have exited.
+    void deleteAllButLog(SessionId id) throws IOException;
+
+    /// Deletes all of the session's files, including its log. Does nothing if there are none.
+    void forget(SessionId id) throws IOException;
+
+    /// Opens a connection to the container engine for one request. If Carrel has dropped root privileges, it can
+    /// create only containers that `ContainerSpec` allows.
+    SocketChannel engine() throws IOException;
+
+    /// The system user as which the session's program must run.
+    /// @param uid the owner of the session's directories, together with `gid`
+    /// @param groups the supplementary groups
+    /// @param isPersonalAccount whether the user is a personal system account, whose primary group may include
+    ///     other users
+    /// @param home the absolute path of the home directory
+    record RunAs(int uid, int gid, List<Integer> groups, boolean isPersonalAccount, String name, String home) {
+        public RunAs {
+            groups = List.copyOf(groups);
+        }
+    }
+}

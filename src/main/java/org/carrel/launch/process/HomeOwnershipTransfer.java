@@ -1,0 +1,86 @@
+package org.carrel.launch.process;
+
+import static org.carrel.domain.Require.require;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.carrel.domain.user.Owner;
+import org.carrel.launch.process.SessionDirectory.FileOwner;
+import org.carrel.launch.process.SystemAccounts.Account;
+
+/// Transfers users' files from the uids that Carrel assigned earlier to the system accounts that the settings now
+/// specify. The transfer requires root, and the user must have no running session.
+public final class HomeOwnershipTransfer {
+    private final SessionAccounts accounts;
+    private final Path homes;
+
+    /// @param uids the file that records the uids that Carrel has assigned
+    public HomeOwnershipTransfer(Directories directories, Path uids) throws IOException {
+        Uids kept = new Uids(uids);
+        kept.read();
+        this.homes = directories.homes();
+        this.accounts = new SessionAccounts(directories.accounts(), kept, homes);
+    }
+
+    /// @param oldUid the uid that currently owns the files
+    /// @param uid the uid of the system account that receives the files
+    public record Change(Owner user, Path home, int oldUid, String account, int uid, int gid) {}
+
+    /// Returns the transfers that are still needed.
+    /// @throws IOException if the settings assign an account that the user cannot have. The message names the
+    ///     account
+    public List<Change> pending() throws IOException {
+        List<Change> pending = new ArrayList<>();
+        for (Map.Entry<Owner, Integer> one : accounts.uids().all().entrySet()) {
+            Optional<Account> account = accounts.systemAccount(one.getKey());
+            if (account.isPresent())
+                pending.add(new Change(
+                        one.getKey(),
+                        homes.resolve(one.getKey().value()),
+                        one.getValue(),
+                        account.get().name(),
+                        account.get().uid(),
+                        account.get().gid()));
+        }
+        return pending;
+    }
+
+    /// Performs a transfer. An interrupted transfer can safely be repeated.
+    public void apply(Change change) throws IOException, InterruptedException {
+        require(Uids.isInCarrelRange(change.oldUid()), "uid " + change.oldUid() + " was not assigned by Carrel");
+        for (long pid : Proc.pids())
+            if (Proc.uid(pid).orElse(-1) == change.oldUid())
+                throw new IOException(
+                        "user " + change.user() + " still has processes running with uid " + change.oldUid()
+                                + "; find the user's sessions with `carrel sessions --all`, and stop them with `carrel stop`");
+        // A replica of a home from another node is stored next to the homes.
+        for (Path files : List.of(change.home(), homes.resolve(".replica." + change.user())))
+            if (Files.isDirectory(files, LinkOption.NOFOLLOW_LINKS))
+                changeOwner(
+                        files,
+                        new FileOwner(change.oldUid(), change.oldUid()),
+                        new FileOwner(change.uid(), change.gid()));
+        accounts.uids().retire(change.user());
+    }
+
+    /// Recursively changes the owner of the files that belong to the old uid. Other files are skipped and symbolic
+    /// links are not followed, because users may have linked to other users' files.
+    static void changeOwner(Path files, FileOwner from, FileOwner to) throws IOException, InterruptedException {
+        String before = from.uid() + ":" + from.gid();
+        String account = to.uid() + ":" + to.gid();
+        int status = new ProcessBuilder(
+                        "chown", "--recursive", "--no-dereference", "-P", "--from=" + before, account, files.toString())
+                .inheritIO()
+                .start()
+                .waitFor();
+        if (status != 0)
+            throw new IOException(
+                    "could not change the owner of some of the files in " + files + " to uid " + to.uid());
+    }
+}

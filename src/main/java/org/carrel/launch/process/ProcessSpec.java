@@ -1,0 +1,96 @@
+package org.carrel.launch.process;
+
+import static org.carrel.domain.Require.require;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.carrel.domain.machine.ResourceLimits;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
+
+/// A process for `ProcessControl` to start. The constructor validates the values, so the starter also validates every
+/// request that it receives.
+/// @param argv the command, with 1 to 256 elements
+/// @param environment at most 200 variables, which must not include Carrel's session marker
+/// @param directory the absolute working directory, or an empty string for the session's `tmp/`
+/// @param files the startup files; see `validateFiles`
+/// @param ownNetwork whether the process gets a private network that has only a loopback interface
+/// @param keepsFiles whether the session cannot start without the user's home
+/// @param account the account that currently has the user's name; see `HomeRequest`
+record ProcessSpec(
+        SessionId id,
+        Owner user,
+        List<String> argv,
+        Map<String, String> environment,
+        String directory,
+        Map<String, String> files,
+        ResourceLimits limits,
+        boolean ownNetwork,
+        boolean keepsFiles,
+        Optional<AccountId> account) {
+    static final int MAX_CHARACTERS = 128 * 1024;
+
+    private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,99}");
+    private static final Pattern FILE = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}");
+
+    ProcessSpec {
+        argv = List.copyOf(argv);
+        environment = Map.copyOf(environment);
+        files = validateFiles(files);
+        require(!argv.isEmpty() && argv.size() <= 256, "a command must have 1 to 256 arguments, not " + argv.size());
+        require(
+                !argv.getFirst().isEmpty() && !argv.getFirst().startsWith("-"),
+                "invalid program name: " + argv.getFirst());
+        require(environment.size() <= 200, "too many environment variables (at most 200): " + environment.size());
+        require(
+                directory.isEmpty() || directory.startsWith("/"),
+                "the working directory must be an absolute path: " + directory);
+        require(
+                argv.stream().mapToInt(String::length).sum() <= MAX_CHARACTERS,
+                "a command can have at most " + MAX_CHARACTERS + " characters");
+        int size = 0;
+        for (String argument : argv) requireNoNul(argument);
+        requireNoNul(directory);
+        for (var variable : environment.entrySet()) {
+            require(
+                    VARIABLE.matcher(variable.getKey()).matches(),
+                    "invalid environment variable name: " + variable.getKey());
+            require(
+                    !variable.getKey().equals(Shim.MARKER),
+                    Shim.MARKER + " is a reserved environment variable that Carrel sets itself");
+            requireNoNul(variable.getValue());
+            size += variable.getValue().length();
+        }
+        require(
+                size <= MAX_CHARACTERS,
+                "the environment variables can have at most " + MAX_CHARACTERS + " characters in total");
+    }
+
+    HomeRequest home() {
+        return new HomeRequest(user, account, keepsFiles);
+    }
+
+    /// Validates a session's startup files and returns a copy. At most 16 files of up to 64 KiB each are allowed.
+    static Map<String, String> validateFiles(Map<String, String> files) {
+        require(files.size() <= 16, "too many startup files for a session (at most 16): " + files.size());
+        for (var file : files.entrySet()) {
+            require(FILE.matcher(file.getKey()).matches(), "invalid file name: " + file.getKey());
+            require(
+                    !SessionDirectory.RESERVED.contains(file.getKey()),
+                    "this file name is reserved for Carrel: " + file.getKey());
+            require(
+                    file.getValue().length() <= 64 * 1024,
+                    "a session's startup file is larger than 64 KiB: " + file.getKey());
+        }
+        return Map.copyOf(files);
+    }
+
+    private static void requireNoNul(String value) {
+        require(
+                value.indexOf('\0') < 0,
+                "commands, environment variables and startup files must not contain a NUL byte");
+    }
+}

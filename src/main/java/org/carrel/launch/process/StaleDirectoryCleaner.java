@@ -1,0 +1,94 @@
+package org.carrel.launch.process;
+
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Deletes the working directories that a session's exited processes have left behind. Each directory's name ends with
+/// its process's pid. A directory is kept while any process has that pid.
+///
+/// Users control the content, so a shell with the session's privileges deletes it. The shell enters the directory,
+/// verifies that no symbolic link redirected it, and follows no links below it.
+final class StaleDirectoryCleaner {
+    private static final Logger log = LoggerFactory.getLogger(StaleDirectoryCleaner.class);
+    private static final Pattern NAMES = Pattern.compile("[a-z]{1,20}/[a-z]{1,20}");
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String REMOVE_SCRIPT = """
+            cd -P -- "$1" 2>/dev/null && [ "$(pwd -P)" = "$1" ] || exit 3
+            remove() {
+              find "$@" -xdev -delete 2>/dev/null && return
+              find "$@" -xdev -type d -exec chmod u+rwx {} + 2>/dev/null
+              find "$@" -xdev -delete 2>/dev/null
+              for d; do [ ! -e "$d" ] || failed=1; done
+            }
+            name=$2; failed=0; set --
+            for d in "$name"[0-9]*; do
+              pid=${d#"$name"}
+              case $pid in *[!0-9]*) continue ;; esac
+              [ -e "/proc/$pid" ] || set -- "$@" "./$d"
+              [ $# -lt 200 ] || { remove "$@"; set --; }
+            done
+            [ $# -eq 0 ] || remove "$@"
+            exit $failed
+            """;
+
+    private StaleDirectoryCleaner() {}
+
+    /// @param tmp the session's temporary directory, whose parent only the launcher can write to
+    /// @param pathPrefix the path prefix of the directories; see `ForkingServers.sweep`
+    /// @param runAs the command prefix that switches to the session's user, or an empty list if no switch is needed
+    static void remove(Path tmp, String pathPrefix, List<String> runAs) throws IOException {
+        if (!NAMES.matcher(pathPrefix).matches())
+            throw new IllegalArgumentException("invalid name pattern for temporary directories: " + pathPrefix);
+        String[] names = pathPrefix.split("/");
+        Path directory = tmp.toRealPath().resolve(names[0]);
+        if (!hasStaleDirectories(directory, names[1])) return;
+        List<String> command = new ArrayList<>(runAs);
+        command.addAll(List.of("/bin/sh", "-c", REMOVE_SCRIPT, "carrel-sweep", directory.toString(), names[1]));
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .directory(Path.of("/").toFile());
+        builder.environment().clear();
+        builder.environment().put("PATH", Spawn.PATH);
+        Process process = builder.start();
+        try {
+            if (!process.waitFor(TIMEOUT)) {
+                process.destroyForcibly();
+                throw new IOException("cleaning up " + directory + " timed out after " + TIMEOUT);
+            }
+            if (process.exitValue() != 0)
+                log.warn("could not clean up temporary files directory={} status={}", directory, process.exitValue());
+        } catch (InterruptedException e) {
+            process.destroyForcibly();
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while cleaning up " + directory, e);
+        }
+    }
+
+    /// A quick check that avoids starting a shell unnecessarily. The script repeats the check.
+    private static boolean hasStaleDirectories(Path directory, String name) throws IOException {
+        if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) return false;
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, name + "[0-9]*")) {
+            for (Path entry : entries) {
+                String pid = entry.getFileName().toString().substring(name.length());
+                if (!Files.exists(Path.of("/proc", pid))) return true;
+            }
+            return false;
+        } catch (NoSuchFileException gone) {
+            return false;
+        } catch (DirectoryIteratorException broken) {
+            throw broken.getCause();
+        }
+    }
+}

@@ -1,0 +1,220 @@
+package org.carrel.launch.process;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
+import org.carrel.launch.ContainerHost;
+import org.carrel.launch.ForkingServers.Child;
+import org.carrel.launch.Launcher.Signal;
+import org.carrel.launch.Launcher.Usage;
+import org.carrel.launch.process.SessionDirectory.FileOwner;
+
+/// The requests to the privileged starter and its responses. `StarterWire` defines their encoding.
+final class StarterMessages {
+    private StarterMessages() {}
+
+    /// The settings that the parent process sends before any request.
+    /// @param uids the file that records the users' uids
+    /// @param engine the socket of the container engine
+    /// @param accounts the mapping of users to system accounts; see `Directories`
+    /// @param pamService the PAM service, or an empty string for none
+    /// @param rservers the RStudio Server sockets, for each of which the starter opens a relay
+    /// @param gateway the user that may connect to the starter's socket
+    record Configuration(
+            String sessions,
+            String homes,
+            String run,
+            String uids,
+            String socket,
+            String engine,
+            Map<String, String> accounts,
+            String pamService,
+            List<String> rservers,
+            FileOwner gateway) {
+        Configuration {
+            accounts = Map.copyOf(accounts);
+            rservers = List.copyOf(rservers);
+        }
+    }
+
+    /// A request for one operation of `ProcessControl`. Unless stated otherwise, the response on success is `Done`.
+    sealed interface Request {
+        /// The response is `Started` or `Refused`.
+        record Start(ProcessSpec job) implements Request {}
+
+        record SendSignal(Signal signal, SessionLeader to) implements Request {}
+
+        record MarkReady(SessionLeader identity) implements Request {}
+
+        /// The response is `Measured`.
+        record Measure(SessionLeader identity) implements Request {}
+
+        /// The response is `Found`.
+        record Scan() implements Request {}
+
+        record Clean(SessionLeader identity) implements Request {}
+
+        record Forget(SessionId id) implements Request {}
+
+        /// The starter sends the archive as frames, followed by `Done`, or by `Packed` for a home that is in
+        /// use.
+        /// @param inUse whether sessions may be using the home; see `HomeFiles.packInUse`
+        record Pack(Owner user, boolean inUse) implements Request {}
+
+        /// The response is `FoundHomes`.
+        record Homes() implements Request {}
+
+        /// The starter responds with `Done`, receives the archive as frames, and responds with `Done` again.
+        record Unpack(Owner user) implements Request {}
+
+        record SetAside(Owner user) implements Request {}
+
+        /// Frames are exchanged in both directions, followed by the response `Done`.
+        record ServeCopy(StoredCopy copy, Owner user) implements Request {}
+
+        /// Frames are exchanged in both directions, followed by the response `Done`.
+        record ReceiveReplica(Owner user, HomeLabel label, long bytesPerSecond) implements Request {}
+
+        /// Frames are exchanged in both directions, followed by the response `Folder`.
+        record ReceiveBeside(Owner user, String folder, long bytesPerSecond) implements Request {}
+
+        record RestoreReplica(Owner user) implements Request {}
+
+        record PruneReplica(Owner user, boolean isObsolete, Instant now) implements Request {}
+
+        /// The response is `FoundCopies`.
+        record Copies() implements Request {}
+
+        /// The response is `FoundCopies` with exactly one element.
+        record FindCopy(Owner user, StoredCopy.Kind kind) implements Request {}
+
+        /// The response is `Changed`.
+        record Relabel(StoredCopy copy, HomeLabel label) implements Request {}
+
+        /// The response is `Changed`.
+        record Hold(StoredCopy copy, boolean isAccountGone) implements Request {}
+
+        /// The response is `Folder`.
+        record BringBack(StoredCopy held, Owner user, AccountId account, String folder) implements Request {}
+
+        /// The response is `FoundRSessions`.
+        record RSessions() implements Request {}
+
+        /// The response is `FoundLocations`.
+        record LocateRSessions() implements Request {}
+
+        /// The response is `MeasuredRSession`.
+        record MeasureRSession(RSession session) implements Request {}
+
+        record SignalRSession(Signal signal, RSession to) implements Request {}
+
+        /// The response is `FoundChildren`.
+        record Children(SessionLeader identity) implements Request {}
+
+        record EndChild(SessionLeader identity, long connection) implements Request {}
+
+        record Sweep(SessionLeader identity, String directories) implements Request {}
+
+        /// The response is `DirectoriesCreated` or `Refused`.
+        record CreateDirectories(SessionId id, HomeRequest home, Map<String, String> files) implements Request {
+            public CreateDirectories {
+                files = ProcessSpec.validateFiles(files);
+            }
+        }
+
+        record ReplaceFile(SessionId id, String name, String text) implements Request {}
+
+        record DeleteAllButLog(SessionId id) implements Request {}
+
+        /// This request has no response message. The connection then carries one HTTP exchange with the
+        /// container engine.
+        record Engine() implements Request {}
+
+        /// The response is `Done` or `Refused`.
+        record AwaitHome(HomeRequest home) implements Request {}
+
+        /// The response is `HungFiles`.
+        record HungFiles() implements Request {}
+    }
+
+    sealed interface Response {
+        record Done() implements Response {}
+
+        record Started(SessionLeader identity) implements Response {}
+
+        record Measured(Usage usage) implements Response {}
+
+        record Found(List<SessionLeader> all) implements Response {
+            public Found {
+                all = List.copyOf(all);
+            }
+        }
+
+        /// @param all the owners of the homes
+        record FoundHomes(List<Owner> all) implements Response {
+            public FoundHomes {
+                all = List.copyOf(all);
+            }
+        }
+
+        record FoundRSessions(List<RSession> all) implements Response {
+            public FoundRSessions {
+                all = List.copyOf(all);
+            }
+        }
+
+        record FoundLocations(List<RSession.Location> all) implements Response {
+            public FoundLocations {
+                all = List.copyOf(all);
+            }
+        }
+
+        record MeasuredRSession(RSession.Use use) implements Response {}
+
+        record FoundChildren(List<Child> all) implements Response {
+            public FoundChildren {
+                all = List.copyOf(all);
+            }
+        }
+
+        record DirectoriesCreated(ContainerHost.RunAs runAs) implements Response {}
+
+        /// @param all the paths of the unresponsive files
+        record HungFiles(List<String> all) implements Response {
+            public HungFiles {
+                all = List.copyOf(all);
+            }
+        }
+
+        record FoundCopies(List<StoredCopy> all) implements Response {
+            public FoundCopies {
+                all = List.copyOf(all);
+            }
+        }
+
+        record Changed(boolean isChanged) implements Response {}
+
+        /// @param name the name of the folder that was created in a home, if any
+        record Folder(Optional<String> name) implements Response {}
+
+        /// @param unreadable the files that could not be read; see `HomeFiles.packInUse`
+        record Packed(List<String> unreadable) implements Response {
+            public Packed {
+                unreadable = List.copyOf(unreadable);
+            }
+        }
+
+        /// @param message a message for the user that explains why the session could not be started
+        record Refused(String message) implements Response {}
+
+        /// An error, which can be the response to any request.
+        /// @param message a message for the administrator
+        record Failed(String message) implements Response {}
+    }
+}

@@ -1,0 +1,51 @@
+package org.carrel.launch.process;
+
+import java.io.File;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Removes what a uid has left outside its session directories, before the uid is reused. This covers stray processes
+/// and files in world-writable directories.
+final class UidCleanup {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String REMOVE_SCRIPT = """
+            kill -9 -1 2>/dev/null
+            for d in /tmp /var/tmp /dev/shm; do
+              [ -d "$d" ] || continue
+              find "$d" -xdev -mindepth 1 -maxdepth 1 -user "$1" -exec rm -rf {} + && continue
+              # find also fails when another user's file vanishes, so check what is left.
+              [ $? -eq 1 ] && [ -r "$d" ] && [ -z "$(find "$d" -xdev -mindepth 1 -maxdepth 1 -user "$1")" ] || exit 1
+            done
+            """;
+
+    private UidCleanup() {}
+
+    /// Runs the cleanup with the uid's own privileges, so that it cannot harm other users.
+    static void remove(int uid) throws IOException {
+        if (!Uids.isInCarrelRange(uid))
+            throw new IOException("uid " + uid + " is not one of the uids that Carrel uses for sessions");
+        List<String> command = new ArrayList<>(Spawn.dropTo(uid));
+        command.addAll(List.of("/bin/sh", "-c", REMOVE_SCRIPT, "carrel-traces", Integer.toString(uid)));
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .directory(new File("/"));
+        builder.environment().clear();
+        builder.environment().put("PATH", Spawn.PATH);
+        Process process = builder.start();
+        try {
+            if (!process.waitFor(TIMEOUT)) {
+                process.destroyForcibly();
+                throw new IOException("removing the temporary files of uid " + uid + " timed out");
+            }
+            if (process.exitValue() != 0)
+                throw new IOException("could not remove the temporary files of uid " + uid + "; check /tmp");
+        } catch (InterruptedException e) {
+            process.destroyForcibly();
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while removing the temporary files of uid " + uid, e);
+        }
+    }
+}

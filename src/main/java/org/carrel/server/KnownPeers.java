@@ -1,0 +1,74 @@
+package org.carrel.server;
+
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.carrel.cluster.Peers;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.Views;
+import org.carrel.domain.membership.Candidate;
+
+/// Provides the peer addresses of the other nodes, from the settings and from the members' own announcements.
+///
+/// Many callers request the addresses every second, so DNS results are cached until the set of peers changes or the
+/// cache expires. The cache must expire, because a host name may become resolvable or point to another machine later.
+final class KnownPeers implements Peers {
+    private static final int MAX_PEERS = 1000;
+    private static final long CACHE_TTL_NANOS = Duration.ofSeconds(10).toNanos();
+    /// How long the addresses from the previous run are used after startup. This is longer than a node needs to
+    /// rejoin the cluster.
+    private static final long REMEMBERED_NANOS = Duration.ofSeconds(60).toNanos();
+
+    private final List<SocketAddress> webPeers;
+    private final List<Candidate> configured;
+    private final List<Candidate> remembered;
+    private final Views views;
+    private final long startNanos = System.nanoTime();
+    private Resolved cached = new Resolved(Set.of(), System.nanoTime() - CACHE_TTL_NANOS, List.of());
+
+    private record Resolved(Set<Candidate> candidates, long resolvedAtNanos, List<SocketAddress> addresses) {}
+
+    /// @param webPeers the peers that are reached through an HTTP proxy
+    /// @param configured the peers from the settings and from the node that admitted this node
+    /// @param remembered the members from this node's previous run, which are contacted until this node has
+    ///     rejoined
+    /// @param views provides the current members
+    KnownPeers(
+            List<? extends SocketAddress> webPeers,
+            List<Candidate> configured,
+            List<Candidate> remembered,
+            Views views) {
+        this.remembered = List.copyOf(remembered);
+        this.webPeers = List.copyOf(webPeers);
+        this.configured = List.copyOf(configured);
+        this.views = views;
+    }
+
+    @Override
+    public synchronized List<SocketAddress> peerAddresses() {
+        Set<Candidate> candidates = new LinkedHashSet<>(configured);
+        Collection<OtherNode> members = views.current().others().values();
+        if (members.isEmpty() && System.nanoTime() - startNanos < REMEMBERED_NANOS) candidates.addAll(remembered);
+        for (OtherNode other : members) other.hint().ifPresent(hint -> candidates.add(hint.peerAddress()));
+        boolean isStale = System.nanoTime() - cached.resolvedAtNanos() >= CACHE_TTL_NANOS;
+        if (isStale || !candidates.equals(cached.candidates()))
+            cached = new Resolved(candidates, System.nanoTime(), resolve(candidates));
+        return cached.addresses();
+    }
+
+    private List<SocketAddress> resolve(Set<Candidate> candidates) {
+        Stream<SocketAddress> direct = candidates.stream()
+                .map(candidate -> new InetSocketAddress(candidate.host(), candidate.port()))
+                .filter(address -> !address.isUnresolved())
+                .map(address -> address);
+        return Stream.concat(webPeers.stream(), direct)
+                .distinct()
+                .limit(MAX_PEERS)
+                .toList();
+    }
+}

@@ -1,0 +1,21 @@
+package org.carrel.server.health;
+
+import java.util.List;
+import org.carrel.base.AlertSource;
+import org.carrel.cluster.view.Views;
+
+/// Reports former cluster members that this node has not seen since it started.
+public record AbsentNodeAlerts(Views views) implements AlertSource {
+    @Override
+    public List<Alert> activeAlerts() {
+        return views.current().absentNames().stream()
+                .limit(MAX_ALERTS)
+                .map(name -> new Alert(
+                        "cluster",
+                        "node " + name + " has not been seen since this node started, so it"
+                                + " is missing from lists, reports and backups",
+                        "if this node was just restarted, wait a minute. Otherwise, check that " + name
+                                + " is running. If it is gone permanently, run on this node: carrel forget " + name))
+                .toList();
+    }
+}

@@ -1,0 +1,51 @@
+package org.carrel.server.health;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.carrel.auth.file.UsersFile;
+import org.carrel.auth.file.UsersFileContent.Fault;
+import org.carrel.base.AlertSource;
+import org.carrel.base.yaml.SettingsReport;
+import org.carrel.config.LiveAppCatalog;
+
+/// Collects all of this node's alerts for administrators: rejected settings, invalid lines in the users file, and the
+/// alerts of other components.
+public record NodeAlerts(LiveAppCatalog catalog, UsersFile users, List<AlertSource> sources) implements AlertSource {
+    @Override
+    public List<Alert> activeAlerts() {
+        List<Alert> all = new ArrayList<>();
+        all.addAll(settings(catalog.lastProblem()));
+        all.addAll(users(users.file(), users.faults()));
+        for (AlertSource each : sources) all.addAll(each.activeAlerts());
+        return all;
+    }
+
+    static List<Alert> settings(Optional<SettingsReport> problem) {
+        return problem.map(SettingsReport::lines).orElse(List.of()).stream()
+                .limit(MAX_ALERTS)
+                .map(line -> new Alert(
+                        "settings",
+                        line,
+                        "fix the settings file; `carrel check` shows which line is wrong."
+                                + " Until the file is fixed, Carrel keeps the previous list of apps"))
+                .toList();
+    }
+
+    static List<Alert> users(Path file, List<Fault> faults) {
+        return faults.stream()
+                .limit(MAX_ALERTS)
+                .map(
+                        fault -> fault.line() == 0
+                                ? new Alert(
+                                        "users",
+                                        file + ": " + fault.what(),
+                                        "fix the users file; Carrel reloads it automatically")
+                                : new Alert(
+                                        "users",
+                                        file + ":" + fault.line() + ": " + fault.what(),
+                                        "fix this line; until then, Carrel ignores it. Carrel reloads the users file automatically"))
+                .toList();
+    }
+}

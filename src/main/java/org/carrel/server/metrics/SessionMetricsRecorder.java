@@ -1,0 +1,80 @@
+package org.carrel.server.metrics;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.ViewFollower;
+import org.carrel.cluster.view.Views;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.SessionState;
+
+/// Counts session starts and ends by watching the view, independently of the agent. Adopted sessions are not counted as
+/// starts.
+public final class SessionMetricsRecorder implements AutoCloseable {
+    private enum Phase {
+        BEFORE_READY,
+        RUNNING,
+        ENDED
+    }
+
+    private final Metrics metrics;
+    private final InstantSource clock;
+    private final Instant startedAt;
+    private final Map<SessionId, Phase> seen = new ConcurrentHashMap<>();
+    private boolean first = true;
+    private final ViewFollower views;
+
+    public SessionMetricsRecorder(Views views, Metrics metrics, InstantSource clock) {
+        this.metrics = metrics;
+        this.clock = clock;
+        startedAt = clock.instant();
+        this.views = new ViewFollower("session-tally", views, this::count);
+    }
+
+    /// Returns the number of tracked sessions.
+    public int sessions() {
+        return seen.size();
+    }
+
+    @Override
+    public void close() {
+        views.close();
+    }
+
+    private void count(View view) {
+        for (Session session : view.sessions().values()) count(session);
+        seen.keySet().retainAll(view.sessions().keySet());
+        first = false;
+    }
+
+    private void count(Session session) {
+        Phase now = phase(session.state());
+        Phase before = seen.put(session.id(), now);
+        if (first || now == before) return;
+        boolean wasRunning = before == Phase.RUNNING;
+        if (now == Phase.RUNNING && isOurStart(session))
+            metrics.started(session.app(), Duration.between(session.since(), clock.instant()));
+        if (session.state() instanceof SessionState.Ended ended) {
+            if (wasRunning) metrics.ended(session.app(), ended.end());
+            else metrics.startFailed(session.app(), ended.end());
+        }
+    }
+
+    private boolean isOurStart(Session session) {
+        return !session.since().isBefore(startedAt);
+    }
+
+    private static Phase phase(SessionState state) {
+        return switch (state) {
+            case SessionState.Reserved reserved -> Phase.BEFORE_READY;
+            case SessionState.Starting starting -> Phase.BEFORE_READY;
+            case SessionState.Ready ready -> Phase.RUNNING;
+            case SessionState.Draining draining -> Phase.RUNNING;
+            case SessionState.Ended ended -> Phase.ENDED;
+        };
+    }
+}

@@ -1,0 +1,36 @@
+package org.carrel.session;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.carrel.domain.placement.ExpectedWait;
+import org.carrel.domain.placement.PlacementStage;
+import org.carrel.domain.quota.QuotaExceeded;
+import org.carrel.domain.session.Session;
+
+/// The result of a request to start a session. Only a node's agent makes this decision.
+public sealed interface StartResult {
+    record Granted(Session session) implements StartResult {}
+
+    /// The session key already has a live session.
+    record Existing(Session session) implements StartResult {}
+
+    /// @param shortage a sentence that says which resource is lacking and how much is available
+    record Full(String shortage, Duration retryAfter) implements StartResult {}
+
+    /// The request is queued, or is waiting for a node to return. Repeating it with the same ticket keeps its
+    /// position.
+    /// @param expected the remaining wait, if known
+    record Waiting(PlacementStage reason, Duration retryAfter, Optional<ExpectedWait> expected) implements StartResult {
+        public Waiting(PlacementStage reason, Duration retryAfter) {
+            this(reason, retryAfter, Optional.empty());
+        }
+    }
+
+    /// The user has reached a quota.
+    record Limited(QuotaExceeded excess) implements StartResult {}
+
+    record Draining() implements StartResult {}
+
+    /// @param reason the cause and what to do, such as an unknown app, an unsupported kind or a full disk
+    record Impossible(String reason) implements StartResult {}
+}

@@ -1,0 +1,207 @@
+package org.carrel.session.agent;
+
+import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+import org.carrel.auth.identity.UserStatuses;
+import org.carrel.base.file.FileTimeouts;
+import org.carrel.base.http.Header;
+import org.carrel.domain.app.App;
+import org.carrel.domain.kind.KindId;
+import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.node.NodeEvent;
+import org.carrel.domain.session.End;
+import org.carrel.domain.session.Handle;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.Workload;
+import org.carrel.launch.LaunchException;
+import org.carrel.launch.Launcher;
+import org.carrel.session.SessionExtras;
+import org.carrel.session.kind.KindDriver;
+import org.carrel.session.kind.KindDriver.Secret;
+import org.carrel.session.kind.KindDriver.SessionCredential;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The dependencies that the agent's components share. All of them are thread-safe.
+/// @param launchers the launchers, each identified by its name; the first that supports an app starts its sessions
+/// @param appFiles runs operations on app directories with a timeout
+record AgentContext(
+        AgentSettings settings,
+        InstantSource time,
+        List<Launcher> launchers,
+        Map<KindId, KindDriver> kinds,
+        SessionJournal journal,
+        DiskSpaceCheck disk,
+        FileTimeouts appFiles,
+        ConcurrentHashMap<SessionId, SessionRuntime> runtimes,
+        EventSink events,
+        SessionExtras sessionExtras,
+        UserStatuses users,
+        Failpoint failpoint) {
+    private static final Logger log = LoggerFactory.getLogger(AgentContext.class);
+    private static final SecureRandom RANDOM = new SecureRandom();
+    private static final int LAST_LINES = 20;
+    private static final Duration FILES_TIMEOUT = Duration.ofSeconds(5);
+
+    /// Receives the events with which background tasks report their results.
+    @FunctionalInterface
+    interface EventSink {
+        void send(NodeEvent event) throws InterruptedException;
+    }
+
+    /// Lets a test simulate a crash at a named step of a session start.
+    @FunctionalInterface
+    interface Failpoint {
+        Failpoint NONE = step -> {};
+
+        void at(String step);
+    }
+
+    Launcher launcher() {
+        return launchers.getFirst();
+    }
+
+    /// Returns the launcher for a new session of the app.
+    Launcher launcher(App app) throws LaunchException {
+        return launchers.stream()
+                .filter(launcher -> launcher.supports(app))
+                .findFirst()
+                .orElseThrow(() -> new LaunchException("this node has no launcher that can start the app " + app.id()));
+    }
+
+    /// Returns the headers that must currently be added to every request to the session.
+    /// @throws IOException if the session's credential cannot be created; the message says what to do
+    List<Header> injectedHeaders(SessionRecord record) throws IOException {
+        KindDriver driver = kinds.get(record.kind());
+        if (driver == null) return record.injectedHeaders();
+        return driver.credential(record.served(), time.instant())
+                .map(SessionCredential::inject)
+                .orElse(record.injectedHeaders());
+    }
+
+    /// Lists an app's files for `AppFingerprint`.
+    /// @return empty if the file system is not responding
+    Optional<List<String>> filesOf(App app) {
+        if (app.directory().isEmpty()) return Optional.of(List.of());
+        try {
+            return Optional.of(
+                    appFiles.run(Path.of(app.directory().get()), FILES_TIMEOUT, () -> AppFingerprint.listFiles(app)));
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        } catch (IOException unresponsive) {
+            return Optional.empty();
+        }
+    }
+
+    Optional<Launcher> launcher(Handle handle) {
+        return launchers.stream()
+                .filter(launcher -> launcher.name().equals(handle.launcher()))
+                .findFirst();
+    }
+
+    /// Returns the description of a workload that is published in the session's state once the workload has a
+    /// handle.
+    Workload workload(Handle handle, Endpoint endpoint) {
+        OptionalLong pid =
+                launcher(handle).map(launcher -> launcher.pid(handle)).orElseGet(OptionalLong::empty);
+        return new Workload(handle, endpoint, pid);
+    }
+
+    Launcher.WorkloadStatus inspect(Handle handle) {
+        return launcher(handle)
+                .map(launcher -> launcher.status(handle))
+                .orElseGet(Launcher.WorkloadStatus.Vanished::new);
+    }
+
+    SessionLogFile logOf(SessionId id) {
+        Launcher launcher = Optional.ofNullable(runtimes.get(id))
+                .flatMap(sessionRuntime -> sessionRuntime.record().handle())
+                .flatMap(this::launcher)
+                .orElse(launcher());
+        return new SessionLogFile(launcher.log(id), journal.directory(id), settings.logBytes(), settings.logCopies());
+    }
+
+    Path logPath(Handle handle, SessionId id) {
+        return launcher(handle).orElse(launcher()).log(id);
+    }
+
+    /// Returns the last lines of a session's log, which help to explain why the session ended.
+    List<String> lastLines(SessionId id) {
+        try {
+            return logOf(id).tail(LAST_LINES);
+        } catch (IOException e) {
+            log.warn("could not read session log session={} cause={}", id, e.toString());
+            return List.of();
+        }
+    }
+
+    /// Returns the failure to record for a workload that ended unexpectedly before it was ready.
+    End startFailure(SessionId id, Launcher.WorkloadStatus life) {
+        String how = switch (life) {
+            case Launcher.WorkloadStatus.Exited(var status) -> End.Exited.how(status);
+            case Launcher.WorkloadStatus.Vanished() -> "the process disappeared";
+            case Launcher.WorkloadStatus.Alive(), Launcher.WorkloadStatus.Suspended() -> "the process was stopped";
+        };
+        return new End.Failed(how + " before the app was ready", lastLines(id));
+    }
+
+    /// Applies a change to a session's record and writes the record to disk. A write failure is logged and does not
+    /// stop the session.
+    void updateRecord(SessionRuntime sessionRuntime, UnaryOperator<SessionRecord> change) {
+        try {
+            sessionRuntime.change(change, journal::write);
+            disk.recordSuccess();
+        } catch (ClosedByInterruptException e) {
+            // The agent is shutting down. The next agent recovers the session's state during adoption.
+            Thread.currentThread().interrupt();
+        } catch (IOException e) {
+            disk.recordFailure(e);
+            log.warn(
+                    "could not write session record session={} cause={}",
+                    sessionRuntime.record().id(),
+                    e.toString());
+        }
+    }
+
+    /// Retries the record writes that failed because the disk was full, if space is available again. Otherwise, the
+    /// next agent would report a session that has ended in the meantime as lost.
+    void retryFailedWrites() {
+        List<SessionRuntime> unwritten =
+                runtimes.values().stream().filter(SessionRuntime::isUnwritten).toList();
+        if (unwritten.isEmpty() || disk.findProblem().isPresent()) return;
+        for (SessionRuntime runtime : unwritten) updateRecord(runtime, known -> known);
+        log.info(
+                "saved the session records that could not be written while the disk was full sessions={}",
+                unwritten.size());
+    }
+
+    Path socketDirectory(SessionId id) {
+        return settings.runDirectory().resolve(id.value());
+    }
+
+    static Secret newSecret() {
+        return new Secret(HexFormat.of().formatHex(random(16)));
+    }
+
+    static SessionId newId() {
+        return SessionId.of(random(10));
+    }
+
+    private static byte[] random(int length) {
+        byte[] bytes = new byte[length];
+        RANDOM.nextBytes(bytes);
+        return bytes;
+    }
+}

@@ -1,0 +1,194 @@
+package org.carrel.session.agent;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.carrel.base.Cadence;
+import org.carrel.cluster.view.NodeFacts;
+import org.carrel.cluster.view.Sample;
+import org.carrel.cluster.view.SessionTable;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.ViewPublisher;
+import org.carrel.domain.node.NodeAnswer;
+import org.carrel.domain.node.NodeEffect;
+import org.carrel.domain.node.NodeEvent;
+import org.carrel.domain.node.NodeState;
+import org.carrel.domain.session.SessionId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes all decisions about this node's sessions on a single thread that reads events from a queue. The thread
+/// performs no I/O and passes effects to a handler instead. A caller receives its response only after the view that
+/// reflects the decision has been published.
+final class AgentEventLoop implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(AgentEventLoop.class);
+    private static final int MAX_QUEUED_EVENTS = 1024;
+    private static final Duration ENQUEUE_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration TICK = Duration.ofMillis(200);
+    /// The tick interval while there are no live sessions that could time out.
+    private static final Duration IDLE_TICK = Duration.ofSeconds(1);
+
+    private record QueuedEvent(NodeEvent event, CompletableFuture<NodeAnswer> reply) {}
+
+    private record PendingReply(CompletableFuture<NodeAnswer> reply, NodeAnswer answer) {}
+
+    private final InstantSource time;
+    private final ViewPublisher viewPublisher;
+    private final Consumer<NodeEffect> effects;
+    private final Function<NodeState, NodeFacts> facts;
+    private final BlockingQueue<QueuedEvent> queue = new ArrayBlockingQueue<>(MAX_QUEUED_EVENTS);
+    private final Thread thread;
+    private volatile Map<SessionId, Sample> samples = Map.of();
+    private volatile boolean refresh;
+    private final AtomicBoolean rightsChanged = new AtomicBoolean();
+    private volatile boolean closed;
+    private NodeState state;
+    private long version;
+
+    /// @param effects executes an effect; called on the event loop thread and must not block
+    /// @param facts returns the node's facts; called on the event loop thread and must not block
+    AgentEventLoop(
+            NodeState start,
+            InstantSource time,
+            ViewPublisher viewPublisher,
+            Consumer<NodeEffect> effects,
+            Function<NodeState, NodeFacts> facts) {
+        this.state = start;
+        this.time = time;
+        this.viewPublisher = viewPublisher;
+        this.effects = effects;
+        this.facts = facts;
+        this.thread = Thread.ofVirtual().name("agent mailbox").unstarted(this::run);
+    }
+
+    /// @param initialEffects the effects to execute before any event is processed
+    void open(List<NodeEffect> initialEffects) {
+        publish();
+        initialEffects.forEach(effects);
+        thread.start();
+    }
+
+    /// Submits an event and waits for the response.
+    /// @return empty if the queue is full or the response times out, in which case the caller cannot rely on any
+    ///     outcome
+    Optional<NodeAnswer> request(NodeEvent event) throws InterruptedException {
+        QueuedEvent queued = new QueuedEvent(event, new CompletableFuture<>());
+        if (closed || !queue.offer(queued, ENQUEUE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) return Optional.empty();
+        try {
+            return Optional.of(queued.reply().get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (TimeoutException e) {
+            return Optional.empty();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e.getCause());
+        }
+    }
+
+    /// Submits an event that must not be lost. Blocks until the queue has space, but does not wait for a response.
+    void send(NodeEvent event) throws InterruptedException {
+        queue.put(new QueuedEvent(event, new CompletableFuture<>()));
+    }
+
+    /// Replaces the usage samples. They are published with the next view, within one tick.
+    void updateSamples(Map<SessionId, Sample> newest) {
+        samples = Map.copyOf(newest);
+        refresh = true;
+    }
+
+    /// Requests that the node's current facts be published within one tick.
+    void refresh() {
+        refresh = true;
+    }
+
+    /// Publishes a view with a new version, which makes gateways check their open connections again.
+    void rightsChanged() throws InterruptedException {
+        rightsChanged.set(true);
+        send(new NodeEvent.Tick());
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        thread.interrupt();
+        try {
+            thread.join(Duration.ofSeconds(5));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        for (QueuedEvent queued : queue) queued.reply().cancel(false);
+    }
+
+    private void run() {
+        Cadence cadence = new Cadence();
+        List<QueuedEvent> batch = new ArrayList<>();
+        List<PendingReply> pendingReplies = new ArrayList<>();
+        while (!closed) {
+            try {
+                QueuedEvent first = queue.poll(untilTick(cadence).toNanos(), TimeUnit.NANOSECONDS);
+                batch.add(first != null ? first : new QueuedEvent(new NodeEvent.Tick(), new CompletableFuture<>()));
+                queue.drainTo(batch);
+            } catch (InterruptedException e) {
+                return;
+            }
+            NodeState before = state;
+            for (QueuedEvent queued : batch) decide(queued, pendingReplies);
+            if (hasChanged(before, state) || refresh || rightsChanged.get()) publish();
+            for (PendingReply answer : pendingReplies) answer.reply().complete(answer.answer());
+            batch.clear();
+            pendingReplies.clear();
+        }
+    }
+
+    private Duration untilTick(Cadence cadence) {
+        return state.sessions().stream().anyMatch(session -> session.state().isLive())
+                ? TICK
+                : cadence.pause(IDLE_TICK);
+    }
+
+    private void decide(QueuedEvent queued, List<PendingReply> pendingReplies) {
+        try {
+            Instant now = time.instant();
+            NodeState.Step step = state.on(queued.event(), now);
+            state = step.next();
+            pendingReplies.add(new PendingReply(queued.reply(), step.answer()));
+            step.effects().forEach(effects);
+        } catch (RuntimeException e) {
+            // This is a bug. Keep the previous state and continue with the next event.
+            log.error("could not process agent event event={}", queued.event(), e);
+            queued.reply().completeExceptionally(e);
+        }
+    }
+
+    private static boolean hasChanged(NodeState before, NodeState after) {
+        return before.draining() != after.draining() || !before.sessions().equals(after.sessions());
+    }
+
+    private void publish() {
+        View published = viewPublisher.current();
+        SessionTable sessions = published.table().withOnly(state.sessions());
+        // Reset the flag before reading the facts, so that a later change triggers another view.
+        refresh = false;
+        NodeFacts node = facts.apply(state);
+        boolean changed = rightsChanged.getAndSet(false)
+                || published == View.EMPTY
+                || sessions != published.table()
+                || published.nodes().stream()
+                        .anyMatch(other -> other.draining() != node.draining()
+                                || !other.metadata().equals(node.metadata()));
+        if (changed) version++;
+        viewPublisher.publish(new View(version, sessions, samples, List.of(node)));
+    }
+}

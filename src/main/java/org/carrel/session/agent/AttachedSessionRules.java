@@ -1,0 +1,39 @@
+package org.carrel.session.agent;
+
+import java.util.Optional;
+import org.carrel.cluster.view.View;
+import org.carrel.domain.app.App;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionKey;
+import org.carrel.session.kind.KindDriver;
+
+/// Enforces the limits on sessions of attached apps, which run in an existing server. An account can have one such
+/// session on each machine. If all machines share the account's files, the account can have only one session in total,
+/// because two sessions would write the same files.
+final class AttachedSessionRules {
+    private AttachedSessionRules() {}
+
+    /// Returns a message that explains why the session cannot start on this node and what to do, or empty if the
+    /// session can start.
+    static Optional<String> findProblem(SessionKey key, App app, Optional<KindDriver> kind, View localView) {
+        if (app.attachment().isEmpty()) return Optional.empty();
+        boolean hasSharedFiles = kind.map(driver -> driver.keepsFiles(app))
+                .orElseGet(() -> app.where().files().orElse(false));
+        if (hasSharedFiles && !key.name().equals(SessionKey.DEFAULT_NAME))
+            return Optional.of(app.title() + " allows only one session per user, because all servers share the user's"
+                    + " files. Open the app without a session name. If each server has its own"
+                    + " files, an administrator can set `files: false` to allow more sessions");
+        return localView.sessions().values().stream()
+                .filter(session -> conflictsWith(session, key))
+                .findFirst()
+                .map(other -> "you already have a session of " + app.title() + " on " + other.node() + " (named "
+                        + other.key().name() + "): this app allows only one session per account");
+    }
+
+    private static boolean conflictsWith(Session session, SessionKey key) {
+        return session.state().isLive()
+                && session.owner().equals(key.owner())
+                && session.app().equals(key.app())
+                && !session.key().equals(key);
+    }
+}

@@ -1,0 +1,310 @@
+package org.carrel.session.agent;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.carrel.base.AlertSource;
+import org.carrel.base.Cadence;
+import org.carrel.config.catalog.AppCatalog;
+import org.carrel.domain.app.App;
+import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.MachineApp;
+import org.carrel.domain.app.Source;
+import org.carrel.domain.node.RestartBackoff;
+import org.carrel.domain.quota.Allowance;
+import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.Owner.Role;
+import org.carrel.launch.Launcher;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// An app catalog that downloads the files of apps that have a configured source, and gives each such app its local
+/// directory.
+///
+/// Downloads start automatically when the settings name a source, and a few run at a time. Until the files are
+/// available, the app's entry reports the progress or failure as its problem. When the settings name another revision,
+/// new sessions use the previous revision until the download is complete.
+public final class DownloadingAppCatalog implements AppCatalog, AlertSource, AutoCloseable {
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+    /// How long the result of checking an app's other prerequisites is cached. The check can be slow.
+    private static final Duration PROBLEM_CACHE_TIME = Duration.ofSeconds(30);
+    /// Several downloads run in parallel, so that a slow download does not delay the others.
+    private static final int MAX_CONCURRENT_DOWNLOADS = 3;
+    /// The number of an app's old revisions to keep on disk, in addition to the new revision and those in use.
+    private static final int RETAINED_REVISIONS = 2;
+
+    private static final String PENDING_MESSAGE = "the app's files are waiting to be downloaded";
+
+    private static final Logger log = LoggerFactory.getLogger(DownloadingAppCatalog.class);
+
+    private final AppCatalog appCatalog;
+    private final Launcher launcher;
+    private final Function<App, Optional<String>> problemCheck;
+    private final Map<String, String> labels;
+    private final SourceFetcher sourceFetcher;
+    private final Map<AppId, DownloadState> downloads = new ConcurrentHashMap<>();
+    /// Supplies the directories that sessions are using. Empty until `enableCleanup` has been called.
+    private volatile Optional<Supplier<Set<Path>>> directoriesInUse = Optional.empty();
+    /// The apps that are currently being checked or downloaded.
+    private final Set<AppId> busy = ConcurrentHashMap.newKeySet();
+
+    private final Semaphore downloadPermits = new Semaphore(MAX_CONCURRENT_DOWNLOADS, true);
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+
+    /// The download state of one app on this machine.
+    /// @param wanted the source that the settings specify
+    /// @param files the directory with the app's files, which is that of a previous revision until the download is
+    ///     complete
+    /// @param problem the reason why the app cannot be started
+    /// @param failures the number of consecutive failed downloads
+    /// @param nextCheckNanos the earliest time of the next check, as a `System.nanoTime` value
+    private record DownloadState(
+            Source wanted, Optional<Path> files, Optional<String> problem, int failures, long nextCheckNanos) {}
+
+    /// The download error of each app that is still served from a previous revision.
+    private final Map<AppId, String> updateErrors = new ConcurrentHashMap<>();
+
+    private DownloadingAppCatalog(
+            AppCatalog appCatalog,
+            Launcher launcher,
+            Function<App, Optional<String>> problemCheck,
+            Map<String, String> labels,
+            SourceFetcher sourceFetcher) {
+        this.appCatalog = appCatalog;
+        this.launcher = launcher;
+        this.problemCheck = problemCheck;
+        this.labels = Map.copyOf(labels);
+        this.sourceFetcher = sourceFetcher;
+    }
+
+    /// Opens the catalog. Call this method before opening the agent, which would otherwise report downloads left by
+    /// a previous Carrel process as unknown workloads.
+    /// @param problemCheck returns the reason why a downloaded app cannot be started on this node; may block
+    /// @param labels this node's labels; an app that requires other labels is not downloaded
+    /// @param state the directory in which running downloads are recorded
+    /// @param run the base directory for sockets
+    public static DownloadingAppCatalog open(
+            AppCatalog appCatalog,
+            Launcher launcher,
+            Function<App, Optional<String>> problemCheck,
+            Map<String, String> labels,
+            Path state,
+            Path run)
+            throws IOException {
+        DownloadingAppCatalog appSources = new DownloadingAppCatalog(
+                appCatalog, launcher, problemCheck, labels, SourceFetcher.open(launcher, state, run));
+        appSources.threads.execute(appSources::run);
+        return appSources;
+    }
+
+    /// Enables the deletion of old revisions. The supplied directories are never deleted.
+    public void enableCleanup(Supplier<Set<Path>> directories) {
+        directoriesInUse = Optional.of(directories);
+    }
+
+    @Override
+    public Optional<String> quotaGroup(Owner user) {
+        return appCatalog.quotaGroup(user);
+    }
+
+    @Override
+    public List<Entry> entries() {
+        return appCatalog.entries().stream().map(this::withLocalFiles).toList();
+    }
+
+    @Override
+    public Set<AppId> ids() {
+        return appCatalog.ids();
+    }
+
+    @Override
+    public Optional<App> definition(AppId id) {
+        return appCatalog.definition(id);
+    }
+
+    @Override
+    public Optional<Entry> find(AppId id) {
+        return appCatalog.find(id).map(this::withLocalFiles);
+    }
+
+    @Override
+    public List<MachineApp> machines() {
+        return appCatalog.machines();
+    }
+
+    @Override
+    public Allowance allowance(App app, Owner user) {
+        return appCatalog.allowance(app, user);
+    }
+
+    @Override
+    public Optional<Logo> logo(AppId id) {
+        return appCatalog.logo(id);
+    }
+
+    @Override
+    public List<Alert> activeAlerts() {
+        Set<AppId> offered = appCatalog.entries().stream()
+                .map(Entry::app)
+                .filter(app -> app.source().isPresent())
+                .map(App::id)
+                .collect(Collectors.toSet());
+        updateErrors.keySet().retainAll(offered);
+        return updateErrors.entrySet().stream()
+                .limit(MAX_ALERTS)
+                .map(it -> new Alert(
+                        "source",
+                        it.getKey() + " is still using its previous files because the update failed: " + it.getValue(),
+                        "correct the app's `source` or `prepare` setting, or"
+                                + " roll back to the app's previous revision"))
+                .toList();
+    }
+
+    private Entry withLocalFiles(Entry entry) {
+        App app = entry.app();
+        if (app.source().isEmpty()) return entry;
+        DownloadState known = downloads.get(app.id());
+        if (known == null) return new Entry(app, Optional.of(PENDING_MESSAGE));
+        return new Entry(
+                known.files().map(it -> app.withDirectory(it.toString())).orElse(app), known.problem());
+    }
+
+    private void run() {
+        Cadence cadence = new Cadence();
+        try {
+            while (!Thread.currentThread().isInterrupted()) {
+                try {
+                    for (Entry entry : appCatalog.entries())
+                        if (entry.app().source().isPresent())
+                            startCheck(entry.app(), entry.app().source().get());
+                } catch (RejectedExecutionException closing) {
+                    return;
+                } catch (RuntimeException broken) {
+                    log.error("could not check the download sources of the apps", broken);
+                }
+                cadence.sleep(CHECK_INTERVAL);
+            }
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void startCheck(App app, Source source) {
+        if (!busy.add(app.id())) return;
+        threads.execute(() -> {
+            try {
+                check(app, source);
+            } catch (InterruptedException closing) {
+                Thread.currentThread().interrupt();
+            } catch (RuntimeException broken) {
+                log.error("could not check the download source of an app app={}", app.id(), broken);
+            } finally {
+                busy.remove(app.id());
+            }
+        });
+    }
+
+    private void check(App app, Source source) throws InterruptedException {
+        Optional<DownloadState> known = Optional.ofNullable(downloads.get(app.id()));
+        boolean same = known.filter(it -> it.wanted().equals(source)).isPresent();
+        if (same && System.nanoTime() - known.orElseThrow().nextCheckNanos() < 0) return;
+        Optional<Path> home = launcher.home(Role.ITSELF.of(app.id().value()));
+        if (home.isEmpty() || !labels.entrySet().containsAll(app.needs().entrySet())) {
+            put(app, source, Optional.empty(), Optional.of("this node does not run the app"), 0, PROBLEM_CACHE_TIME);
+            return;
+        }
+        Path all = home.get().resolve("source");
+        Path files = all.resolve(SourceFetcher.digest(source));
+        if (!SourceFetcher.isComplete(files)) {
+            Optional<Path> previous = known.flatMap(DownloadState::files)
+                    .filter(SourceFetcher::isComplete)
+                    // downloaded before the last restart
+                    .or(() -> SourceFetcher.completeRevisions(all).stream().findFirst());
+            int failures = same ? known.orElseThrow().failures() : 0;
+            Consumer<String> progress =
+                    how -> put(app, source, previous, problemUnlessUsable(previous, how), failures, CHECK_INTERVAL);
+            progress.accept(PENDING_MESSAGE);
+            Optional<String> failure =
+                    withPermit(() -> sourceFetcher.fetch(app, source, files, unusedRevisions(all, previous), progress));
+            if (failure.isPresent()) {
+                String reason = "could not download the app's files: " + failure.get();
+                if (previous.isPresent()) updateErrors.put(app.id(), reason);
+                put(
+                        app,
+                        source,
+                        previous,
+                        problemUnlessUsable(previous, reason),
+                        failures + 1,
+                        RestartBackoff.delay(failures + 1));
+                return;
+            }
+        }
+        updateErrors.remove(app.id());
+        put(
+                app,
+                source,
+                Optional.of(files),
+                problemCheck.apply(app.withDirectory(files.toString())),
+                0,
+                PROBLEM_CACHE_TIME);
+    }
+
+    private List<Path> unusedRevisions(Path all, Optional<Path> previous) {
+        if (directoriesInUse.isEmpty()) return List.of();
+        Set<Path> needed = new HashSet<>(directoriesInUse.get().get());
+        previous.ifPresent(needed::add);
+        return SourceFetcher.completeRevisions(all).stream()
+                .skip(RETAINED_REVISIONS)
+                .filter(old -> !needed.contains(old))
+                .toList();
+    }
+
+    private interface Fetch {
+        Optional<String> run() throws InterruptedException;
+    }
+
+    private Optional<String> withPermit(Fetch fetch) throws InterruptedException {
+        downloadPermits.acquire();
+        try {
+            return fetch.run();
+        } finally {
+            downloadPermits.release();
+        }
+    }
+
+    /// Returns the problem to report, or empty if sessions can start from a previous revision.
+    private static Optional<String> problemUnlessUsable(Optional<Path> previous, String reason) {
+        return previous.isPresent() ? Optional.empty() : Optional.of(reason);
+    }
+
+    private void put(
+            App app, Source source, Optional<Path> files, Optional<String> problem, int failures, Duration pause) {
+        downloads.put(
+                app.id(), new DownloadState(source, files, problem, failures, System.nanoTime() + pause.toNanos()));
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        try {
+            threads.awaitTermination(5, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

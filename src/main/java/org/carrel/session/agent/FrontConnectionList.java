@@ -1,0 +1,65 @@
+package org.carrel.session.agent;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import org.carrel.domain.app.AppId;
+import org.carrel.domain.session.SessionId;
+import org.carrel.session.access.FrontClient;
+
+/// The front connections that one node knows. Each connection has two halves: one at the client's gateway, and one at
+/// the node whose process serves it.
+public record FrontConnectionList(List<AtFront> fronts, List<AtReplica> copies) {
+    /// The maximum length of each list. The oldest connections are listed.
+    public static final int MAX_LISTED = 5_000;
+
+    public FrontConnectionList {
+        fronts = List.copyOf(fronts);
+        copies = List.copyOf(copies);
+    }
+
+    public enum State {
+        /// The connection is waiting for a replica with free capacity.
+        WAITING,
+        /// No request is in progress.
+        IDLE,
+        /// The client is waiting for a response.
+        BUSY,
+        /// The client has disconnected, but its process is still running.
+        LEFT;
+
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /// @param session the replica that serves the connection
+    /// @param received the number of bytes received from the client
+    /// @param sent the number of bytes sent to the client
+    public record AtFront(
+            FrontClient client,
+            AppId app,
+            Duration age,
+            State state,
+            Optional<SessionId> session,
+            long received,
+            long sent) {}
+
+    /// @param age the age of the process
+    /// @param cpuPercent the current CPU usage of the process and its descendants, as a percentage of one core, or
+    ///     empty if unknown
+    /// @param client empty if the client connected before this Carrel process started, or not through a front
+    /// @param left whether the client has disconnected
+    public record AtReplica(
+            SessionId session,
+            AppId app,
+            long pid,
+            Duration age,
+            OptionalDouble cpuPercent,
+            long memoryBytes,
+            int processes,
+            Optional<FrontClient> client,
+            boolean left) {}
+}

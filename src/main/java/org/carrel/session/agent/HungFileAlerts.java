@@ -1,0 +1,41 @@
+package org.carrel.session.agent;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.carrel.base.AlertSource;
+import org.carrel.base.file.FileTimeouts;
+import org.carrel.launch.Launcher;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reports an alert for each user or app path that a session needed and whose file system is not responding. This class
+/// keeps no state, so an alert clears as soon as the file system responds.
+record HungFileAlerts(AgentContext agentContext) implements AlertSource {
+    private static final Logger log = LoggerFactory.getLogger(HungFileAlerts.class);
+
+    @Override
+    public List<Alert> activeAlerts() {
+        Set<String> paths = new TreeSet<>();
+        for (Path path : agentContext.appFiles().hungPaths(FileTimeouts.HANG_THRESHOLD)) paths.add(path.toString());
+        for (Launcher launcher : agentContext.launchers())
+            try {
+                paths.addAll(launcher.hungFiles());
+            } catch (IOException e) {
+                log.warn(
+                        "could not check for unresponsive file systems launcher={} cause={}",
+                        launcher.name(),
+                        e.toString());
+            }
+        return paths.stream()
+                .limit(MAX_ALERTS)
+                .map(path -> new Alert(
+                        "files",
+                        "the disk or file server for " + path + " is not responding",
+                        "check the disk or file server. Apps that need these files"
+                                + " cannot start until it responds; other apps are not affected"))
+                .toList();
+    }
+}

@@ -1,0 +1,171 @@
+package org.carrel.session.agent;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.carrel.domain.app.App;
+import org.carrel.domain.app.AppId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One run of a service's `install` command. The command runs as Carrel's own system user for at most one hour. Up to 1
+/// MiB of output is saved to a file, and callers can follow the last 2,000 lines. The command stops when Carrel stops,
+/// and the next Carrel process runs it again.
+final class ServiceInstallation {
+    private static final Logger log = LoggerFactory.getLogger(ServiceInstallation.class);
+    static final Duration TIMEOUT = Duration.ofHours(1);
+    static final int MAX_LINES = 2_000;
+    private static final int MAX_LINE_LENGTH = 2_000;
+    private static final long MAX_FILE_BYTES = 1L << 20;
+
+    private final AppId app;
+    private final List<String> command;
+    private final Path directory;
+    private final Path output;
+    private final Deque<String> lines = new ArrayDeque<>();
+    private final Thread thread;
+    private long droppedLines;
+    private volatile boolean finished;
+    private volatile Optional<String> failure = Optional.empty();
+    private volatile Optional<Process> process = Optional.empty();
+    private volatile boolean stopped;
+
+    private ServiceInstallation(App app, List<String> command, Path directory, Path output) {
+        this.app = app.id();
+        this.command = command;
+        this.directory = directory;
+        this.output = output;
+        this.thread = Thread.ofVirtual().name("install-" + app.id()).unstarted(this::run);
+    }
+
+    /// @param command the command and its arguments, which must not be empty
+    /// @param logs the directory in which the output is saved as `<app>.install.log`
+    static ServiceInstallation start(App app, List<String> command, Path logs) {
+        Path directory = app.directory().map(Path::of).orElse(logs);
+        ServiceInstallation fresh =
+                new ServiceInstallation(app, command, directory, logs.resolve(app.id() + ".install.log"));
+        fresh.thread.start();
+        return fresh;
+    }
+
+    /// Returns a digest that is used to detect whether the command has changed.
+    static String digest(List<String> command) {
+        try {
+            byte[] bytes = String.join("\0", command).getBytes(StandardCharsets.UTF_8);
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible); // Every Java runtime supports SHA-256.
+        }
+    }
+
+    List<String> command() {
+        return command;
+    }
+
+    boolean isFinished() {
+        return finished;
+    }
+
+    /// Returns the error message, or empty if the command succeeded or is still running.
+    Optional<String> failure() {
+        return failure;
+    }
+
+    /// @param lines the output from the requested line onward, as far as it is still buffered
+    /// @param next the line number to request next
+    record Output(List<String> lines, long next) {}
+
+    synchronized Output outputSince(long from) {
+        long skip = Math.clamp(from - droppedLines, 0, lines.size());
+        return new Output(lines.stream().skip(skip).toList(), droppedLines + lines.size());
+    }
+
+    /// Kills the command and all of its descendant processes.
+    void stop() {
+        stopped = true;
+        process.ifPresent(ServiceInstallation::kill);
+    }
+
+    private void run() {
+        try {
+            Files.createDirectories(output.getParent());
+            ProcessBuilder builder =
+                    new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
+            // LC_ALL is meant only for Carrel itself. The command uses the inherited LANG, or the same default as
+            // sessions.
+            builder.environment().remove("LC_ALL");
+            builder.environment().putIfAbsent("LANG", "C.UTF-8");
+            Process started = builder.start();
+            process = Optional.of(started);
+            if (stopped) kill(started);
+            started.getOutputStream().close();
+            Thread deadline = Thread.ofVirtual().start(() -> killAfterTimeout(started));
+            try (BufferedReader reader = started.inputReader(StandardCharsets.UTF_8);
+                    OutputStream logFile = Files.newOutputStream(output)) {
+                captureOutput(reader, logFile);
+            }
+            int status = started.waitFor();
+            deadline.interrupt();
+            if (status != 0) failure = Optional.of("the install command exited with status " + status + lastLine());
+        } catch (IOException broken) {
+            failure = Optional.of("could not run the install command: " + broken.getMessage());
+        } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+            failure = Optional.of("the install command was interrupted");
+        } finally {
+            log.info(
+                    "a service's install command finished app={} failure=\"{}\" output={}",
+                    app,
+                    failure.orElse(""),
+                    output);
+            finished = true;
+        }
+    }
+
+    private void killAfterTimeout(Process started) {
+        try {
+            if (!started.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) kill(started);
+        } catch (InterruptedException ended) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void captureOutput(BufferedReader reader, OutputStream logFile) throws IOException {
+        long left = MAX_FILE_BYTES;
+        for (String line = reader.readLine(); line != null; line = reader.readLine()) {
+            String shown = line.length() > MAX_LINE_LENGTH ? line.substring(0, MAX_LINE_LENGTH) + "…" : line;
+            byte[] bytes = (shown + "\n").getBytes(StandardCharsets.UTF_8);
+            if (bytes.length <= left) logFile.write(bytes);
+            left -= bytes.length;
+            add(shown);
+        }
+    }
+
+    private synchronized void add(String line) {
+        lines.addLast(line);
+        if (lines.size() <= MAX_LINES) return;
+        lines.removeFirst();
+        droppedLines++;
+    }
+
+    private synchronized String lastLine() {
+        return lines.isEmpty() ? "" : ": " + lines.getLast();
+    }
+
+    private static void kill(Process started) {
+        started.descendants().forEach(ProcessHandle::destroyForcibly);
+        started.destroyForcibly();
+    }
+}

@@ -1,0 +1,168 @@
+package org.carrel.session.agent;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.carrel.domain.node.NodeState.Adopted;
+import org.carrel.domain.session.End;
+import org.carrel.domain.session.Handle;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.SessionState;
+import org.carrel.domain.session.SessionState.Draining;
+import org.carrel.domain.session.SessionState.Ended;
+import org.carrel.domain.session.SessionState.Ready;
+import org.carrel.domain.session.SessionState.Starting;
+import org.carrel.domain.session.Workload;
+import org.carrel.domain.sharing.Sharing;
+import org.carrel.launch.Launcher;
+import org.carrel.launch.Launcher.WorkloadStatus;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reconnects to existing sessions each time the agent starts. Adoption reads the journal, scans for workloads that
+/// carry Carrel's marker, and checks the actual state of each workload. A workload is never killed on the basis of a
+/// stored record alone.
+final class SessionAdoption {
+    private static final Logger log = LoggerFactory.getLogger(SessionAdoption.class);
+    private static final Duration RESUMED_STOP_TIMEOUT = Duration.ofSeconds(60);
+
+    private final AgentContext agentContext;
+    private final Instant now;
+    private final Map<SessionId, Handle> orphans = new HashMap<>();
+
+    SessionAdoption(AgentContext agentContext) {
+        this.agentContext = agentContext;
+        this.now = agentContext.time().instant();
+    }
+
+    List<Adopted> adopt() throws IOException {
+        Map<SessionId, Handle> found = scan();
+        SessionJournal.Contents contents = agentContext.journal().read();
+        List<Adopted> adopted = new ArrayList<>();
+        Set<SessionId> known = new HashSet<>();
+        for (SessionRecord record : contents.records()) {
+            known.add(record.id());
+            adopted.add(adopt(record, Optional.ofNullable(found.get(record.id()))));
+        }
+        found.forEach((id, handle) -> {
+            if (known.contains(id)) return;
+            orphans.put(id, handle);
+            log.warn(
+                    "found a running process or container that belongs to no known session; Carrel did"
+                            + " not stop it session={} handle={} next=\"inspect it, then stop it manually\"",
+                    id,
+                    handle);
+        });
+        for (SessionId id : contents.unreadable())
+            if (!found.containsKey(id))
+                log.warn(
+                        "a session has an unreadable record, and its process or container was not found session={}",
+                        id);
+        for (SessionId id : contents.unwritten()) if (!found.containsKey(id)) deleteRecord(id);
+        return adopted;
+    }
+
+    private void deleteRecord(SessionId id) {
+        try {
+            agentContext.journal().delete(id);
+            log.info("removed the record of a session that never started session={}", id);
+        } catch (IOException e) {
+            log.warn(
+                    "could not remove the record of a session that never started session={} cause={}",
+                    id,
+                    e.toString());
+        }
+    }
+
+    /// Returns the workloads that have no session record. The result is available after `adopt` has run.
+    Map<SessionId, Handle> orphans() {
+        return orphans;
+    }
+
+    private Map<SessionId, Handle> scan() throws IOException {
+        Map<SessionId, Handle> found = new HashMap<>();
+        for (Launcher launcher : agentContext.launchers())
+            for (Launcher.Found one : launcher.scan()) found.put(one.id(), one.handle());
+        return found;
+    }
+
+    private Adopted adopt(SessionRecord stored, Optional<Handle> scanned) {
+        SessionRecord found =
+                stored.handle().isEmpty() && scanned.isPresent() ? stored.launched(scanned.get()) : stored;
+        // Earlier versions recorded only the owner's name.
+        SessionRecord record =
+                found.boundTo(agentContext.users().accountOf(found.key().owner()));
+        SessionRuntime sessionRuntime = new SessionRuntime(
+                record, now, LastUseFile.read(agentContext.journal().directory(record.id())));
+        agentContext.runtimes().put(record.id(), sessionRuntime);
+        if (record != stored) agentContext.updateRecord(sessionRuntime, known -> known);
+        SessionState state = recoverState(record);
+        if (record.endedAt().isEmpty())
+            log.info(
+                    "session adopted session={} app={} owner={} state={}",
+                    record.id(),
+                    record.key().app(),
+                    record.key().owner(),
+                    state.word());
+        return new Adopted(record.toSession(state).withSharing(loadSharing(record.id())), record.startTimeout());
+    }
+
+    private Sharing loadSharing(SessionId id) {
+        Path directory = agentContext.journal().directory(id);
+        Sharing stored = SharingFile.read(directory);
+        Sharing bound = stored.boundTo(agentContext.users()::accountOf);
+        try {
+            if (!bound.equals(stored)) SharingFile.write(directory, bound);
+        } catch (IOException e) {
+            log.warn(
+                    "could not save the account IDs of a session's participants session={} cause={}", id, e.toString());
+        }
+        return bound;
+    }
+
+    private SessionState recoverState(SessionRecord record) {
+        if (record.endedAt().isPresent())
+            return new Ended(
+                    record.end().orElse(new End.Lost("the cause is unknown")),
+                    record.endedAt().get());
+        Optional<Handle> handle = record.handle();
+        if (handle.isEmpty())
+            return endedState(
+                    record,
+                    new End.Failed(
+                            "Carrel stopped while the session was starting; start the session again", List.of()));
+        return switch (agentContext.inspect(handle.get())) {
+            case WorkloadStatus.Alive(), WorkloadStatus.Suspended() ->
+                runningState(record, agentContext.workload(handle.get(), record.endpoint()));
+            case WorkloadStatus.Exited exited
+            when record.readyAt().isEmpty() -> endedState(record, agentContext.startFailure(record.id(), exited));
+            case WorkloadStatus.Exited(var status) ->
+                endedState(record, new End.Exited(status, agentContext.lastLines(record.id())));
+            case WorkloadStatus.Vanished vanished ->
+                endedState(
+                        record,
+                        new End.Lost(
+                                "the session's process was gone after Carrel restarted; the server may have rebooted"));
+        };
+    }
+
+    private SessionState runningState(SessionRecord record, Workload workload) {
+        if (record.end().isPresent())
+            return new Draining(
+                    workload, now.plus(RESUMED_STOP_TIMEOUT), record.end().get());
+        if (record.readyAt().isPresent()) return new Ready(workload);
+        return new Starting(now.plus(record.startTimeout()), Optional.of(workload));
+    }
+
+    private Ended endedState(SessionRecord record, End otherwise) {
+        return new Ended(record.end().orElse(otherwise), now);
+    }
+}

@@ -1,0 +1,211 @@
+package org.carrel.session.agent;
+
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.carrel.base.http.RequestId;
+import org.carrel.cluster.view.ViewPublisher;
+import org.carrel.config.catalog.AppCatalog;
+import org.carrel.domain.app.App;
+import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Selection;
+import org.carrel.domain.app.Service;
+import org.carrel.domain.node.NodeAnswer;
+import org.carrel.domain.node.NodeEvent;
+import org.carrel.domain.placement.PlacementCall;
+import org.carrel.domain.session.ServiceKeys;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.user.UserId;
+import org.carrel.domain.user.Visitor;
+import org.carrel.session.StartResult;
+import org.carrel.session.kind.KindDriver;
+
+/// Handles requests for new sessions on this node. It reports any problem that prevents the start, and otherwise asks
+/// the event loop to reserve a session.
+final class SessionReserver {
+    private static final String BUSY = "the request timed out because this server is busy; try again in a moment";
+
+    private final AgentContext agentContext;
+    private final ViewPublisher viewPublisher;
+    private final AppCatalog appCatalog;
+    private final AgentEventLoop eventLoop;
+    private final GuestMonitor guests;
+    private final SessionMonitor sessionMonitor;
+    private final WarmSessionSupervisor warmSupervisor;
+
+    SessionReserver(
+            AgentContext agentContext,
+            ViewPublisher viewPublisher,
+            AppCatalog appCatalog,
+            AgentEventLoop eventLoop,
+            GuestMonitor guests,
+            SessionMonitor sessionMonitor,
+            WarmSessionSupervisor warmSupervisor) {
+        this.agentContext = agentContext;
+        this.viewPublisher = viewPublisher;
+        this.appCatalog = appCatalog;
+        this.eventLoop = eventLoop;
+        this.guests = guests;
+        this.sessionMonitor = sessionMonitor;
+        this.warmSupervisor = warmSupervisor;
+    }
+
+    /// See `Agent.start`.
+    StartResult start(SessionKey key, RequestId requestId) throws InterruptedException {
+        Optional<AppCatalog.Entry> entry = appCatalog.find(key);
+        Optional<String> problem = findProblem(key, entry, Selection.NONE);
+        if (entry.isEmpty() || problem.isPresent()) {
+            // Return an existing session even if new sessions cannot start.
+            Optional<Session> live = findLiveSession(key);
+            return live.isPresent()
+                    ? new StartResult.Existing(live.get())
+                    : new StartResult.Impossible(problem.orElseThrow());
+        }
+        App app = entry.get().app().withSelection(Selection.NONE);
+        return start(key, app, requestId, warmFingerprint(app));
+    }
+
+    /// Returns the fingerprint that a warm session must have to be claimed (see `NodeEvent.Start.warm`). Also
+    /// checks which of the app's warm sessions are still alive.
+    private Optional<String> warmFingerprint(App app) throws InterruptedException {
+        Optional<String> fingerprint = warmSupervisor.fingerprint(app);
+        if (fingerprint.isPresent()) sessionMonitor.checkWarmSessions(app.id());
+        return fingerprint;
+    }
+
+    private Optional<String> findProblem(SessionKey key, Optional<AppCatalog.Entry> entry, Selection selection) {
+        AppId app = key.app();
+        if (entry.isEmpty())
+            return Optional.of("app " + app + " was not found on "
+                    + agentContext.settings().node() + "; check the list of apps");
+        boolean service = entry.get().app().service().isPresent();
+        if (service && !isLocalReplica(key, entry.get().app()))
+            return Optional.of(app + " is a service; only an administrator can start it, by running `carrel launch`");
+        if (key.owner() instanceof Visitor
+                && entry.get().app().audience().visitors().isEmpty())
+            return Optional.of(app + " is not open to anonymous visitors");
+        if (!service && !(key.owner() instanceof UserId || key.owner() instanceof Visitor))
+            return Optional.of(app + " is not a service");
+        App wanted = entry.get().app();
+        Optional<KindDriver> kind = Optional.ofNullable(agentContext.kinds().get(wanted.kind()));
+        return entry.get()
+                .problem()
+                .or(agentContext.disk()::findProblem)
+                .or(() -> wanted.choices()
+                        .validationError(selection)
+                        .map(no -> "on " + agentContext.settings().node() + " " + no))
+                .or(() -> AttachedSessionRules.findProblem(key, wanted, kind, viewPublisher.current()));
+    }
+
+    private boolean isLocalReplica(SessionKey key, App app) {
+        int maxReplicas = Math.max(1, app.service().map(Service::perNode).orElse(0));
+        return IntStream.rangeClosed(1, maxReplicas)
+                .anyMatch(number -> key.equals(
+                        ServiceKeys.of(app.id(), agentContext.settings().node(), number)));
+    }
+
+    /// Handles a placement request. See `Reservations`.
+    Optional<NodeAnswer> answer(PlacementCall call) throws InterruptedException {
+        return switch (call) {
+            case PlacementCall.Query(var ask, var selection) -> {
+                Optional<AppCatalog.Entry> entry = appCatalog.find(ask.key());
+                Optional<String> problem = findProblem(ask.key(), entry, selection);
+                if (entry.isPresent())
+                    guests.expect(ask.key().owner(), entry.get().app());
+                // Warm sessions have the default options, so they cannot serve a request for other options.
+                boolean usesDefaults = entry.filter(it ->
+                                !it.app().choices().withoutDefaults(selection).isEmpty())
+                        .isEmpty();
+                yield eventLoop
+                        .request(ask)
+                        .map(answer -> answer instanceof NodeAnswer.Report report
+                                ? (usesDefaults ? report : report.withoutWarm()).withProblem(problem)
+                                : answer);
+            }
+            case PlacementCall.Reserve reserve -> reserve(reserve);
+            case PlacementCall.Withdraw(var withdraw) -> eventLoop.request(withdraw);
+            case PlacementCall.ForKeyLock other ->
+                throw new IllegalArgumentException(
+                        "internal error: the agent received a lock request, which agents do not handle: " + other);
+            case PlacementCall.ForQuota other ->
+                throw new IllegalArgumentException(
+                        "internal error: the agent received a quota request, which agents do not handle: " + other);
+        };
+    }
+
+    private Optional<NodeAnswer> reserve(PlacementCall.Reserve reserve) throws InterruptedException {
+        SessionKey key = reserve.key();
+        Optional<AppCatalog.Entry> entry = appCatalog.find(key);
+        Optional<String> problem = findProblem(key, entry, reserve.selection());
+        if (entry.isPresent() && problem.isEmpty()) {
+            guests.expect(key.owner(), entry.get().app());
+            App app = entry.get().app().withSelection(reserve.selection());
+            Optional<String> fingerprint = warmFingerprint(app);
+            return eventLoop.request(reserve.event(
+                    app,
+                    AgentContext.newId(),
+                    fingerprint,
+                    newSharedSessionId(app, fingerprint),
+                    agentContext.users().accountOf(key.owner())));
+        }
+        return Optional.of(findLiveSession(key)
+                .<NodeAnswer>map(NodeAnswer.Existing::new)
+                .orElseGet(() -> new NodeAnswer.Impossible(problem.orElseThrow())));
+    }
+
+    /// @param fingerprint the fingerprint that a warm session must have to be claimed; see `NodeEvent.Start.warm`
+    StartResult start(SessionKey key, App app, RequestId requestId, Optional<String> fingerprint)
+            throws InterruptedException {
+        guests.expect(key.owner(), app);
+        NodeEvent event = new NodeEvent.Start(
+                key,
+                app,
+                AgentContext.newId(),
+                requestId.value(),
+                fingerprint,
+                newSharedSessionId(app, fingerprint),
+                agentContext.users().accountOf(key.owner()));
+        return eventLoop
+                .request(event)
+                .map(SessionReserver::toStartResult)
+                .orElseGet(() -> new StartResult.Impossible(BUSY));
+    }
+
+    /// Returns an ID for a new shared session if the app has several seats per process. See `NodeEvent.Start`.
+    private static Optional<SessionId> newSharedSessionId(App app, Optional<String> fingerprint) {
+        return fingerprint.filter(_ -> app.launching().seats() > 1).map(_ -> AgentContext.newId());
+    }
+
+    private static StartResult toStartResult(NodeAnswer answer) {
+        return switch (answer) {
+            case NodeAnswer.Granted(var session) -> new StartResult.Granted(session);
+            case NodeAnswer.Existing(var session) -> new StartResult.Existing(session);
+            case NodeAnswer.Full(var shortage, var retryAfter) -> new StartResult.Full(shortage, retryAfter);
+            case NodeAnswer.Draining() -> new StartResult.Draining();
+            case NodeAnswer.Impossible(var reason) -> new StartResult.Impossible(reason);
+            // A local start request has no fencing token and is never withdrawn.
+            case NodeAnswer.Superseded superseded ->
+                throw new IllegalStateException(
+                        "internal error: a start request without a fencing token received an unexpected response: "
+                                + superseded);
+            case NodeAnswer.Restarted restarted ->
+                throw new IllegalStateException(
+                        "internal error: a start request without an epoch received an unexpected response: "
+                                + restarted);
+            case NodeAnswer.Withdrawn withdrawn ->
+                new StartResult.Impossible("this request was canceled; start the session again");
+            case NodeAnswer.Report report ->
+                throw new IllegalStateException("unexpected response to a start request: " + report);
+            case NodeAnswer.Current now ->
+                throw new IllegalStateException("unexpected response to a start request: " + now);
+            case NodeAnswer.Nothing nothing -> throw new IllegalStateException("no response to a start request");
+        };
+    }
+
+    private Optional<Session> findLiveSession(SessionKey key) {
+        return viewPublisher.current().sessions().values().stream()
+                .filter(session -> session.key().equals(key) && session.state().isLive())
+                .findFirst();
+    }
+}

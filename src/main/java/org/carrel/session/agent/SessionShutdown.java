@@ -1,0 +1,326 @@
+package org.carrel.session.agent;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.carrel.domain.node.NodeEvent;
+import org.carrel.domain.node.RestartBackoff;
+import org.carrel.domain.session.End;
+import org.carrel.domain.session.Handle;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.SessionState.Draining;
+import org.carrel.domain.session.SessionState.Ended;
+import org.carrel.domain.session.Workload;
+import org.carrel.launch.Launcher;
+import org.carrel.launch.Launcher.Activity;
+import org.carrel.launch.Launcher.Signal;
+import org.carrel.launch.Launcher.WorkloadStatus;
+import org.carrel.session.kind.KindDriver;
+import org.carrel.session.kind.KindDriver.StopStep;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Stops a session and cleans up after it. The methods block, and each call runs on its own virtual thread.
+final class SessionShutdown {
+    private static final Logger log = LoggerFactory.getLogger(SessionShutdown.class);
+    private static final Duration MIN_POLL_INTERVAL = Duration.ofMillis(5);
+    private static final Duration MAX_POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration MAX_STEP_TIMEOUT = Duration.ofSeconds(30);
+    /// The maximum time for a session to save its state. Saving many gigabytes takes minutes.
+    private static final Duration SAVE_TIMEOUT = Duration.ofMinutes(10);
+
+    /// How long to watch for a restart after the last lease to an attached server has closed. The period exceeds
+    /// both the age of a launcher's cached status and the time that the server needs to start a process for a
+    /// request.
+    private static final Duration QUIET_PERIOD = Duration.ofMillis(1500);
+    /// The maximum time to wait for leases to close. Gateways close connections that last longer.
+    private static final Duration LEASE_CLOSE_TIMEOUT = Duration.ofSeconds(35);
+
+    private static final int MAX_STOP_ATTEMPTS = 3;
+    /// The maximum number of attempts to delete a session's files. The attempts span about an hour.
+    private static final int MAX_DELETE_ATTEMPTS = 60;
+
+    private final AgentContext agentContext;
+
+    SessionShutdown(AgentContext agentContext) {
+        this.agentContext = agentContext;
+    }
+
+    /// Runs the stop steps of the session's kind, gentlest first, and then sends SIGKILL. The end is reported only
+    /// if it was observed. Otherwise, the node later requests a forced stop, which is ignored while a graceful stop
+    /// is still in progress.
+    void stop(Session session, Workload workload, boolean force) throws InterruptedException {
+        Optional<SessionRuntime> sessionRuntime =
+                Optional.ofNullable(agentContext.runtimes().get(session.id()));
+        if (force && sessionRuntime.filter(SessionRuntime::isAwaitingStop).isPresent()) return;
+        if (sessionRuntime.isPresent() && session.state() instanceof Draining draining)
+            agentContext.updateRecord(sessionRuntime.get(), known -> known.stopping(draining.because()));
+        boolean attached = agentContext
+                .launcher(workload.handle())
+                .filter(Launcher::attaches)
+                .isPresent();
+        boolean ended = attached && sessionRuntime.isPresent()
+                ? stopAttached(session.id(), workload, sessionRuntime.get())
+                : stopWorkload(session.id(), workload, sessionRuntime, force);
+        if (ended) agentContext.events().send(new NodeEvent.Gone(session.id(), new End.Stopped("carrel")));
+    }
+
+    private boolean stopWorkload(
+            SessionId id, Workload workload, Optional<SessionRuntime> sessionRuntime, boolean force)
+            throws InterruptedException {
+        if (!force && sessionRuntime.isPresent()) {
+            for (StopStep step : steps(sessionRuntime.get().record())) {
+                OptionalLong targetPid = pid(workload.handle());
+                runStep(step, workload, sessionRuntime.get().record());
+                if (awaitGracefulExit(step.timeout(), workload.handle(), targetPid, sessionRuntime.get())) return true;
+            }
+        }
+        if (isAlive(workload.handle())) {
+            signal(workload.handle(), Signal.KILL);
+            if (!awaitExit(KILL_TIMEOUT, workload.handle())) {
+                log.error("could not kill session session={} handle={}", id, workload.handle());
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// Stops a session of an attached server. The server keeps running and starts a new workload for any request
+    /// that was in flight, so the stop is repeated until the session stays stopped.
+    private boolean stopAttached(SessionId id, Workload workload, SessionRuntime sessionRuntime)
+            throws InterruptedException {
+        for (int round = 1; round <= MAX_STOP_ATTEMPTS; round++) {
+            if (!stopWorkload(id, workload, Optional.of(sessionRuntime), false)) return false;
+            if (!resumesAfterStop(workload.handle(), sessionRuntime)) return true;
+            log.info("a session resumed while Carrel was stopping it session={} attempt={}", id, round);
+        }
+        log.warn("gave up stopping a session, because something outside Carrel keeps resuming it session={}", id);
+        return true;
+    }
+
+    /// Waits for the workload to stop gracefully, and extends the wait while the workload is saving its state.
+    ///
+    /// @param targetPid the PID of the process that was asked to stop. A different PID means that a request started
+    ///     a new process, which has not been asked yet.
+    private boolean awaitGracefulExit(
+            Duration timeout, Handle handle, OptionalLong targetPid, SessionRuntime sessionRuntime)
+            throws InterruptedException {
+        long startNanos = System.nanoTime();
+        long minWaitNanos = (timeout.compareTo(MAX_STEP_TIMEOUT) < 0 ? timeout : MAX_STEP_TIMEOUT).toNanos();
+        while (isAlive(handle) && pid(handle).equals(targetPid)) {
+            sessionRuntime.markAwaitingStop();
+            long waited = System.nanoTime() - startNanos;
+            if (waited > SAVE_TIMEOUT.toNanos() || waited > minWaitNanos && !isSaving(handle, sessionRuntime.record()))
+                return false;
+            pause(waited);
+        }
+        return true;
+    }
+
+    private boolean isSaving(Handle handle, SessionRecord record) {
+        try {
+            KindDriver driver = agentContext.kinds().get(record.kind());
+            if (driver != null && driver.isSaving(record.served())) return true;
+            Optional<Launcher> launcher = agentContext.launcher(handle);
+            return launcher.isPresent()
+                    && launcher.get().activity(handle).filter(Activity::saving).isPresent();
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+
+    private boolean resumesAfterStop(Handle handle, SessionRuntime sessionRuntime) throws InterruptedException {
+        long startNanos = System.nanoTime();
+        // The quiet time starts when the last request is seen to have ended. It must not run out while this thread
+        // is not scheduled and a request is still open.
+        OptionalLong quietSince = OptionalLong.empty();
+        while (true) {
+            long now = System.nanoTime();
+            if (sessionRuntime.openLeases() > 0 && now - startNanos < LEASE_CLOSE_TIMEOUT.toNanos())
+                quietSince = OptionalLong.empty();
+            else if (quietSince.isEmpty()) quietSince = OptionalLong.of(now);
+            else if (now - quietSince.getAsLong() >= QUIET_PERIOD.toNanos()) break;
+            if (isAlive(handle)) return true;
+            Thread.sleep(MAX_POLL_INTERVAL);
+        }
+        return isAlive(handle);
+    }
+
+    /// Removes the session's sockets, temporary files and stray processes, and records its end on disk.
+    void clean(Session session) {
+        SessionId id = session.id();
+        Optional<SessionRuntime> sessionRuntime =
+                Optional.ofNullable(agentContext.runtimes().get(id));
+        Optional<SessionRecord> record = sessionRuntime.map(SessionRuntime::record);
+        record.flatMap(SessionRecord::handle).ifPresent(handle -> clean(id, handle));
+        if (session.state() instanceof Ended(var _, var at))
+            record.flatMap(SessionRecord::handle)
+                    .flatMap(agentContext::launcher)
+                    .flatMap(launcher -> launcher.writtenFiles(id))
+                    .ifPresent(collected -> keepWrittenFiles(session, at, collected));
+        removeSocket(id);
+        // Ended sessions are cleaned up again after a restart, but their end is recorded only once.
+        boolean isNewlyEnded = record.flatMap(SessionRecord::endedAt).isEmpty();
+        if (isNewlyEnded && session.state() instanceof Ended(var end, var at)) {
+            sessionRuntime.ifPresent(known -> agentContext.updateRecord(known, before -> before.ended(end, at)));
+            log.info(
+                    "session ended session={} app={} owner={} why={}",
+                    id,
+                    session.app(),
+                    session.owner(),
+                    end.sentence());
+        }
+    }
+
+    private void keepWrittenFiles(Session session, Instant endedAt, Path collected) {
+        try {
+            WrittenFileStore.of(agentContext.settings()).save(session, endedAt, collected);
+        } catch (IOException failed) {
+            log.warn(
+                    "could not save the files that a session wrote session={} cause={}",
+                    session.id(),
+                    failed.toString());
+        }
+    }
+
+    /// Kills and cleans up a workload that started after its launch was abandoned.
+    void discard(SessionId id, Workload workload) throws InterruptedException {
+        log.warn(
+                "killing a session's process or container, because it started after the launch was abandoned"
+                        + " session={}",
+                id);
+        signal(workload.handle(), Signal.KILL);
+        awaitExit(KILL_TIMEOUT, workload.handle());
+        clean(id, workload.handle());
+        removeSocket(id);
+    }
+
+    /// Deletes the files and the record of an ended session. Retries if the files are still in use, because a
+    /// visitor's UID stays allocated until they are deleted. If all attempts fail, the next agent tries again.
+    void forget(SessionId id) throws InterruptedException {
+        Optional<SessionRuntime> sessionRuntime =
+                Optional.ofNullable(agentContext.runtimes().remove(id));
+        Launcher launcher = sessionRuntime
+                .flatMap(known -> known.record().handle())
+                .flatMap(agentContext::launcher)
+                .orElse(agentContext.launcher());
+        for (int failures = 1; ; failures++) {
+            try {
+                launcher.forget(id);
+                agentContext.journal().delete(id);
+                return;
+            } catch (IOException e) {
+                boolean last = failures == MAX_DELETE_ATTEMPTS;
+                if (last || failures == 1)
+                    log.warn(
+                            "could not delete the files of an ended session session={} will_retry={} cause={}",
+                            id,
+                            !last,
+                            e.toString());
+                if (last) return;
+            }
+            Thread.sleep(RestartBackoff.delay(failures));
+        }
+    }
+
+    private List<StopStep> steps(SessionRecord record) {
+        return Optional.ofNullable(agentContext.kinds().get(record.kind()))
+                .map(driver -> driver.stopSteps(record.served()))
+                .orElse(List.of(new StopStep.Send(Signal.TERM, Duration.ofSeconds(5))));
+    }
+
+    private void runStep(StopStep step, Workload workload, SessionRecord record) throws InterruptedException {
+        switch (step) {
+            case StopStep.Send(var signal, var timeout) -> signal(workload.handle(), signal);
+            case StopStep.Post(var path, var timeout) -> post(path, record, timeout);
+        }
+    }
+
+    private void post(String path, SessionRecord record, Duration timeout) throws InterruptedException {
+        Thread asking = Thread.ofVirtual().name("stop " + record.id()).start(() -> {
+            try {
+                ReadinessProbe.requestStatus("POST", record.endpoint(), path, agentContext.injectedHeaders(record));
+            } catch (IOException e) {
+                log.info(
+                        "could not ask a session to shut down gracefully session={} cause={}",
+                        record.id(),
+                        e.toString());
+            }
+        });
+        if (!asking.join(timeout.compareTo(MAX_STEP_TIMEOUT) < 0 ? timeout : MAX_STEP_TIMEOUT)) asking.interrupt();
+    }
+
+    private void signal(Handle handle, Signal signal) {
+        try {
+            Optional<Launcher> launcher = agentContext.launcher(handle);
+            if (launcher.isPresent()) launcher.get().signal(handle, signal);
+        } catch (IOException e) {
+            log.warn("could not send signal signal={} handle={} cause={}", signal, handle, e.toString());
+        }
+    }
+
+    private boolean awaitExit(Duration timeout, Handle handle) throws InterruptedException {
+        long startNanos = System.nanoTime();
+        long maxWaitNanos = (timeout.compareTo(MAX_STEP_TIMEOUT) < 0 ? timeout : MAX_STEP_TIMEOUT).toNanos();
+        while (isAlive(handle)) {
+            long waited = System.nanoTime() - startNanos;
+            if (waited > maxWaitNanos) return false;
+            pause(waited);
+        }
+        return true;
+    }
+
+    /// Sleeps for a period that grows with the time already waited. Most workloads exit within milliseconds, so
+    /// short initial pauses spare the user a delay and keep the ledger's end time accurate.
+    private static void pause(long waited) throws InterruptedException {
+        Thread.sleep(
+                Duration.ofNanos(Math.clamp(waited / 8, MIN_POLL_INTERVAL.toNanos(), MAX_POLL_INTERVAL.toNanos())));
+    }
+
+    private boolean isAlive(Handle handle) {
+        return agentContext.inspect(handle) instanceof WorkloadStatus.Alive;
+    }
+
+    /// Returns the current PID of an attached server's workload, whose process can be replaced. Returns empty for
+    /// other workloads, which keep the same process.
+    private OptionalLong pid(Handle handle) {
+        return agentContext
+                .launcher(handle)
+                .filter(Launcher::attaches)
+                .map(launcher -> launcher.pid(handle))
+                .orElse(OptionalLong.empty());
+    }
+
+    private void clean(SessionId id, Handle handle) {
+        try {
+            Optional<Launcher> launcher = agentContext.launcher(handle);
+            if (launcher.isPresent()) launcher.get().clean(id, handle);
+        } catch (IOException e) {
+            log.warn("could not clean up session session={} cause={}", id, e.toString());
+        }
+    }
+
+    /// Removes any socket directory that the launcher or a failed launch left behind.
+    private void removeSocket(SessionId id) {
+        Path directory = agentContext.socketDirectory(id);
+        if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) return;
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+            for (Path file : files) Files.deleteIfExists(file);
+            Files.deleteIfExists(directory);
+        } catch (NotDirectoryException e) {
+            log.warn("found a file where a session's socket directory should be session={} path={}", id, directory);
+        } catch (IOException e) {
+            log.warn("could not remove socket session={} cause={}", id, e.toString());
+        }
+    }
+}

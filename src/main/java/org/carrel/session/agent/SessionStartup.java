@@ -1,0 +1,564 @@
+package org.carrel.session.agent;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.carrel.base.file.FileTimeouts;
+import org.carrel.base.http.Header;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
+import org.carrel.config.catalog.AppCatalog;
+import org.carrel.domain.app.App;
+import org.carrel.domain.app.Hosting;
+import org.carrel.domain.app.Published;
+import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.machine.ResourceLimits;
+import org.carrel.domain.node.NodeEvent;
+import org.carrel.domain.route.Addresses;
+import org.carrel.domain.session.End;
+import org.carrel.domain.session.Handle;
+import org.carrel.domain.session.Seats;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.SessionState.Starting;
+import org.carrel.domain.session.SignOn;
+import org.carrel.domain.session.Workload;
+import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.Owner.Role;
+import org.carrel.domain.user.UserId;
+import org.carrel.domain.user.Visitor;
+import org.carrel.feature.publishing.model.Variables;
+import org.carrel.launch.LaunchException;
+import org.carrel.launch.LaunchSpec;
+import org.carrel.launch.Launcher;
+import org.carrel.launch.Launcher.Listener;
+import org.carrel.launch.Launcher.WorkloadStatus;
+import org.carrel.launch.PrivateEnvironment;
+import org.carrel.session.SessionExtras.Pieces;
+import org.carrel.session.kind.KindDriver;
+import org.carrel.session.kind.KindDriver.Plan;
+import org.carrel.session.kind.KindDriver.Probe;
+import org.carrel.session.kind.KindDriver.Site;
+import org.carrel.session.kind.WorkingCopy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Launches a session that has left the queue and probes the session until it is ready. The methods block, and each
+/// call runs on its own virtual thread.
+final class SessionStartup {
+    private static final Logger log = LoggerFactory.getLogger(SessionStartup.class);
+    static final Duration MIN_PAUSE = Duration.ofMillis(2);
+    static final Duration MAX_PAUSE = Duration.ofMillis(250);
+    /// The pause between probes is the elapsed time divided by this number, which limits how much polling delays a
+    /// start.
+    private static final int PAUSE_DIVISOR = 64;
+
+    private static final Duration LIVENESS_CHECK_INTERVAL = Duration.ofMillis(100);
+    /// The timeout for one probe. It is long because a workload may accept a connection and then compute. An exit
+    /// of the workload is still detected during the wait.
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
+    /// A probe that times out in less than this time is inconclusive, because the app may not have had time to
+    /// respond.
+    private static final Duration MIN_CONCLUSIVE_TIMEOUT = Duration.ofSeconds(1);
+
+    /// The timeout for accessing an app's files. A sleeping disk needs ten seconds to spin up.
+    private static final Duration APP_FILES_TIMEOUT = Duration.ofSeconds(20);
+
+    /// How long to wait for a published app's files before telling the user that the files are being downloaded.
+    private static final Duration RELEASE_WAIT = Duration.ofSeconds(1);
+
+    /// The name of the access token file in the session's directory.
+    static final String ACCESS_TOKEN = "access-token";
+
+    private static final String ACCESS_TOKEN_VARIABLE = "CARREL_OIDC_ACCESS_TOKEN_FILE";
+
+    private static final String NOT_LISTENING_MESSAGE = "the app is not listening for connections";
+    private static final Set<String> NOT_LISTENING_ERRORS = Set.of("Connection refused", "No such file or directory");
+
+    private final AgentContext agentContext;
+    private final Views views;
+    private final AppCatalog appCatalog;
+    private final ExecutorService threads;
+    private final ForkParentSupervisor parentSupervisor;
+    private final SlowFileWaiter files;
+    private final GpuVariables gpus;
+
+    SessionStartup(
+            AgentContext agentContext,
+            Views views,
+            AppCatalog appCatalog,
+            ExecutorService threads,
+            ForkParentSupervisor parentSupervisor,
+            GpuVariables gpus) {
+        this.gpus = gpus;
+        this.agentContext = agentContext;
+        this.views = views;
+        this.appCatalog = appCatalog;
+        this.threads = threads;
+        this.parentSupervisor = parentSupervisor;
+        this.files = new SlowFileWaiter(threads, agentContext.events());
+    }
+
+    /// Writes the session record to the journal, launches the workload, and then adds the workload's handle to the
+    /// record.
+    void launch(Session session, App app) throws InterruptedException {
+        SessionId id = session.id();
+        try {
+            agentContext.failpoint().at("before intent");
+            KindDriver driver = Optional.ofNullable(agentContext.kinds().get(session.kind()))
+                    .orElseThrow(() ->
+                            new LaunchException("apps of kind " + session.kind() + " cannot run on " + session.node()));
+            Launcher launcher = agentContext.launcher(app);
+            if (!awaitDownloads(id, app, launcher)) return;
+            if (driver.keepsFiles(app)) {
+                Owner user = account(app, driver.runsAs(app, session.owner()), id);
+                files.await(id, () -> {
+                    launcher.awaitHome(user);
+                    return user;
+                });
+            }
+            Endpoint endpoint = app.attachment().isPresent()
+                    ? launcher.resolveEndpoint(app.attachment().get().server())
+                    : endpoint(driver.endpointType(app), id);
+            Optional<SignOn> signOn = driver.signOn(app, session.owner());
+            KindDriver.Secret secret = AgentContext.newSecret();
+            Plan plan = plan(
+                    driver,
+                    session,
+                    app,
+                    new Site(
+                            id,
+                            launcher.directory(id).toString(),
+                            endpoint,
+                            prefix(session, app),
+                            secret,
+                            session.key().name()));
+            SessionRecord record = initialRecord(session, app, endpoint, secret, signOn, plan);
+            agentContext.journal().write(record);
+            agentContext.disk().recordSuccess();
+            SessionRuntime runtime =
+                    new SessionRuntime(record, agentContext.time().instant());
+            agentContext.runtimes().put(id, runtime);
+            agentContext.failpoint().at("after intent");
+            runtime.recordLaunch(agentContext.time().instant());
+            Pieces extras = buildExtras(session, app, plan, runsAsOwner(session, app, driver), launcher);
+            LaunchSpec spec = spec(session, app, driver, endpoint, signOn, plan, extras);
+            Handle handle = launcher.launch(app.launching()
+                    .published()
+                    .map(it ->
+                            PrivateEnvironment.wrap(spec, Variables.withDefaults(it.secrets()), launcher.directory(id)))
+                    .orElse(spec));
+            agentContext.failpoint().at("after launch");
+            // Keep the workload even if its handle cannot be saved, because adoption can find the workload by its
+            // marker.
+            agentContext.updateRecord(runtime, known -> known.launched(handle));
+            agentContext.failpoint().at("after handle");
+            agentContext.events().send(new NodeEvent.Launched(id, agentContext.workload(handle, endpoint)));
+        } catch (LaunchException e) {
+            reportLaunchFailure(session, "could not launch the session: " + e.getMessage());
+        } catch (ClosedByInterruptException e) {
+            throw new InterruptedException("the agent is shutting down");
+        } catch (IOException e) {
+            agentContext.disk().recordFailure(e);
+            reportLaunchFailure(
+                    session,
+                    agentContext.disk().findProblem().orElse("could not write the session record: " + e.getMessage()));
+        } catch (IllegalArgumentException e) {
+            // Kind drivers throw this exception if they cannot plan the launch, for example because the directory
+            // contains no app.
+            reportLaunchFailure(session, "could not launch the app " + session.app() + ": " + e.getMessage());
+        } catch (RuntimeException e) {
+            log.error("unexpected error while launching session session={} app={}", id, session.app(), e);
+            reportLaunchFailure(session, "could not launch the app " + session.app() + ": " + e.getMessage());
+        }
+    }
+
+    /// Combines the node's session extras with the environment variables that the app needs.
+    private Pieces buildExtras(Session session, App app, Plan plan, boolean runsAsOwner, Launcher launcher) {
+        Pieces given = agentContext.sessionExtras().of(session, app, prefix(session, app));
+        boolean accessToken = given.accessToken() && runsAsOwner;
+        Map<String, String> all = new HashMap<>(given.environment());
+        all.putAll(plan.environment());
+        app.storage()
+                .flatMap(agentContext.launcher()::home)
+                .ifPresent(home -> all.put(Hosting.DATA_DIRECTORY, home.toString()));
+        // Programs cache credentials in HOME, so the app's users must not share it.
+        if (app.storage().isPresent())
+            all.putIfAbsent(
+                    "HOME", launcher.directory(session.id()).resolve("tmp").toString());
+        if (accessToken)
+            all.put(
+                    ACCESS_TOKEN_VARIABLE,
+                    launcher.directory(session.id()).resolve(ACCESS_TOKEN).toString());
+        gpus.addTo(all, session.gpus(), app.runsInContainer());
+        return new Pieces(all, given.labels(), accessToken);
+    }
+
+    /// Returns whether the session's processes belong to its user alone. Warm, shared, forked and published
+    /// sessions run under separate accounts, and an attached server has its own rules.
+    private static boolean runsAsOwner(Session session, App app, KindDriver driver) {
+        return session.owner() instanceof UserId
+                && app.attachment().isEmpty()
+                && app.storage().isEmpty()
+                && app.launching().published().isEmpty()
+                && driver.runsAs(app, session.owner()).equals(session.owner());
+    }
+
+    /// Prepares the app and waits for its files, reporting the download progress.
+    /// @return false if the start was canceled in the meantime
+    private boolean awaitDownloads(SessionId id, App app, Launcher launcher)
+            throws LaunchException, InterruptedException {
+        boolean[] reportedProgress = {false};
+        Launcher.ProgressListener fetched = percent -> {
+            reportedProgress[0] = true;
+            agentContext.events().send(new NodeEvent.Fetching(id, OptionalInt.of(percent)));
+        };
+        launcher.prepare(app, fetched);
+        Optional<Published> published = app.launching().published();
+        try {
+            while (published.isPresent() && !appCatalog.awaitFiles(published.get(), RELEASE_WAIT)) {
+                if (!isStarting(id)) return false;
+                fetched.onProgress(0);
+            }
+        } catch (IOException lacking) {
+            throw new LaunchException(String.valueOf(lacking.getMessage()), lacking);
+        }
+        if (!reportedProgress[0]) return true;
+        agentContext.events().send(new NodeEvent.Fetching(id, OptionalInt.empty()));
+        return isStarting(id);
+    }
+
+    /// Creates the launch plan. A timeout applies, because kind drivers read the app's directory.
+    private Plan plan(KindDriver driver, Session session, App app, Site site)
+            throws LaunchException, InterruptedException {
+        FileTimeouts.Work<Plan> plan = () ->
+                WorkingCopy.wrap(parentSupervisor.plan(driver, session, app, site), driver, app, session.owner(), site);
+        return files.await(
+                session.id(),
+                () -> app.directory().isPresent()
+                        ? agentContext.appFiles().run(Path.of(app.directory().get()), APP_FILES_TIMEOUT, plan)
+                        : plan.run());
+    }
+
+    /// Returns the URL path prefix under which the session is served.
+    private static String prefix(Session session, App app) {
+        if (!session.owner().is(Role.SERVICE)) return Addresses.SESSION_PREFIX + session.id();
+        boolean ownHost = app.service().filter(it -> !it.hosts().isEmpty()).isPresent();
+        return ownHost ? "" : Addresses.SERVICE_PREFIX + session.app();
+    }
+
+    /// Records the new owner of a warm session or seat. The user gets access only after the record is on disk,
+    /// because the session could otherwise be assigned to another user after a crash.
+    void claim(Session session, Workload workload) throws InterruptedException {
+        SessionId id = session.id();
+        Optional<SessionId> shared = Seats.sharedSessionOf(workload);
+        SessionRuntime runtime = shared.isPresent()
+                ? agentContext.runtimes().computeIfAbsent(id, _ -> seat(session, workload, shared.get()))
+                : runtime(id);
+        runtime.recordInput(agentContext.time().instant());
+        LastUseFile.JUST_NOW.write(
+                agentContext.journal().directory(id), runtime.swapSavedIdleTimes(LastUseFile.JUST_NOW));
+        try {
+            agentContext.failpoint().at("before claim");
+            runtime.change(known -> known.claimed(session), agentContext.journal()::write);
+            agentContext.disk().recordSuccess();
+            agentContext.failpoint().at("after claim");
+        } catch (ClosedByInterruptException e) {
+            throw new InterruptedException("the agent is shutting down");
+        } catch (IOException e) {
+            agentContext.disk().recordFailure(e);
+            String cause =
+                    agentContext.disk().findProblem().orElse("could not write the session record: " + e.getMessage());
+            agentContext.events().send(new NodeEvent.ProbeFailed(id, new End.Failed(cause, List.of())));
+            return;
+        }
+        // The session has already passed its readiness check, so only check that it is still alive.
+        WorkloadStatus life = agentContext.inspect(workload.handle());
+        agentContext
+                .events()
+                .send(
+                        isRunning(life)
+                                ? new NodeEvent.ProbeSucceeded(id)
+                                : new NodeEvent.Gone(id, agentContext.startFailure(id, life)));
+    }
+
+    private SessionRuntime seat(Session session, Workload workload, SessionId shared) {
+        SessionRecord record = runtime(shared).record().seat(session.id(), session.demand(), workload.handle());
+        return new SessionRuntime(record, agentContext.time().instant());
+    }
+
+    private SessionRuntime runtime(SessionId id) {
+        return Optional.ofNullable(agentContext.runtimes().get(id))
+                .orElseThrow(() -> new IllegalStateException("no record found for session " + id));
+    }
+
+    /// Probes the session until it responds as its kind requires, its process ends, or the deadline passes.
+    void probe(Session session, Workload workload) throws InterruptedException {
+        SessionId id = session.id();
+        SessionRecord record = runtime(id).record();
+        Instant deadline = session.state() instanceof Starting starting ? starting.deadline() : Instant.MIN;
+        long startNanos = System.nanoTime();
+        String last = "the app did not respond";
+        while (isStarting(id)) {
+            WorkloadStatus life = agentContext.inspect(workload.handle());
+            if (!isRunning(life)) {
+                agentContext.events().send(new NodeEvent.Gone(id, agentContext.startFailure(id, life)));
+                return;
+            }
+            ProbeResult attempt = probeOnce(workload, record, probeTimeout(deadline));
+            if (attempt instanceof ProbeResult.Success) {
+                agentContext.failpoint().at("answered");
+                agentContext.events().send(new NodeEvent.ProbeSucceeded(id));
+                return;
+            }
+            if (attempt instanceof ProbeResult.Refused(var reason)) {
+                agentContext
+                        .events()
+                        .send(new NodeEvent.ProbeFailed(id, new End.Failed(reason, agentContext.lastLines(id))));
+                return;
+            }
+            if (attempt instanceof ProbeResult.NotReady(var reason)) last = reason;
+            // A probe that the deadline cut short is inconclusive, so report the result of the previous probe.
+            if (!agentContext.time().instant().isBefore(deadline)) {
+                String cause =
+                        "the app was not ready within " + record.startTimeout().toSeconds() + " s: " + last;
+                agentContext
+                        .events()
+                        .send(new NodeEvent.ProbeFailed(id, new End.Failed(cause, agentContext.lastLines(id))));
+                return;
+            }
+            awaitNextProbe(workload.endpoint(), startNanos);
+        }
+    }
+
+    /// Waits until the next probe is due. The socket does not exist for most of a start, and checking for the file
+    /// is much cheaper than probing. The wait ends after `LIVENESS_CHECK_INTERVAL` in any case, because the process
+    /// may have exited.
+    private static void awaitNextProbe(Endpoint endpoint, long startNanos) throws InterruptedException {
+        long latest = System.nanoTime() + LIVENESS_CHECK_INTERVAL.toNanos();
+        do Thread.sleep(pause(Duration.ofNanos(System.nanoTime() - startNanos)));
+        while (endpoint instanceof Endpoint.Unix(var socket)
+                && !Files.exists(Path.of(socket))
+                && System.nanoTime() - latest < 0);
+    }
+
+    /// Returns the pause between two probes. The pause grows with the elapsed time, so a fast start is detected
+    /// promptly and probing does not burden a slow start.
+    static Duration pause(Duration waited) {
+        Duration part = waited.dividedBy(PAUSE_DIVISOR);
+        if (part.compareTo(MIN_PAUSE) < 0) return MIN_PAUSE;
+        return part.compareTo(MAX_PAUSE) < 0 ? part : MAX_PAUSE;
+    }
+
+    private sealed interface ProbeResult {
+        record Success() implements ProbeResult {}
+
+        record NotReady(String reason) implements ProbeResult {}
+
+        /// The app rejected the session, and retrying will not help.
+        record Refused(String reason) implements ProbeResult {}
+
+        record Inconclusive() implements ProbeResult {}
+    }
+
+    private Duration probeTimeout(Instant deadline) {
+        Duration left = Duration.between(agentContext.time().instant(), deadline);
+        return left.compareTo(PROBE_TIMEOUT) < 0 ? left : PROBE_TIMEOUT;
+    }
+
+    private ProbeResult probeOnce(Workload workload, SessionRecord record, Duration timeout)
+            throws InterruptedException {
+        if (!(workload.endpoint() instanceof Endpoint.Tcp port)) return probeWithTimeout(workload, record, timeout);
+        try {
+            return switch (listener(workload.handle(), port)) {
+                case WORKLOAD -> probeWithTimeout(workload, record, timeout);
+                case NOBODY -> new ProbeResult.NotReady(NOT_LISTENING_MESSAGE);
+                case STRANGER -> new ProbeResult.NotReady("port " + port.port() + " is in use by another process");
+            };
+        } catch (IOException e) {
+            return new ProbeResult.NotReady(
+                    "could not determine which process is using port " + port.port() + ": " + e.getMessage());
+        }
+    }
+
+    private ProbeResult probeWithTimeout(Workload workload, SessionRecord record, Duration timeout)
+            throws InterruptedException {
+        Future<ProbeResult> asked =
+                threads.submit(() -> sendProbe(workload, record, agentContext.injectedHeaders(record)));
+        long deadlineNanos = timeout.toNanos() + System.nanoTime();
+        try {
+            while (true) {
+                try {
+                    return asked.get(LIVENESS_CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                } catch (TimeoutException e) {
+                    boolean alive = isRunning(agentContext.inspect(workload.handle()));
+                    if (!alive || !isStarting(record.id()))
+                        return new ProbeResult.NotReady("the app stopped during the readiness check");
+                    if (System.nanoTime() <= deadlineNanos) continue;
+                    if (timeout.compareTo(MIN_CONCLUSIVE_TIMEOUT) < 0) return new ProbeResult.Inconclusive();
+                    return new ProbeResult.NotReady(
+                            "the app accepted a connection but did not respond within " + timeout.toSeconds() + " s");
+                }
+            }
+        } catch (ExecutionException e) {
+            Throwable cause = e.getCause();
+            String reason = String.valueOf(cause instanceof IOException ? cause.getMessage() : cause);
+            return new ProbeResult.NotReady(NOT_LISTENING_ERRORS.contains(reason) ? NOT_LISTENING_MESSAGE : reason);
+        } finally {
+            asked.cancel(true);
+        }
+    }
+
+    private static boolean isRunning(WorkloadStatus life) {
+        return life instanceof WorkloadStatus.Alive || life instanceof WorkloadStatus.Suspended;
+    }
+
+    private ProbeResult sendProbe(Workload workload, SessionRecord record, List<Header> inject) throws IOException {
+        return switch (record.probe()) {
+            case Probe.Get(var path, var from, var to) -> {
+                int status = ReadinessProbe.requestStatus("GET", workload.endpoint(), path, inject);
+                KindDriver driver = agentContext.kinds().get(record.kind());
+                Optional<String> refusal = driver == null ? Optional.empty() : driver.refusal(record.served(), inject);
+                if (refusal.isPresent()) yield new ProbeResult.Refused(refusal.get());
+                yield status >= from && status <= to
+                        ? new ProbeResult.Success()
+                        : new ProbeResult.NotReady("the app responded with HTTP status " + status);
+            }
+            case Probe.Greeting(var expectedPrefix, var bytes) ->
+                ReadinessProbe.readGreeting(workload.endpoint(), bytes).startsWith(expectedPrefix)
+                        ? new ProbeResult.Success()
+                        : new ProbeResult.NotReady("the app's first message did not start with " + expectedPrefix);
+        };
+    }
+
+    /// Determines which process listens on the port. Another process may have bound the port first, and that
+    /// process must never receive the session's traffic.
+    private Listener listener(Handle handle, Endpoint.Tcp port) throws IOException {
+        var launcher = agentContext.launcher(handle);
+        return launcher.isPresent() ? launcher.get().listener(handle, port) : Listener.STRANGER;
+    }
+
+    private boolean isStarting(SessionId id) {
+        View view = views.current();
+        return view.session(id)
+                .filter(session -> session.state() instanceof Starting)
+                .isPresent();
+    }
+
+    private void reportLaunchFailure(Session session, String cause) throws InterruptedException {
+        log.warn("could not launch session session={} app={} cause={}", session.id(), session.app(), cause);
+        agentContext
+                .events()
+                .send(new NodeEvent.LaunchFailed(
+                        session.id(), new End.Failed(cause, agentContext.lastLines(session.id()))));
+    }
+
+    private Endpoint endpoint(KindDriver.EndpointType listening, SessionId id) throws IOException {
+        return switch (listening) {
+            case SOCKET ->
+                new Endpoint.Unix(agentContext.socketDirectory(id).resolve("s").toString());
+            case PORT -> new Endpoint.Tcp(freePort());
+        };
+    }
+
+    /// Returns a port that is currently free. The readiness check verifies that the session owns the port before
+    /// any traffic is sent to it.
+    private static int freePort() throws IOException {
+        try (ServerSocket trial = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return trial.getLocalPort();
+        }
+    }
+
+    private static SessionRecord initialRecord(
+            Session session, App app, Endpoint endpoint, KindDriver.Secret secret, Optional<SignOn> signOn, Plan plan) {
+        return new SessionRecord(
+                session.id(),
+                session.key(),
+                session.kind(),
+                session.demand(),
+                session.node(),
+                session.since(),
+                endpoint,
+                secret,
+                plan.inject(),
+                plan.probe(),
+                signOn,
+                app.idle(),
+                app.startTimeout(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                app.directory(),
+                session.chosen(),
+                session.gpus(),
+                session.account(),
+                session.publishedApp(),
+                session.release());
+    }
+
+    /// Returns the account that the session runs as. Unless the app has a storage account, visitors' sessions, warm
+    /// sessions and shared sessions get a single-use account, so that their leftover files never reach another
+    /// user. The same applies to published apps, because a publisher's code must never run as the app's user.
+    private static Owner account(App app, Owner owner, SessionId id) {
+        boolean isSingleUse = app.launching().published().isPresent()
+                || owner instanceof Visitor
+                || owner.is(Role.WARM)
+                || owner.is(Role.SHARED);
+        return app.storage().orElse(isSingleUse ? new Visitor(id.value()) : owner);
+    }
+
+    /// Adds the access token file, which stays empty until a gateway sends a token.
+    private static Map<String, String> withAccessToken(Map<String, String> files) {
+        Map<String, String> all = new HashMap<>(files);
+        all.put(ACCESS_TOKEN, "");
+        return all;
+    }
+
+    private static LaunchSpec spec(
+            Session session,
+            App app,
+            KindDriver driver,
+            Endpoint endpoint,
+            Optional<SignOn> signOn,
+            Plan plan,
+            Pieces extras) {
+        // A parent process has no hard limits. Memory that a child touches before it moves to its own cgroup is charged
+        // to the parent for the child's lifetime, so a limit would kill a parent that has many children.
+        ResourceLimits limits = session.owner().is(Role.ITSELF)
+                ? new ResourceLimits(app.demand().cpuMillis(), 0, 0)
+                : app.limits();
+        return new LaunchSpec(
+                session.id(),
+                account(app, driver.runsAs(app, session.owner()), session.id()),
+                plan.argv(),
+                extras.environment(),
+                plan.directory(),
+                endpoint,
+                extras.accessToken() ? withAccessToken(plan.files()) : plan.files(),
+                limits,
+                app.attachment().flatMap(attached -> signOn.map(SignOn::account)),
+                plan.port(),
+                app.launching().container(),
+                driver.keepsFiles(app),
+                extras.labels(),
+                session.gpus());
+    }
+}

@@ -1,0 +1,364 @@
+package org.carrel.session.agent;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.carrel.base.AlertSource;
+import org.carrel.base.Cadence;
+import org.carrel.cluster.view.NodeFacts;
+import org.carrel.cluster.view.Views;
+import org.carrel.config.catalog.AppCatalog;
+import org.carrel.domain.app.App;
+import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Selection;
+import org.carrel.domain.app.Warm;
+import org.carrel.domain.node.RestartBackoff;
+import org.carrel.domain.node.WarmSessionPlan;
+import org.carrel.domain.session.End;
+import org.carrel.domain.session.PreloadedSessionKeys;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.SessionState.Draining;
+import org.carrel.domain.session.SessionState.Ended;
+import org.carrel.domain.session.SessionState.Ready;
+import org.carrel.domain.session.SessionState.Reserved;
+import org.carrel.domain.session.SessionState.Starting;
+import org.carrel.domain.user.Owner.Role;
+import org.carrel.launch.LaunchException;
+import org.carrel.session.StartResult;
+import org.carrel.session.WarmSessionTarget;
+import org.carrel.session.kind.KindDriver;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Maintains this node's share of warm sessions, which are started in advance and have no user until one claims them
+/// (docs/adr/0032). Each session's key contains the fingerprint of the loaded app, so no other state has to survive a
+/// restart.
+final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
+    /// The interval between scans of the apps' files, and therefore the longest delay before a change is noticed.
+    private static final Duration SCAN_INTERVAL = Duration.ofSeconds(1);
+
+    /// The interval between checks while no app on this node uses warm sessions.
+    private static final Duration IDLE_INTERVAL = Duration.ofSeconds(5);
+    /// The delay before retrying after the node was full.
+    private static final Duration NODE_FULL_DELAY = Duration.ofSeconds(5);
+
+    /// The number of consecutive file changes after which an alert is raised.
+    private static final int CHANGES_BEFORE_ALERT = 3;
+
+    private static final End NOT_NEEDED = new End.Stopped("this node: nobody had claimed it, and it was to go");
+    private static final Logger log = LoggerFactory.getLogger(WarmSessionSupervisor.class);
+
+    /// The node operations that the supervisor needs.
+    interface Node {
+        StartResult start(SessionKey key, App app) throws InterruptedException;
+
+        /// Stops a warm session unless a user has claimed it in the meantime.
+        void retire(SessionId id, End reason) throws InterruptedException;
+    }
+
+    /// An app for which warm sessions are maintained.
+    /// @param fingerprint the fingerprint of the app version that a new session would load
+    /// @param parentFingerprint the fingerprint that the parent process must have, or empty if sessions are not
+    ///     forked
+    /// @param unchanged whether the previous scan found the same fingerprint; this check avoids loading partly
+    ///     copied files
+    private record WarmApp(
+            App app, Warm warm, String fingerprint, Optional<String> parentFingerprint, boolean unchanged) {}
+
+    /// @param unavailable the apps that temporarily cannot be started, whose existing warm sessions are kept
+    private record AppScan(Map<AppId, WarmApp> apps, Set<AppId> unavailable) {}
+
+    /// @param failures the number of consecutive failures
+    /// @param notBefore the earliest time of the next attempt, as a `System.nanoTime` value
+    /// @param reason the message for the alert, or empty if no alert is needed, as when the node is merely full
+    private record Backoff(int failures, long notBefore, String reason) {}
+
+    private final AgentContext agentContext;
+    private final Views views;
+    private final AppCatalog appCatalog;
+    private final ForkParentSupervisor parentSupervisor;
+    private final Map<AppId, Backoff> backoffs = new ConcurrentHashMap<>();
+    /// The recently started sessions that are not yet known to be stable.
+    private final Map<SessionId, AppId> recentStarts = new HashMap<>();
+    private volatile AppScan lastScan = new AppScan(Map.of(), Set.of());
+    private long lastScanNanos = System.nanoTime() - SCAN_INTERVAL.toNanos();
+    private Thread thread = Thread.ofVirtual().unstarted(() -> {});
+
+    WarmSessionSupervisor(
+            AgentContext agentContext, Views views, AppCatalog appCatalog, ForkParentSupervisor parentSupervisor) {
+        this.parentSupervisor = parentSupervisor;
+        this.agentContext = agentContext;
+        this.views = views;
+        this.appCatalog = appCatalog;
+    }
+
+    void open(Node node, WarmSessionTarget wanted) {
+        // Scan now, so that the first user after a restart can claim an existing warm session.
+        lastScan = scanApps(_ -> true);
+        thread = Thread.ofVirtual().name("agent warm").start(() -> run(node, wanted));
+    }
+
+    /// Returns the fingerprint that a warm or shared session must have to be assigned to a user now. Warm sessions
+    /// never match a request with non-default options. For shared sessions, the fingerprint is computed on every
+    /// call, so that a pending scan never causes a user to get a separate process.
+    Optional<String> fingerprint(App app) {
+        KindDriver driver = agentContext.kinds().get(app.kind());
+        return app.launching().seats() > 1 && driver != null
+                ? agentContext.filesOf(app).map(files -> fingerprint(app, driver, files))
+                : Optional.ofNullable(lastScan.apps().get(app.id()))
+                        .filter(kept -> kept.app().choices().equals(app.choices()))
+                        // A trial or preview uses a different version than the warm sessions.
+                        .filter(kept -> kept.app()
+                                .launching()
+                                .published()
+                                .equals(app.launching().published()))
+                        .map(WarmApp::fingerprint);
+    }
+
+    @Override
+    public List<Alert> activeAlerts() {
+        List<Alert> all = new ArrayList<>();
+        backoffs.forEach((app, backoff) -> {
+            if (!backoff.reason().isEmpty())
+                all.add(new Alert(
+                        "warm",
+                        "could not start sessions in advance for the app " + app + ": " + backoff.reason(),
+                        "start a session of the app and check its log; make"
+                                + " sure the app does not write to its own directory"));
+        });
+        return all.stream().limit(AlertSource.MAX_ALERTS).toList();
+    }
+
+    private void run(Node node, WarmSessionTarget wanted) {
+        Cadence cadence = new Cadence();
+        try {
+            while (!Thread.currentThread().isInterrupted()) {
+                boolean any = true;
+                try {
+                    any = reconcile(node, wanted);
+                } catch (RuntimeException broken) {
+                    log.error("could not check warm sessions", broken);
+                }
+                Thread.sleep(any ? CHECK_INTERVAL : cadence.pause(IDLE_INTERVAL));
+            }
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Starts and stops warm sessions as needed.
+    /// @return whether there are any apps or warm sessions to supervise
+    private boolean reconcile(Node node, WarmSessionTarget wanted) throws InterruptedException {
+        if (System.nanoTime() - lastScanNanos >= SCAN_INTERVAL.toNanos()) {
+            Map<AppId, WarmApp> before = lastScan.apps();
+            lastScan = scanApps(now -> Optional.ofNullable(before.get(now.app().id()))
+                    .filter(it -> it.fingerprint().equals(now.fingerprint()))
+                    .isPresent());
+            lastScanNanos = System.nanoTime();
+        }
+        Map<AppId, WarmApp> now = lastScan.apps();
+        backoffs.keySet().retainAll(now.keySet());
+        checkRecentStarts();
+        Set<AppId> unavailable = lastScan.unavailable();
+        List<Session> left = live(one -> !now.containsKey(one.app()) && !unavailable.contains(one.app()));
+        for (Session session : left) node.retire(session.id(), NOT_NEEDED);
+        for (WarmApp app : now.values()) {
+            OptionalInt share = wanted.of(app.app());
+            if (share.isPresent()) restock(app, share.getAsInt(), node);
+        }
+        return !now.isEmpty() || !left.isEmpty();
+    }
+
+    /// @param isUnchanged tests whether an app's fingerprint is unchanged since the previous scan
+    private AppScan scanApps(Predicate<WarmApp> isUnchanged) {
+        Map<AppId, WarmApp> all = new LinkedHashMap<>();
+        Set<AppId> unavailable = new HashSet<>();
+        boolean draining = views.current().nodes().stream().anyMatch(NodeFacts::draining);
+        for (AppCatalog.Entry entry : draining ? List.<AppCatalog.Entry>of() : appCatalog.entries()) {
+            App app = entry.app().withSelection(Selection.NONE);
+            Optional<Warm> warm = app.launching().warm();
+            KindDriver driver = agentContext.kinds().get(app.kind());
+            if (warm.isEmpty() || driver == null) continue;
+            Optional<List<String>> seen = entry.problem().isPresent() ? Optional.empty() : agentContext.filesOf(app);
+            if (seen.isEmpty()) {
+                unavailable.add(app.id());
+                continue;
+            }
+            List<String> files = seen.get();
+            WarmApp kept = new WarmApp(
+                    app,
+                    warm.get(),
+                    fingerprint(app, driver, files),
+                    parentSupervisor.fingerprint(app, driver, files),
+                    true);
+            boolean unchanged = isUnchanged.test(kept);
+            all.put(app.id(), new WarmApp(app, kept.warm(), kept.fingerprint(), kept.parentFingerprint(), unchanged));
+        }
+        return new AppScan(all, unavailable);
+    }
+
+    /// Returns the app's fingerprint, or a placeholder if no launch plan can be created. The first start then
+    /// reports the error.
+    private String fingerprint(App app, KindDriver driver, List<String> files) {
+        try {
+            return AppFingerprint.digest(
+                    agentContext.settings().node(),
+                    app,
+                    driver,
+                    agentContext.launcher(app).contentVersion(app),
+                    files);
+        } catch (IllegalArgumentException | LaunchException unplanned) {
+            return "0";
+        }
+    }
+
+    private void restock(WarmApp app, int wanted, Node node) throws InterruptedException {
+        List<Session> present = live(one -> one.app().equals(app.app().id()));
+        WarmSessionPlan restock = WarmSessionPlan.of(
+                present,
+                app.fingerprint(),
+                app.warm().ttl(),
+                wanted,
+                agentContext.time().instant());
+        for (SessionId id : restock.retire()) node.retire(id, NOT_NEEDED);
+        Backoff backoff = backoffs.get(app.app().id());
+        if (restock.startCount() == 0 || backoff != null && System.nanoTime() - backoff.notBefore() < 0) return;
+        if (!app.unchanged() || present.stream().anyMatch(one -> becameOutdatedQuickly(one, app))) {
+            backOffAfterChange(app.app().id());
+            return;
+        }
+        if (app.parentFingerprint()
+                .filter(fingerprint ->
+                        parentSupervisor.isParentPending(app.app().id(), fingerprint))
+                .isPresent()) return;
+        Set<SessionKey> taken = present.stream().map(Session::key).collect(Collectors.toSet());
+        for (int i = 0; i < restock.startCount() && mayStart(); i++) {
+            SessionKey key = IntStream.range(0, 1000)
+                    .mapToObj(number ->
+                            PreloadedSessionKeys.of(Role.WARM, app.app().id(), app.fingerprint(), number))
+                    .filter(taken::add)
+                    .findFirst()
+                    .orElseThrow();
+            if (!start(key, app.app(), node)) return;
+        }
+    }
+
+    /// Returns whether the session started recently and the app's files have already changed.
+    private boolean becameOutdatedQuickly(Session session, WarmApp app) {
+        return !(session.state() instanceof Draining)
+                && !PreloadedSessionKeys.match(Role.WARM, session.key(), app.fingerprint())
+                && session.since().isAfter(agentContext.time().instant().minus(RestartBackoff.RESET_AFTER));
+    }
+
+    /// Backs off because the app's files keep changing. Without this, an app that writes to its own directory would
+    /// restart endlessly or never start.
+    private void backOffAfterChange(AppId app) {
+        int failures = failures(app) + 1;
+        String reason = failures < CHANGES_BEFORE_ALERT ? "" : "the files in the app's directory keep changing";
+        scheduleRetry(app, RestartBackoff.delay(failures), failures, reason);
+    }
+
+    /// Returns whether a warm session can start without queuing. This ensures that warm sessions delay a user by at
+    /// most the duration of one start.
+    private boolean mayStart() {
+        int starting = 0;
+        for (Session session : views.current().sessions().values()) {
+            boolean waits = session.state() instanceof Reserved;
+            if (waits && !session.owner().is(Role.WARM)) return false;
+            if (waits || session.state() instanceof Starting) starting++;
+        }
+        return starting < agentContext.settings().capacity().starts();
+    }
+
+    private boolean start(SessionKey key, App app, Node node) throws InterruptedException {
+        switch (node.start(key, app)) {
+            case StartResult.Granted(var session) -> {
+                recentStarts.put(session.id(), app.id());
+                return true;
+            }
+            case StartResult.Existing _ -> {
+                return true;
+            }
+            case StartResult.Full _, StartResult.Draining _ -> scheduleRetry(app.id(), NODE_FULL_DELAY, 0, "");
+            case StartResult.Impossible(var reason) -> recordFailure(app.id(), reason);
+            case StartResult.Limited limited ->
+                throw new IllegalStateException(
+                        "the agent unexpectedly reported that a quota was exceeded: " + limited);
+            case StartResult.Waiting waiting ->
+                throw new IllegalStateException(
+                        "the agent unexpectedly put the start request in the waiting queue: " + waiting);
+        }
+        return false;
+    }
+
+    /// Updates the backoff state from the outcomes of recently started sessions.
+    private void checkRecentStarts() {
+        Set<SessionId> finished = new HashSet<>();
+        recentStarts.forEach((id, app) -> {
+            Optional<Session> session = views.current().session(id);
+            if (session.isEmpty()) finished.add(id);
+            else if (isStable(session.get())) {
+                backoffs.remove(app);
+                finished.add(id);
+            } else if (session.get().state() instanceof Ended(var end, var at)) {
+                if (!(end instanceof End.Stopped)) recordFailure(app, end.sentence());
+                finished.add(id);
+            }
+        });
+        recentStarts.keySet().removeAll(finished);
+    }
+
+    /// Returns whether the session is ready and has either been claimed or run for long enough. Some apps crash
+    /// just after they become ready.
+    private boolean isStable(Session session) {
+        return session.state() instanceof Ready
+                && (!session.owner().is(Role.WARM)
+                        || !session.since()
+                                .isAfter(agentContext.time().instant().minus(RestartBackoff.RESET_AFTER)));
+    }
+
+    private int failures(AppId app) {
+        return Optional.ofNullable(backoffs.get(app)).map(Backoff::failures).orElse(0);
+    }
+
+    private void recordFailure(AppId app, String reason) {
+        int failures = failures(app) + 1;
+        log.warn("could not start warm session app={} failures={} because=\"{}\"", app, failures, reason);
+        scheduleRetry(app, RestartBackoff.delay(failures), failures, reason);
+    }
+
+    private void scheduleRetry(AppId app, Duration pause, int failures, String reason) {
+        backoffs.put(app, new Backoff(failures, System.nanoTime() + pause.toNanos(), reason));
+    }
+
+    private List<Session> live(Predicate<Session> which) {
+        return views.current().sessions().values().stream()
+                .filter(one -> one.owner().is(Role.WARM) && one.state().isLive() && which.test(one))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        if (!thread.isAlive()) return;
+        thread.interrupt();
+        try {
+            thread.join(Duration.ofSeconds(5));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package org.carrel.session.history;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import org.carrel.base.audit.Audit;
+import org.carrel.base.audit.Audit.Entry;
+import org.carrel.base.audit.Audit.EventType;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.ViewFollower;
+import org.carrel.cluster.view.Views;
+import org.carrel.domain.session.End;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.SessionState.Ended;
+import org.carrel.domain.user.Owner;
+
+/// Writes the start and end of each session to the audit log. It watches the view, so every end is recorded regardless
+/// of its cause. The start of an adopted session is not recorded again.
+public final class SessionAuditor implements AutoCloseable {
+    private static final String CULLER = "culler";
+
+    private final Audit audit;
+    private final Instant startedAt;
+    /// The audit state of each session in the last view.
+    private final Map<SessionId, AuditState> states = new HashMap<>();
+    private final ViewFollower views;
+
+    /// @param owner the last known owner; claiming a warm session changes the owner, which is recorded as a start
+    /// @param ended whether the end has been recorded
+    private record AuditState(Owner owner, boolean ended) {}
+
+    public SessionAuditor(Views views, Audit audit, InstantSource time) {
+        this.audit = audit;
+        this.startedAt = time.instant();
+        this.views = new ViewFollower("session-entries", views, this::note);
+    }
+
+    @Override
+    public void close() {
+        views.close();
+    }
+
+    private void note(View view) {
+        for (Session session : view.sessions().values()) note(session);
+        states.keySet().retainAll(view.sessions().keySet());
+    }
+
+    private void note(Session session) {
+        AuditState before = states.get(session.id());
+        boolean isNew = before == null || !before.owner().equals(session.owner());
+        if (isNew && !session.since().isBefore(startedAt))
+            audit.note(withSessionFields(session, Entry.of(EventType.SESSION_STARTED, session.owner(), Entry.OK)));
+        if (!(session.state() instanceof Ended(var end, var at))) {
+            states.put(session.id(), new AuditState(session.owner(), false));
+            return;
+        }
+        states.put(session.id(), new AuditState(session.owner(), true));
+        if ((before == null || !before.ended()) && (!isNew || !at.isBefore(startedAt)))
+            audit.note(withSessionFields(session, Entry.of(EventType.SESSION_ENDED, endedBy(end), end.sentence())));
+    }
+
+    private static Entry withSessionFields(Session session, Entry entry) {
+        return entry.with("session", session.id()).with("app", session.app()).with("owner", session.owner());
+    }
+
+    private static String endedBy(End end) {
+        return switch (end) {
+            case End.Stopped stopped -> stopped.who();
+            case End.Idle idle -> CULLER;
+            case End.Exited exited -> "";
+            case End.Failed failed -> "";
+            case End.Lost lost -> "";
+        };
+    }
+}

@@ -1,0 +1,186 @@
+package org.carrel.session.kind;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import org.carrel.domain.app.App;
+import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.session.SessionKey;
+import org.carrel.launch.RSessionProperties;
+import org.carrel.session.kind.KindDriver.Plan;
+import org.carrel.session.kind.KindDriver.Probe;
+import org.carrel.session.kind.KindDriver.RunningSession;
+import org.carrel.session.kind.KindDriver.Secret;
+import org.carrel.session.kind.KindDriver.Site;
+
+/// Runs a separate `rserver` for one session, under Carrel's own user ID.
+///
+/// Such a server gives R the account's home and environment (`core/system/PosixSystem.cpp`), so all sessions would
+/// share their state. A wrapper script (`rsession-path`) therefore restores the user's home and gives R its own state
+/// directory. That directory depends on the session's name, so that a suspended session can resume and concurrent
+/// sessions do not conflict.
+final class PerSessionRserver {
+    private static final String STATE = "state";
+    private static final int MAX_SESSIONS = 100;
+    private static final int MAX_HELP_BYTES = 64 << 10;
+    private static final Map<List<String>, Boolean> SOCKET_SUPPORT = new ConcurrentHashMap<>();
+    private static final int MAX_PROPERTY_BYTES = 40;
+
+    /// The start script. After the server exits, the script waits for R, which is still saving its state.
+    private static final String START_SCRIPT = """
+            account=$1 state=$2 link=$3 rserver=$4
+            shift 4
+            export USER="$account" LOGNAME="$account" RSTUDIO_DATA_HOME="$HOME/.local/share/$state"
+            CARREL_RSESSION=$(dirname "$(readlink -f "$(command -v "$rserver")")")/rsession
+            export CARREL_RSESSION
+            [ -d "$link" ] || { mkdir -m 700 "$link" || exit 1; trap 'rm -rf "$link"' EXIT; }
+            mkdir -p "$RSTUDIO_DATA_HOME/sessions/active" "$link/d" && ln -sfn "$RSTUDIO_DATA_HOME/sessions/active" "$link/state"
+            export -p >"$TMPDIR/environment"
+            cat >"$TMPDIR/rsession" <<'END'
+            #!/bin/sh
+            here=${0%/*}
+            . "$here/environment"
+            echo $$ >"$here/r.pid"
+            exec "$CARREL_RSESSION" "$@"
+            END
+            chmod 700 "$TMPDIR/rsession"
+            trap : INT TERM HUP QUIT USR1 USR2
+            "$rserver" "$@" --rsession-path="$TMPDIR/rsession"
+            status=$?
+            while r=$(cat "$TMPDIR/r.pid" 2>/dev/null) && kill -0 "$r" 2>/dev/null; do sleep 0.1; done
+            exit $status
+            """;
+
+    private PerSessionRserver() {}
+
+    /// @param rserver the program and its initial arguments
+    static Plan plan(App app, Site site, List<String> rserver, Probe probe) {
+        String own = site.baseDirectory();
+        String link = runtimeDirectory(site.endpoint(), site.secret()).toString();
+        String state = site.name().equals(SessionKey.DEFAULT_NAME) ? "rstudio" : "rstudio-" + site.name();
+        List<String> argv = new ArrayList<>(List.of("/bin/sh", own + "/start", account(), state, link));
+        argv.addAll(rserver);
+        argv.addAll(List.of(
+                "--server-daemonize=0",
+                "--server-user=" + account(),
+                "--www-frame-origin=same",
+                "--www-verify-user-agent=0",
+                "--server-data-dir=" + link + "/d",
+                "--server-pid-file=" + own + "/tmp/rserver.pid",
+                "--database-config-file=" + own + "/database.conf",
+                "--secure-cookie-key-file=" + own + "/secure-cookie-key"));
+        argv.addAll(
+                switch (site.endpoint()) {
+                    case Endpoint.Unix(var socket) -> List.of("--auth-none=1", "--www-socket=" + socket);
+                    // Every local user can reach the port, so require a cookie signed with the session's key. By
+                    // default, an rserver without root privileges signs in any client.
+                    case Endpoint.Tcp(var port) ->
+                        List.of(
+                                "--auth-none=0",
+                                "--auth-validate-users=0",
+                                "--www-address=127.0.0.1",
+                                "--www-port=" + port);
+                });
+        return new Plan(
+                argv,
+                app.environment(),
+                app.directory().orElse(""),
+                Map.of(
+                        "start",
+                        START_SCRIPT,
+                        "database.conf",
+                        "provider=sqlite\ndirectory=" + own + "/tmp/database\n",
+                        "secure-cookie-key",
+                        site.secret().value()),
+                List.of(),
+                probe);
+    }
+
+    /// Returns the directory for the server's sockets, which need short paths, and for the link to R's state files.
+    /// This is the directory of the session's socket, or an unguessable directory if the session uses a port.
+    private static Path runtimeDirectory(Endpoint endpoint, Secret secret) {
+        return switch (endpoint) {
+            case Endpoint.Unix(var socket) -> Path.of(socket).resolveSibling("").normalize();
+            case Endpoint.Tcp _ -> {
+                byte[] named = ("link of " + secret.value()).getBytes(StandardCharsets.US_ASCII);
+                yield Path.of("/tmp/carrel-" + UUID.nameUUIDFromBytes(named));
+            }
+        };
+    }
+
+    /// Returns whether the server can listen on a Unix socket, which is supported since version 2024.12. Older
+    /// versions fail to start with that option.
+    /// @param rserver the program and its initial arguments
+    static boolean supportsUnixSockets(List<String> rserver) {
+        return SOCKET_SUPPORT.computeIfAbsent(rserver, PerSessionRserver::detectSocketSupport);
+    }
+
+    /// Checks the server's help text. Returns true if the check is inconclusive, because any real problem appears
+    /// when the server starts.
+    private static boolean detectSocketSupport(List<String> rserver) {
+        List<String> command = new ArrayList<>(List.of("/usr/bin/timeout", "-k", "1", "10"));
+        command.addAll(rserver);
+        command.add("--help");
+        try {
+            Process process = new ProcessBuilder(command)
+                    .redirectErrorStream(true)
+                    .redirectInput(Path.of("/dev/null").toFile())
+                    .start();
+            try (var output = process.getInputStream()) {
+                String help = new String(output.readNBytes(MAX_HELP_BYTES), StandardCharsets.UTF_8);
+                return help.contains("--www-socket") || !help.contains("--www-port");
+            } finally {
+                process.destroyForcibly();
+            }
+        } catch (IOException failed) {
+            return true;
+        }
+    }
+
+    /// Returns the system account under which all these sessions run.
+    static String account() {
+        return System.getProperty("user.name", "");
+    }
+
+    /// Returns whether R's state files report that it is executing code, which includes code that is only waiting.
+    static boolean isWorking(RunningSession served) throws IOException {
+        return notes(served).stream().anyMatch(RSessionProperties::isExecuting);
+    }
+
+    static boolean isSaving(RunningSession served) throws IOException {
+        return notes(served).stream().anyMatch(RSessionProperties::isSaving);
+    }
+
+    private static List<RSessionProperties> notes(RunningSession served) throws IOException {
+        Path state = runtimeDirectory(served.endpoint(), served.secret()).resolve(STATE);
+        List<RSessionProperties> all = new ArrayList<>();
+        try (DirectoryStream<Path> sessions = Files.newDirectoryStream(state, "session-*")) {
+            for (Path session : sessions) {
+                Path notes = session.resolve("properites");
+                all.add(new RSessionProperties(
+                        readProperty(notes.resolve("running")),
+                        readProperty(notes.resolve("executing")),
+                        readProperty(notes.resolve("last-used")),
+                        readProperty(notes.resolve("activity_state")),
+                        readProperty(notes.resolve("suspend_timestamp"))));
+                if (all.size() == MAX_SESSIONS) break;
+            }
+        }
+        return all;
+    }
+
+    private static String readProperty(Path file) throws IOException {
+        if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) return "";
+        try (var in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
+            return new String(in.readNBytes(MAX_PROPERTY_BYTES), StandardCharsets.US_ASCII).strip();
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package org.carrel.session.placement;
+
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.Optional;
+import org.carrel.cluster.view.Views;
+import org.carrel.config.catalog.AppCatalog;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.node.NodeAnswer;
+import org.carrel.domain.placement.KeyLock;
+import org.carrel.domain.placement.KeyLockAnswer;
+import org.carrel.domain.placement.KeyLockCall;
+import org.carrel.domain.placement.PlacementCall;
+import org.carrel.domain.placement.PlacementReply;
+import org.carrel.session.Homes;
+import org.carrel.session.Reservations;
+import org.jspecify.annotations.Nullable;
+
+/// Handles the placement calls that this node receives, both for its agent and as the lock server for its share of the
+/// session keys.
+public final class PlacementCallHandler {
+    private final Reservations agent;
+    private final Homes homes;
+    private final InstantSource time;
+    private KeyLock keyLock;
+    private volatile @Nullable QuotaServer quotaServer;
+
+    /// @param time a monotonic clock
+    public PlacementCallHandler(NodeName node, Reservations agent, Homes homes, InstantSource time) {
+        this.agent = agent;
+        this.homes = homes;
+        this.time = time;
+        this.keyLock = KeyLock.of(node, agent.epoch());
+    }
+
+    /// Lets this node also act as the quota server.
+    /// @param views a gateway's views, which include the sessions of all nodes
+    public void enableQuotaServer(Views views, AppCatalog appCatalog) {
+        quotaServer = new QuotaServer(views, appCatalog, time);
+    }
+
+    /// @throws IOException if this node could not decide in time, in which case the caller should retry
+    public PlacementReply handle(PlacementCall call) throws IOException, InterruptedException {
+        return decide(call)
+                .orElseThrow(() -> new IOException("this node is too busy to handle the request; try again"));
+    }
+
+    private Optional<PlacementReply> decide(PlacementCall call) throws InterruptedException {
+        return switch (call) {
+            case PlacementCall.ForKeyLock(var asked) -> Optional.of(new PlacementReply.OfKeyLock(lock(asked)));
+            case PlacementCall.ForQuota(var quota) ->
+                Optional.ofNullable(quotaServer).map(it -> new PlacementReply.OfQuota(it.handle(quota)));
+            case PlacementCall.Query look ->
+                agent.answer(look)
+                        .map(answer -> withProblem(
+                                answer, homes.homeProblem(look.query().key())))
+                        .map(PlacementReply.OfAgent::new);
+            case PlacementCall.Reserve reserve ->
+                homes.awaitChecked(reserve.key())
+                        ? homes.withStartLock(reserve.key(), () -> reserve(reserve))
+                                .map(PlacementReply.OfAgent::new)
+                        : Optional.empty();
+            case PlacementCall.Withdraw withdraw -> agent.answer(withdraw).map(PlacementReply.OfAgent::new);
+        };
+    }
+
+    private static NodeAnswer withProblem(NodeAnswer answer, Optional<String> problem) {
+        return problem.isPresent()
+                        && answer instanceof NodeAnswer.Report report
+                        && report.problem().isEmpty()
+                ? report.withProblem(problem)
+                : answer;
+    }
+
+    /// Reserves a session after checking the home directory locally, because the caller's information about its
+    /// location may be out of date.
+    private Optional<NodeAnswer> reserve(PlacementCall.Reserve reserve) throws InterruptedException {
+        Optional<String> problem = homes.homeProblem(reserve.key());
+        if (problem.isPresent()) return Optional.of(new NodeAnswer.Impossible(problem.get()));
+        Optional<NodeAnswer> answer = agent.answer(reserve);
+        if (answer.isPresent() && answer.get() instanceof NodeAnswer.Granted) homes.recordStart(reserve.key());
+        return answer;
+    }
+
+    private synchronized KeyLockAnswer lock(KeyLockCall call) {
+        KeyLock.Step step = keyLock.on(call, time.instant());
+        keyLock = step.next();
+        return step.answer();
+    }
+}

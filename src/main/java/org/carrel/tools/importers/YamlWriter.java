@@ -1,0 +1,68 @@
+package org.carrel.tools.importers;
+
+import java.util.Collection;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.carrel.base.json.Json;
+
+/// Writes a YAML settings file that people can read and edit.
+public final class YamlWriter {
+    /// Matches the scalars that need no quotes, even inside brackets or braces.
+    private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9/._][A-Za-z0-9 /._@+()=$%~;<>-]*");
+
+    private final StringBuilder text = new StringBuilder();
+    private String indent = "";
+
+    public YamlWriter comment(String comment) {
+        comment.lines()
+                .forEach(line -> text.append(indent).append("# ").append(line).append('\n'));
+        return this;
+    }
+
+    public YamlWriter open(String key) {
+        text.append(indent).append(scalar(key)).append(":\n");
+        indent += "  ";
+        return this;
+    }
+
+    public YamlWriter close() {
+        indent = indent.substring(2);
+        return this;
+    }
+
+    public YamlWriter value(String key, String value) {
+        return line(key, scalar(value));
+    }
+
+    public YamlWriter list(String key, Collection<String> values) {
+        return line(key, values.stream().map(YamlWriter::scalar).collect(Collectors.joining(", ", "[", "]")));
+    }
+
+    YamlWriter map(String key, Map<String, String> values) {
+        return line(
+                key,
+                values.entrySet().stream()
+                        .map(entry -> scalar(entry.getKey()) + ": " + scalar(entry.getValue()))
+                        .collect(Collectors.joining(", ", "{", "}")));
+    }
+
+    private YamlWriter line(String key, String value) {
+        text.append(indent).append(scalar(key)).append(": ").append(value).append('\n');
+        return this;
+    }
+
+    private static String scalar(String value) {
+        boolean plain = PLAIN.matcher(value).matches()
+                && !value.endsWith(" ")
+                && !value.contains(" #")
+                && !value.equals("~")
+                && !value.equals("null");
+        return plain ? value : Json.text(value); // Every JSON string is also a valid YAML string.
+    }
+
+    @Override
+    public String toString() {
+        return text.toString();
+    }
+}

@@ -1,0 +1,147 @@
+package org.carrel.web.page;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.carrel.auth.Auth;
+import org.carrel.auth.SignInService.Outcome;
+import org.carrel.auth.Tokens;
+import org.carrel.base.file.WriteFault;
+import org.carrel.base.http.Header;
+import org.carrel.base.http.Request;
+import org.carrel.base.http.RequestHead;
+import org.carrel.cluster.store.WriteRefused;
+import org.carrel.domain.route.Addresses;
+import org.carrel.domain.user.ClientKey;
+import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.Scope;
+import org.carrel.domain.user.UserId;
+import org.carrel.feature.publishing.service.PublishRefusal;
+import org.carrel.feature.publishing.service.Publishing;
+import org.carrel.web.api.ConfirmationAnswer;
+import org.carrel.web.api.TokenAnswer;
+import org.carrel.web.api.TokenInfo;
+import org.carrel.web.rest.ConfirmationService;
+import org.carrel.web.rest.CsrfCheck;
+import org.carrel.web.rest.PasswordChecker;
+import org.carrel.web.rest.TokenService;
+
+/// Adapts `Auth` to the interfaces that the REST API uses.
+public final class AuthRestAdapters {
+    private AuthRestAdapters() {}
+
+    public static PasswordChecker passwords(Auth auth) {
+        return (String user, String password, RequestHead head) -> switch (auth.signIn()
+                .attempt(user, password, head)) {
+            case Outcome.Success(var account) -> new PasswordChecker.Checked.Correct(account.principal());
+            case Outcome.ConfirmsOnly(var account) -> new PasswordChecker.Checked.ConfirmsOnly(account.principal());
+            case Outcome.InvalidCredentials() -> new PasswordChecker.Checked.Incorrect();
+            case Outcome.Throttled(var left) -> new PasswordChecker.Checked.Throttled(left);
+            case Outcome.Busy(var left) -> new PasswordChecker.Checked.Throttled(left);
+            case Outcome.Blocked(var restriction) -> new PasswordChecker.Checked.Refused(restriction.message());
+            case Outcome.Refused(var _, var reason) -> new PasswordChecker.Checked.Refused(reason);
+            case Outcome.Unreachable() -> new PasswordChecker.Checked.Throttled(SignInPages.UNREACHABLE_RETRY_DELAY);
+        };
+    }
+
+    public static CsrfCheck csrf(Auth auth) {
+        return new CsrfCheck() {
+            @Override
+            public Optional<String> rejectionReason(Request request) {
+                return auth.csrf().checkRequest(request);
+            }
+
+            @Override
+            public String tokenFor(Request request) {
+                return request.authMethod() == Request.AuthMethod.COOKIE
+                        ? auth.csrf().tokenFor(request.head())
+                        : "";
+            }
+        };
+    }
+
+    public static ConfirmationService confirmations(Auth auth, Supplier<Addresses> addresses) {
+        return new ConfirmationService() {
+
+            @Override
+            public Optional<ConfirmationAnswer> issue(Request request) {
+                return auth.confirmations()
+                        .issue(
+                                request.head(),
+                                addresses.get().isPortalIsolated(request.head().authority()))
+                        .map(it -> new ConfirmationAnswer(it.text(), it.expires()));
+            }
+
+            @Override
+            public boolean isValid(Request request, String given) {
+                return auth.confirmations().isValid(request.head(), given);
+            }
+
+            @Override
+            public Optional<Header> renewSignIn(Request request, UserId user) {
+                return auth.newSignInCookie(user, request.head());
+            }
+        };
+    }
+
+    public static TokenService tokens(Auth auth, Publishing publishing) {
+        Tokens tokens = auth.tokens();
+        return new TokenService() {
+            @Override
+            public TokenAnswer create(UserId user, Set<Scope> scopes, Duration lifetime) {
+                try {
+                    return tokens.create(user, scopes, lifetime);
+                } catch (IOException disk) {
+                    throw writeFailure("could not save the token", disk);
+                }
+            }
+
+            @Override
+            public Optional<TokenAnswer> register(UserId user, Set<Scope> scopes, Duration lifetime, String digest) {
+                try {
+                    return tokens.registerDigest(user, scopes, lifetime, digest);
+                } catch (IOException disk) {
+                    throw writeFailure("could not save the token", disk);
+                }
+            }
+
+            @Override
+            public Optional<TokenAnswer> registerSigned(UserId user, String digest, ClientKey key) {
+                try {
+                    return tokens.registerSigned(user, digest, key);
+                } catch (IOException disk) {
+                    throw writeFailure("could not save the token", disk);
+                }
+            }
+
+            @Override
+            public void requirePublisher(Principal principal) throws PublishRefusal {
+                publishing.requirePublisher(principal);
+            }
+
+            @Override
+            public List<TokenInfo> list(UserId user) {
+                return tokens.list(user);
+            }
+
+            @Override
+            public boolean revoke(UserId user, String id) {
+                try {
+                    return tokens.revoke(user, id);
+                } catch (IOException disk) {
+                    throw writeFailure("could not revoke the token", disk);
+                }
+            }
+        };
+    }
+
+    private static UncheckedIOException writeFailure(String what, IOException cause) {
+        return cause instanceof WriteRefused
+                ? new UncheckedIOException(what + ": " + cause.getMessage(), cause)
+                : WriteFault.toUserError(what, cause);
+    }
+}

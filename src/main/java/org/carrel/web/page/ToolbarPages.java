@@ -1,0 +1,195 @@
+package org.carrel.web.page;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.carrel.auth.Csrf;
+import org.carrel.auth.identity.Identities.Identity;
+import org.carrel.base.audit.Audit.Entry;
+import org.carrel.base.audit.Audit.EventType;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Answer.Event;
+import org.carrel.base.http.Feed;
+import org.carrel.base.http.Handler;
+import org.carrel.base.http.Request;
+import org.carrel.base.http.Request.AuthMethod;
+import org.carrel.base.http.Routes;
+import org.carrel.base.http.Routes.Row;
+import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.route.Destination;
+import org.carrel.domain.session.End;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.UserId;
+import org.carrel.domain.user.Visitor;
+import org.carrel.feature.notices.NoticeAwareViewFeed;
+import org.carrel.web.api.ApiProtocol;
+import org.carrel.web.rest.ProblemResponses;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Serves `/.carrel/…` under the URL of a session or service. For a session, this is the toolbar's files, state and
+/// actions, which affect only that session. For a service, it is the handover endpoint and Carrel's static files.
+final class ToolbarPages {
+    private static final Logger LOG = LoggerFactory.getLogger(ToolbarPages.class);
+    private final PageContext context;
+    private final BrandedFiles files;
+    private final OriginHandoverPages handOver;
+    private final ToolbarStateBuilder states;
+    private final ToolbarSharingPages sharing;
+
+    ToolbarPages(PageContext context, BrandedFiles files, OriginHandoverPages handOver) {
+        this.context = context;
+        this.files = files;
+        this.handOver = handOver;
+        this.states = new ToolbarStateBuilder(context);
+        this.sharing = new ToolbarSharingPages(context);
+    }
+
+    Answer answer(Request request, Destination.SessionResource destination) throws IOException, InterruptedException {
+        return answer(request, routes(destination), destination.path());
+    }
+
+    Answer answer(Request request, Destination.ServiceResource destination) throws IOException, InterruptedException {
+        return answer(request, routes(destination), destination.path());
+    }
+
+    Routes routes(Destination.SessionResource destination) {
+        Handler enter = request -> destination.ownOrigin() ? handOver.redeem(request, destination) : notFound(request);
+        Handler act = request -> act(request, destination);
+        return new Routes(
+                List.of(
+                        new Row("GET", "/enter", AccessRule.ANYONE, enter),
+                        new Row(
+                                "GET",
+                                "/handover",
+                                AccessRule.ANYONE,
+                                request -> handOver.status(request, destination)),
+                        new Row(Routes.READ, "/state", AccessRule.SESSION, request -> state(request, destination)),
+                        new Row("GET", "/events", AccessRule.SESSION, request -> events(request, destination)),
+                        new Row("POST", "/extend", AccessRule.SESSION, act),
+                        new Row("POST", "/stop", AccessRule.SESSION, act),
+                        new Row("POST", "/share", AccessRule.SESSION, act),
+                        new Row("POST", "/unshare", AccessRule.SESSION, act),
+                        new Row("POST", "/answer", AccessRule.SESSION, act),
+                        files(destination.path())),
+                (request, _) -> notSignedIn(request));
+    }
+
+    Routes routes(Destination.ServiceResource destination) {
+        return new Routes(
+                List.of(
+                        new Row("GET", "/enter", AccessRule.ANYONE, request -> handOver.redeem(request, destination)),
+                        files(destination.path())),
+                (request, _) -> notSignedIn(request));
+    }
+
+    private Row files(String path) {
+        Handler read = request -> request.head().method().matches("GET|HEAD") ? file(request, path) : notFound(request);
+        return new Row(Routes.ANY_METHOD, "*", AccessRule.ANYONE, read);
+    }
+
+    private static Answer answer(Request request, Routes routes, String path) throws IOException, InterruptedException {
+        return routes.answer(request, path).orElseGet(() -> wrongMethod(request, routes.methodsOf(path)));
+    }
+
+    /// Serves the toolbar's files, and under `/.carrel/web/` the files of Carrel's other pages on this origin.
+    private Answer file(Request request, String path) {
+        String name = path.substring(1);
+        String below = name.startsWith(StaticFiles.ROOT) ? name.substring(StaticFiles.ROOT.length()) : name;
+        return files.serve(request.head(), below).orElseGet(() -> notFound(request));
+    }
+
+    private Answer state(Request request, Destination.SessionResource destination) {
+        Principal principal = request.principal().orElseThrow();
+        return context.findUsableSession(destination.id(), principal)
+                .map(session -> stateOf(session, request, principal.user()))
+                .orElseGet(() -> notFound(request));
+    }
+
+    private Answer events(Request request, Destination.SessionResource destination) throws InterruptedException {
+        Principal principal = request.principal().orElseThrow();
+        Optional<Session> session = context.findUsableSession(destination.id(), principal);
+        if (session.isEmpty()) return notFound(request);
+        Owner user = principal.user();
+        Feed<Event> states = new ToolbarStateFeed(
+                new NoticeAwareViewFeed(
+                        context.views().follow(session.get().owner()),
+                        context.settings().notices()),
+                view -> view.session(destination.id()).map(it -> this.states.json(it, view, request.head(), user)),
+                stillSignedIn(request, destination, user));
+        return new Answer.Events(
+                user instanceof Visitor
+                        ? PresenceFeed.of(states, context.admission(), destination.id(), principal)
+                        : states);
+    }
+
+    private Answer act(Request request, Destination.SessionResource destination)
+            throws IOException, InterruptedException {
+        Principal principal = request.principal().orElseThrow();
+        if (request.authMethod() == AuthMethod.COOKIE) {
+            Optional<String> foreign = Csrf.checkOrigin(request.head());
+            boolean hasCsrfHeader =
+                    request.head().header(ApiProtocol.CSRF_HEADER).isPresent();
+            if (foreign.isPresent() || !hasCsrfHeader)
+                return ProblemResponses.withCode(
+                        request.head(), 403, "not-meant", foreign.orElse(ApiProtocol.CSRF_HEADER + " is missing"));
+        }
+        Optional<Session> own = context.findOwnSession(destination.id(), principal);
+        if (own.isEmpty()) return notFound(request);
+        if (principal.user() instanceof UserId user && ToolbarSharingPages.handles(destination.path()))
+            return sharing.answer(request, destination.path(), own.get(), user);
+        Owner user = principal.user();
+        boolean stop = destination.path().equals("/stop");
+        Optional<Session> session = stop
+                ? context.sessions().stop(destination.id(), new End.Stopped(user.value()))
+                : context.sessions().extend(destination.id(), user);
+        if (stop)
+            context.audit()
+                    .note(Entry.of(EventType.SESSION_STOP, user, Entry.OK)
+                            .with("session", destination.id())
+                            .withRequest(request.head()));
+        LOG.info(
+                "user requested an action from the session toolbar action={} session={} user={} request={}",
+                destination.path(),
+                destination.id(),
+                user,
+                request.head().id());
+        return session.map(it -> stateOf(it, request, user))
+                .orElseGet(() -> context.isUnreachable(destination.id())
+                        ? ProblemResponses.withCode(
+                                request.head(),
+                                503,
+                                "unreachable",
+                                "the session's server is not responding; start the app again")
+                        : notFound(request));
+    }
+
+    private Answer.Whole stateOf(Session session, Request request, Owner principal) {
+        String json = states.json(session, context.views().current(), request.head(), principal);
+        return Answer.json(200, json.getBytes(StandardCharsets.UTF_8)).with("Cache-Control", "no-store");
+    }
+
+    private BooleanSupplier stillSignedIn(Request request, Destination.SessionResource destination, Owner user) {
+        return () -> context.auth().identities().identify(request.head(), destination.origin())
+                        instanceof Identity.Known known
+                && known.principal().user().equals(user);
+    }
+
+    private static Answer.Whole notSignedIn(Request request) {
+        return ProblemResponses.withCode(
+                request.head(), 401, "signed-out", "you are not signed in; reload the page to sign in");
+    }
+
+    private static Answer.Whole notFound(Request request) {
+        return ProblemResponses.of(request.head(), 404, "resource not found");
+    }
+
+    private static Answer.Whole wrongMethod(Request request, String allow) {
+        return ProblemResponses.of(request.head(), 405, "method not allowed; use " + allow)
+                .with("Allow", allow);
+    }
+}

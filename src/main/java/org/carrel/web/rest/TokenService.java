@@ -1,0 +1,35 @@
+package org.carrel.web.rest;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.carrel.domain.user.ClientKey;
+import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.Scope;
+import org.carrel.domain.user.UserId;
+import org.carrel.feature.publishing.service.PublishRefusal;
+import org.carrel.web.api.TokenAnswer;
+import org.carrel.web.api.TokenInfo;
+
+/// Creates, lists and revokes bearer tokens.
+public interface TokenService {
+    /// @param scopes the token's scopes; the caller must have checked that the user has them
+    TokenAnswer create(UserId user, Set<Scope> scopes, Duration lifetime);
+
+    /// Registers a token that the user's client generated.
+    /// @param digest the token's digest, as computed by `TokenRequest.digestOf`
+    /// @return the token's details without the secret, or empty if the token exists or has existed before
+    Optional<TokenAnswer> register(UserId user, Set<Scope> scopes, Duration lifetime, String digest);
+
+    /// Registers the token of a publishing client that signs its requests.
+    Optional<TokenAnswer> registerSigned(UserId user, String digest, ClientKey key);
+
+    /// @throws PublishRefusal if the user could not use a token with the `publish` scope
+    void requirePublisher(Principal principal) throws PublishRefusal;
+
+    List<TokenInfo> list(UserId user);
+
+    /// @return false if the user has no such token
+    boolean revoke(UserId user, String id);
+}

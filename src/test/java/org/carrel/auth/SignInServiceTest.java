@@ -1,0 +1,113 @@
+package org.carrel.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import org.carrel.auth.SignInService.Outcome;
+import org.carrel.base.audit.Audit;
+import org.carrel.domain.user.ProviderId;
+import org.carrel.domain.user.Subject;
+import org.carrel.domain.user.UserId;
+import org.carrel.support.Await;
+import org.carrel.support.Stores;
+import org.carrel.support.TestRequest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests signing in with several authenticators configured.
+class SignInServiceTest {
+    private static final Account ADMIN = new Account(new UserId("admin"), Set.of("admin"), "1");
+
+    @TempDir
+    Path directory;
+
+    private final CountDownLatch answers = new CountDownLatch(1);
+
+    private static final class UsersFile implements Authenticator {
+        @Override
+        public String name() {
+            return "file";
+        }
+
+        @Override
+        public Verdict authenticate(Credentials credentials) {
+            return credentials.name().equals("admin") ? new Verdict.Authenticated(ADMIN) : new Verdict.UnknownUser();
+        }
+    }
+
+    private final class SlowDirectory implements PasswordProvider {
+        private final ProviderId id;
+
+        SlowDirectory(String id) {
+            this.id = new ProviderId(id);
+        }
+
+        @Override
+        public ProviderId id() {
+            return id;
+        }
+
+        @Override
+        public Verdict authenticate(Credentials credentials) throws InterruptedException {
+            answers.await();
+            return new Verdict.Unreachable("it took too long");
+        }
+
+        @Override
+        public Status find(Subject subject, Optional<String> refreshToken) {
+            return new Status.Unknown();
+        }
+
+        @Override
+        public List<String> findProblems() {
+            return List.of();
+        }
+
+        @Override
+        public UserLookup lookUpUser(String name) {
+            return new UserLookup.NotFound();
+        }
+    }
+
+    @Test
+    void slow_directories_do_not_block_sign_ins_from_the_users_file() throws Exception {
+        List<Authenticator> ways = List.of(new UsersFile(), new SlowDirectory("lab"), new SlowDirectory("library"));
+        Auth auth = Auth.open(
+                directory,
+                Stores.inMemory(InstantSource.system()),
+                _ -> Optional.empty(),
+                ways,
+                InstantSource.system(),
+                Audit.NONE);
+        Queue<Outcome> turnedAway = new ConcurrentLinkedQueue<>();
+        List<Thread> people = new ArrayList<>();
+        for (int n = 0; n < 2 * SignInService.MAX_WAITING_FOR_PROVIDERS; n++) {
+            String name = "user" + n;
+            TestRequest from = TestRequest.post("/sign-in").from(InetAddress.ofLiteral("127.0.1." + n));
+            people.add(Thread.ofVirtual().start(() -> turnedAway.add(signIn(auth, name, from))));
+        }
+        Await.until(
+                "the others are told so at once", () -> turnedAway.size() == SignInService.MAX_WAITING_FOR_PROVIDERS);
+        assertThat(signIn(auth, "admin", TestRequest.post("/sign-in"))).isEqualTo(new Outcome.Success(ADMIN));
+        answers.countDown();
+        for (Thread each : people) each.join();
+        assertThat(turnedAway).hasSize(people.size()).containsOnly(new Outcome.Unreachable());
+    }
+
+    private static Outcome signIn(Auth auth, String name, TestRequest from) {
+        try {
+            return auth.signIn().attempt(name, "any", from);
+        } catch (InterruptedException stopped) {
+            throw new IllegalStateException(stopped);
+        }
+    }
+}

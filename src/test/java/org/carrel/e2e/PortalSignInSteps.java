@@ -1,0 +1,18 @@
+package org.carrel.e2e;
+
+import com.microsoft.playwright.Page;
+
+/// Signs a user in to the portal in a browser.
+final class PortalSignInSteps {
+    private PortalSignInSteps() {}
+
+    /// Signs in from `/sign-in`. The portal's `/` shows the same form, but starting there would make the wait for
+    /// `/` return immediately.
+    static void signIn(Page page, RunningCarrel carrel, String user) {
+        page.navigate(carrel.portal() + "/sign-in");
+        page.fill("input[name=user]", user);
+        page.fill("input[name=password]", RunningCarrel.PASSWORD);
+        page.keyboard().press("Enter");
+        page.waitForURL(carrel.portal() + "/");
+    }
+}

@@ -1,0 +1,323 @@
+package org.carrel.feature.publishing.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.carrel.base.audit.Audit;
+import org.carrel.base.http.Feed;
+import org.carrel.base.http.RequestId;
+import org.carrel.cluster.Node;
+import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
+import org.carrel.domain.app.App;
+import org.carrel.domain.app.SecretValue;
+import org.carrel.domain.kind.KindId;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.node.Metadata;
+import org.carrel.domain.session.End;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.Scope;
+import org.carrel.domain.user.UserId;
+import org.carrel.feature.publishing.model.Digest;
+import org.carrel.feature.publishing.model.InstalledPackage;
+import org.carrel.feature.publishing.model.PublishingRules;
+import org.carrel.feature.publishing.model.Release;
+import org.carrel.feature.publishing.model.Requirements;
+import org.carrel.session.StartResult;
+import org.carrel.support.FakeAgent;
+import org.carrel.support.FakeNode;
+import org.carrel.support.MemoryDisk;
+import org.carrel.support.Stores;
+import org.carrel.support.TarGz;
+import org.carrel.support.TestClock;
+import org.carrel.support.TestMembers;
+import org.carrel.support.TestRequest;
+
+/// An in-process cluster that uses the real publishing components, but simulates R, sessions and the network.
+///
+/// An app fails to start if its `app.R` contains "stop". An app depends on a package if its `app.R` contains "library".
+final class PublishingFixture implements AutoCloseable {
+    static final Digest KEY = ArchiveStore.digest("a package");
+
+    final TestClock clock = new TestClock();
+    final List<Machine> machines = new CopyOnWriteArrayList<>();
+    final List<Audit.Entry> audit = new CopyOnWriteArrayList<>();
+    final FakeAgent configuredApps = new FakeAgent(10);
+    final ChangingAccounts accounts = new ChangingAccounts();
+    final AtomicInteger installed = new AtomicInteger();
+    /// Builds block until this latch is released.
+    volatile CountDownLatch buildLatch = new CountDownLatch(0);
+
+    private final Map<Integer, MemoryDisk> disks = new HashMap<>();
+    private final Path directory;
+    private final boolean pathMode;
+
+    PublishingFixture(Path directory, int count, boolean pathMode) throws IOException {
+        this.directory = directory;
+        this.pathMode = pathMode;
+        for (int i = 1; i <= count; i++) machines.add(new Machine(i));
+    }
+
+    Machine node(int number) {
+        return machines.get(number - 1);
+    }
+
+    /// Restarts the node and keeps the contents of its disk.
+    void restart(int number) throws IOException {
+        node(number).close();
+        machines.set(number - 1, new Machine(number));
+    }
+
+    MemoryDisk disk(int number) {
+        return disks.computeIfAbsent(number, _ -> new MemoryDisk());
+    }
+
+    /// Replicates the stores of all nodes that are not partitioned. This also happens before and after every
+    /// request.
+    void replicate() {
+        Stores.exchange(machines.stream()
+                .filter(it -> !it.isPartitioned)
+                .map(it -> it.store)
+                .toArray(ReplicatedStore[]::new));
+    }
+
+    private Publishing replicating(Publishing real) {
+        return (Publishing) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Publishing.class}, (_, method, arguments) -> {
+                    replicate();
+                    try {
+                        return method.invoke(real, arguments);
+                    } catch (InvocationTargetException thrown) {
+                        throw thrown.getCause();
+                    } finally {
+                        replicate();
+                    }
+                });
+    }
+
+    static Publishing.Actor asker(String user, String... groups) {
+        Set<Scope> scopes = List.of(groups).contains("admin") ? Set.of(Scope.USE, Scope.ADMIN) : Set.of(Scope.USE);
+        return new Publishing.Actor(
+                new Principal(new UserId(user), Set.of(groups), scopes),
+                TestRequest.get("/").head());
+    }
+
+    static InputStream bundle(String code) throws IOException {
+        return new ByteArrayInputStream(
+                new TarGz().file("manifest.json", "{}").file("app.R", code).bytes());
+    }
+
+    final class Machine implements Toolchain, Views, AutoCloseable {
+        final int number;
+        final ReplicatedStore store;
+        final PublishedAppStore appStore;
+        final ArchiveStore archives;
+        final ReleaseFiles files;
+        final PublishedCatalog catalog;
+        final LocalPublishService service;
+        final Publishing publishing;
+        final FakeAgent agent = new FakeAgent(100);
+        /// Whether the node is partitioned from all other nodes.
+        volatile boolean isPartitioned;
+        /// Whether the other nodes have marked this node as unreachable.
+        volatile boolean isUnreachable;
+
+        volatile Optional<String> objection = Optional.empty();
+        private final Deployments deployments;
+
+        Machine(int number) throws IOException {
+            this.number = number;
+            Path state = directory.resolve("n" + number);
+            PublishingRules rules = PublishingRules.DEFAULT;
+            NodeName name = new NodeName("n" + number);
+            PublishPeers others = new PublishPeers();
+            store = Stores.on(disk(number), clock);
+            appStore = new PublishedAppStore(store.map(PublishedAppStore.TYPE), accounts);
+            archives = new ArchiveStore(state.resolve("archives"), 4 << 20, 0);
+            files = new ReleaseFiles(state.resolve("published"), archives, clock);
+            ReleaseFetcher keeper = new ReleaseFetcher(appStore, archives, files, this, others, true);
+            catalog = new PublishedCatalog(new PublishedCatalog.Parts(
+                    configuredApps, appStore, files, keeper, this, rules, _ -> Set.of(), pathMode));
+            TrialStart trial = new TrialStart(catalog, this::startSession, agent, clock);
+            service = new LocalPublishService(
+                    archives,
+                    keeper,
+                    new BuildRunner(new BuildRunner.Parts(name, archives, files, this, trial, others, rules, clock)));
+            others.join(this, this::at);
+            keeper.open(
+                    new ReleaseCleanup(appStore, archives, files, Set::of, clock),
+                    new ObsoleteAppSessions(catalog, agent, agent));
+            SynchronousAppStore shared = new SynchronousAppStore(appStore, others);
+            deployments = new Deployments(new Deployments.Parts(name, true, shared, archives, rules, clock));
+            publishing = replicating(new PublishedApps(new PublishedApps.Parts(
+                    shared,
+                    catalog,
+                    archives,
+                    this,
+                    deployments,
+                    agent,
+                    rules,
+                    () -> true,
+                    pathMode,
+                    audit::add,
+                    clock)));
+        }
+
+        /// Returns the contents of the `app.R` that a session with this key would run on this node.
+        String code(SessionKey key) throws IOException, InterruptedException {
+            App app = catalog.find(key).orElseThrow().app();
+            assertThat(catalog.awaitFiles(app.launching().published().orElseThrow(), Duration.ofSeconds(20)))
+                    .isTrue();
+            return Files.readString(Path.of(app.directory().orElseThrow(), "app.R"));
+        }
+
+        private StartResult startSession(SessionKey key, RequestId once) throws InterruptedException {
+            agent.offer(catalog.find(key).orElseThrow().app(), Optional.empty());
+            StartResult result = agent.startSession(key, once);
+            SessionId id = ((StartResult.Granted) result).session().id();
+            try {
+                String code = code(key);
+                if (!code.contains("stop")) agent.ready(id);
+                else
+                    agent.end(
+                            id,
+                            new End.Failed("it ended", List.of("Error in eval() :", "  " + code, "Execution halted")));
+            } catch (IOException unreadable) {
+                throw new UncheckedIOException(unreadable);
+            }
+            return result;
+        }
+
+        private Node at(NodeName name) {
+            int other = Integer.parseInt(name.value().substring(1));
+            return new FakeNode() {
+                @Override
+                public PublishService publishing() {
+                    return (PublishService) Proxy.newProxyInstance(
+                            getClass().getClassLoader(),
+                            new Class<?>[] {PublishService.class},
+                            (_, method, arguments) -> {
+                                if (other != number && (isPartitioned || node(other).isPartitioned))
+                                    throw new IOException("silent");
+                                try {
+                                    return method.invoke(node(other).service, arguments);
+                                } catch (InvocationTargetException thrown) {
+                                    throw thrown.getCause();
+                                }
+                            });
+                }
+            };
+        }
+
+        @Override
+        public View current() {
+            Map<NodeName, OtherNode> others = new HashMap<>();
+            for (Machine one : machines)
+                if (one.number != number) others.put(one.asOtherNode().name(), one.asOtherNode());
+            return new View(
+                    0,
+                    agent.current().sessions(),
+                    Map.of(),
+                    List.of(asOtherNode().hint().orElseThrow().facts()),
+                    others);
+        }
+
+        private OtherNode asOtherNode() {
+            return TestMembers.node(
+                    number, isUnreachable ? OtherNode.State.UNREACHABLE : OtherNode.State.UP, 1, Metadata.NONE);
+        }
+
+        @Override
+        public Feed<View> follow() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Requirements inspect(byte[] manifest) {
+            return new Requirements("shiny", "", "");
+        }
+
+        @Override
+        public Optional<String> buildProblem(Requirements requirements) {
+            return objection;
+        }
+
+        @Override
+        public Release build(BuildContext site) throws IOException, InterruptedException, PublishRefusal {
+            site.log()
+                    .output("installing with "
+                            + site.secrets().values().stream()
+                                    .map(SecretValue::value)
+                                    .toList());
+            buildLatch.await();
+            List<InstalledPackage> packages = new ArrayList<>();
+            if (Files.readString(files.tree(site.bundle()).resolve("app.R")).contains("library")) {
+                if (files.cached(KEY).isEmpty()) files.cache(KEY, install());
+                packages.add(new InstalledPackage("tides", "1.0", KEY, files.cached(KEY)));
+            }
+            return new Release(site.bundle(), files.storePackageList(packages), Map.of());
+        }
+
+        /// Creates a package archive of random data, so that it is larger than one transfer chunk even after
+        /// compression.
+        private Digest install() throws IOException, PublishRefusal {
+            byte[] noise = new byte[PublishService.MAX_PIECE_BYTES * 3 / 2];
+            new Random(installed.incrementAndGet()).nextBytes(noise);
+            Path outlet = files.createOutputFile();
+            Files.write(
+                    outlet,
+                    new TarGz()
+                            .file("tides/DESCRIPTION", Base64.getEncoder().encodeToString(noise))
+                            .bytes());
+            return files.storeOutput(outlet);
+        }
+
+        @Override
+        public Optional<String> runProblem(Release release, List<InstalledPackage> packages) {
+            return objection;
+        }
+
+        @Override
+        public Command command(Release release, Path app, Path library) {
+            return new Command(
+                    new KindId("shiny"), List.of(), Map.of("R_LIBS", library.toString()), OptionalLong.empty());
+        }
+
+        @Override
+        public void close() {
+            deployments.close();
+            service.builds().close();
+            service.keeper().close();
+            store.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        machines.forEach(Machine::close);
+    }
+}

@@ -1,0 +1,451 @@
+package org.carrel.web.rest;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import org.carrel.auth.Account;
+import org.carrel.auth.identity.Accounts;
+import org.carrel.auth.identity.Identities;
+import org.carrel.base.AlertSource;
+import org.carrel.base.audit.Audit;
+import org.carrel.base.audit.AuditLine;
+import org.carrel.base.audit.AuditQuery;
+import org.carrel.base.http.Answer;
+import org.carrel.base.http.Feed;
+import org.carrel.base.http.Header;
+import org.carrel.base.http.Request;
+import org.carrel.base.http.RequestHead;
+import org.carrel.base.json.Json;
+import org.carrel.cluster.AuditTrail;
+import org.carrel.cluster.History;
+import org.carrel.cluster.Invites;
+import org.carrel.cluster.Members;
+import org.carrel.cluster.Node;
+import org.carrel.cluster.view.ViewPublisher;
+import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Audience;
+import org.carrel.domain.app.Service;
+import org.carrel.domain.kind.ProxyRules;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.node.Metadata;
+import org.carrel.domain.quota.Prices;
+import org.carrel.domain.route.Addresses;
+import org.carrel.domain.route.Origin;
+import org.carrel.domain.session.HistoryQuery;
+import org.carrel.domain.session.PageError;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.ClientKey;
+import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.Scope;
+import org.carrel.domain.user.UserId;
+import org.carrel.feature.backup.service.BackupService;
+import org.carrel.feature.backup.web.BackupResources;
+import org.carrel.feature.courses.CourseMapper;
+import org.carrel.feature.courses.CourseResources;
+import org.carrel.feature.fronts.web.ConnectionResources;
+import org.carrel.feature.homes.service.HomeService;
+import org.carrel.feature.homes.service.Replicas;
+import org.carrel.feature.homes.web.HomeResources;
+import org.carrel.feature.notices.NoticeResources;
+import org.carrel.feature.pools.web.MachineResources;
+import org.carrel.feature.pools.web.PoolResources;
+import org.carrel.feature.publishing.model.PublishingRules;
+import org.carrel.feature.publishing.service.PublishRefusal;
+import org.carrel.feature.publishing.web.PublishedMapper;
+import org.carrel.feature.publishing.web.PublishedResources;
+import org.carrel.feature.usage.UsageResources;
+import org.carrel.feature.usage.UsageService;
+import org.carrel.feature.usage.api.ResourceConsumption;
+import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageReports;
+import org.carrel.feature.usage.api.UsageSums;
+import org.carrel.feature.usage.model.UsageCategory;
+import org.carrel.feature.users.InvitationLinkBuilder;
+import org.carrel.feature.users.RosterResources;
+import org.carrel.feature.users.UserResources;
+import org.carrel.session.QuotaGrants;
+import org.carrel.session.ServiceLauncher;
+import org.carrel.session.WrittenFiles;
+import org.carrel.session.agent.FrontConnectionList;
+import org.carrel.session.placement.GrantStore;
+import org.carrel.support.CourseFixture;
+import org.carrel.support.FakeAgent;
+import org.carrel.support.FakeNode;
+import org.carrel.support.FakeNotices;
+import org.carrel.support.FakePools;
+import org.carrel.support.FakePublishing;
+import org.carrel.support.RegisteredUsers;
+import org.carrel.support.SampleUsage;
+import org.carrel.support.Stores;
+import org.carrel.support.TestRequest;
+import org.carrel.web.api.ApiProtocol;
+import org.carrel.web.api.ConfirmationAnswer;
+import org.carrel.web.api.TokenAnswer;
+import org.carrel.web.api.TokenInfo;
+import org.carrel.web.api.TokenRequest;
+import org.carrel.web.api.WrittenFilesInfo;
+
+/// The REST API on an in-memory node, with simple fakes of the authentication services.
+public final class RestApiFixture implements TokenService, PasswordChecker, ConfirmationService, CsrfCheck, Identities {
+    final Map<SessionId, PageError> pageErrors = new ConcurrentHashMap<>();
+    static final String CSRF = "right-token";
+    public static final String CONFIRMED = "just-confirmed";
+
+    public final FakeAgent agent = FakeAgent.withApps();
+    public final RestApi api;
+    int writtenBytes = 10;
+    final QuotaGrants grants = new GrantStore(Stores.map(GrantStore.TYPE), Accounts.BY_NAME);
+
+    public final List<Audit.Entry> audited = new CopyOnWriteArrayList<>();
+    /// The audit logs by node name. The query fails for a node that has no entry.
+    final Map<String, List<AuditLine>> auditLogs = new ConcurrentHashMap<>(Map.of(
+            "n1",
+            List.of(new AuditLine(
+                    new AuditLine.Mark(FakeAgent.NOW, 0), "sign-in", "", "wrong", Map.of("from", "192.0.2.7")))));
+
+    private final Map<String, TokenInfo> tokens = new LinkedHashMap<>();
+    private final Map<String, Principal> bearers = new LinkedHashMap<>();
+    volatile List<AlertSource.Alert> alerts = List.of();
+    volatile Metadata metadata = Metadata.NONE;
+    /// Each user's session time in the current week.
+    public final Map<String, Duration> usedThisWeek = new ConcurrentHashMap<>();
+    private final HomeService homes = new StubHomeService();
+    private final Replicas replicas = new StubHomeReplicas();
+    private final BackupService backups = new StubBackupService();
+    private final FakeConnections connections = new FakeConnections();
+    /// The user registry, which contains `ada`. The user `chef` is defined in a users file.
+    public final RegisteredUsers registered = new RegisteredUsers(
+                    () -> List.of(new Account(new UserId("chef"), Set.of("admin"), "1")), () -> FakeAgent.NOW)
+            .with("ada");
+    volatile Identity present = new Identity.Nobody();
+    volatile Members.ForgetResult forgetResult = new Members.ForgetResult.Unknown();
+    public final FakeRevokedNodes revokedNodes = new FakeRevokedNodes();
+    public final FakeNotices notices = new FakeNotices();
+    public final FakePools pools = new FakePools("rstudio", 2, 4, Optional.empty());
+    volatile Set<String> invitedRoles = Set.of();
+    volatile Invites.Invited invited = new Invites.Invited.Impossible("no cluster");
+
+    public final FakePublishing published = new FakePublishing();
+    public final CourseFixture courses = new CourseFixture(agent);
+
+    public RestApiFixture() {
+        agent.offer(
+                FakeAgent.app("site", "Site", Audience.EVERYBODY).asService(new Service(List.of(), false)),
+                Optional.empty());
+        Addresses addresses = new Addresses(Set.of("localhost", "127.0.0.1"), Optional.of("localhost"));
+        NodeMapper nodes = new NodeMapper(new NodeMapper.LocalProperties(
+                () -> Set.of("agent", "gateway"), Map.of("gpu", "no"), () -> Set.of(new AppId("faithful"))));
+        Reauthenticator reauthentication = new Reauthenticator(this, this, this);
+        UsageService ledger = new UsageService(new SampleUsage(), () -> FakeAgent.NOW, ZoneOffset.UTC);
+        UsageReports usage = question -> new UsageReports.Report(
+                usedThisWeek.entrySet().stream()
+                        .map(each -> new UsageAggregator.Line(
+                                each.getKey(),
+                                0,
+                                new UsageSums(
+                                        Map.of(
+                                                UsageCategory.USED,
+                                                each.getValue().toMillis()),
+                                        ResourceConsumption.NOTHING,
+                                        0,
+                                        0)))
+                        .toList(),
+                Set.of());
+        Predicate<UserId> people = user -> !user.value().equals("zzz");
+        PortalAddress portal = new PortalAddress("https", "r.lab.example");
+        SessionMapper sessionMapper = new SessionMapper(
+                () -> addresses,
+                kind -> ProxyRules.PLAIN,
+                portal,
+                agent,
+                agent.users.statuses.accounts(),
+                session -> Optional.ofNullable(pageErrors.get(session)));
+        History history = new History(agent, this::at);
+        List<Route> routes = new ArrayList<>();
+        routes.addAll(new AppResources(agent, agent, agent, new ChoiceMapper(new Prices(50_000, 20_000))).routes());
+        routes.addAll(new SessionResources(
+                        agent,
+                        agent,
+                        new EndedSessionLogs(history, this::at),
+                        agent,
+                        agent,
+                        sessionMapper,
+                        audited::add)
+                .routes());
+        routes.addAll(new WrittenFileResources(agent, agent, this::at, audited::add).routes());
+        routes.addAll(new HistoryResources(history, agent, agent, sessionMapper, ledger.zone()).routes());
+        routes.addAll(new AuditResources(new AuditTrail(agent, this::at), ledger.zone()).routes());
+        routes.addAll(new SharingResources(new SharingService(agent, audited::add), agent, sessionMapper).routes());
+        EventStreams eventStreams = new EventStreams(this);
+        routes.addAll(new TicketResources(agent, agent, audited::add, eventStreams).routes());
+        routes.addAll(new EventResources(agent, agent, sessionMapper, nodes, notices, eventStreams).routes());
+        CourseMapper courseMapper = new CourseMapper(courses.courses, agent, usage, sessionMapper);
+        routes.addAll(new CourseResources(courses.courses, history, courseMapper, audited::add).routes());
+        PublishedMapper publishedMapper = new PublishedMapper(published, agent);
+        routes.addAll(new PublishedResources(published, publishedMapper, people, registered.users::all).routes());
+        routes.addAll(new NoticeResources(notices, audited::add).routes());
+        routes.addAll(new ServiceResources(
+                        (app, replicaCount) -> launched(replicaCount), agent, agent, audited::add, eventStreams)
+                .routes());
+        routes.addAll(new ConnectionResources(this::at, agent, audited::add).routes());
+        routes.addAll(new NodeResources(
+                        agent,
+                        nodes,
+                        new NodeTimeline(new ViewPublisher(), nodes, () -> FakeAgent.NOW),
+                        this::at,
+                        name -> forgetResult,
+                        revokedNodes,
+                        audited::add,
+                        () -> alerts)
+                .routes());
+        routes.addAll(new RevokedNodeResources(revokedNodes, audited::add).routes());
+        routes.addAll(new MachineAccountResources(agent, this::at).routes());
+        routes.addAll(new MetadataResources(agent, this::at, audited::add).routes());
+        routes.addAll(new QuotaResources(agent, agent, usage, grants, people, audited::add).routes());
+        routes.addAll(new HomeResources(Optional.of(homes), replicas, this::at, agent, people, audited::add).routes());
+        routes.addAll(new MachineResources(pools, agent, audited::add, eventStreams).routes());
+        routes.addAll(new PoolResources(pools, audited::add).routes());
+        routes.addAll(new UsageResources(ledger).routes());
+        routes.addAll(new BackupResources(backups, audited::add).routes());
+        routes.addAll(new JoinTokenResources(
+                        (life, roles) -> {
+                            invitedRoles = roles;
+                            return invited;
+                        },
+                        audited::add)
+                .routes());
+        routes.addAll(new TokenResources(this, this, audited::add).routes());
+        routes.addAll(new OwnAccountResources(registered.users, reauthentication, this, audited::add).routes());
+        InvitationLinkBuilder invitationAddress = new InvitationLinkBuilder(portal);
+        routes.addAll(new UserResources(registered.users, invitationAddress, audited::add).routes());
+        routes.addAll(
+                new RosterResources(registered.users, invitationAddress, audited::add, agent, ledger.time()).routes());
+        api = new RestApi(routes, this, agent.users.statuses, reauthentication, "0.1.0-test");
+    }
+
+    private Node at(NodeName name) {
+        boolean unreachable = !name.equals(FakeAgent.NODE);
+        return new FakeNode() {
+            @Override
+            public WrittenFiles writtenFiles() {
+                return new WrittenFiles() {
+                    @Override
+                    public List<WrittenFilesInfo.Report> reports(String app, Instant before) {
+                        var files = List.of(new WrittenFilesInfo.WrittenFile("answers.csv", 10));
+                        return List.of(new WrittenFilesInfo.Report(
+                                "a".repeat(SessionId.LENGTH), "ada", FakeAgent.NOW, files, 1, 1, null));
+                    }
+
+                    @Override
+                    public byte[] piece(String app, SessionId session, long offset) {
+                        return new byte[Math.clamp(writtenBytes - offset, 0, PIECE_BYTES)];
+                    }
+                };
+            }
+
+            @Override
+            public void drain(boolean on) throws IOException, InterruptedException {
+                if (unreachable) super.drain(on);
+                else agent.drain(on);
+            }
+
+            @Override
+            public List<Session> history(HistoryQuery query) {
+                return agent.current().sessions().values().stream()
+                        .filter(query::matches)
+                        .toList();
+            }
+
+            @Override
+            public List<AuditLine> audit(AuditQuery query) throws IOException, InterruptedException {
+                List<AuditLine> written = auditLogs.get(name.value());
+                return written == null ? super.audit(query) : written;
+            }
+
+            @Override
+            public Metadata change(Metadata.Change change) throws IOException, InterruptedException {
+                if (unreachable) return super.change(change);
+                metadata = metadata.with(change);
+                agent.setMetadata(metadata);
+                return metadata;
+            }
+
+            @Override
+            public FrontConnectionList connections() throws IOException, InterruptedException {
+                return unreachable ? super.connections() : connections.present();
+            }
+
+            @Override
+            public boolean endConnection(long pid) {
+                return connections.end(pid);
+            }
+
+            @Override
+            public HomeService homes() {
+                return homes;
+            }
+        };
+    }
+
+    private Optional<Feed<ServiceLauncher.Step>> launched(int replicaCount) {
+        if (replicaCount > 100) return Optional.empty();
+        ServiceLauncher.StepType what =
+                replicaCount > 9 ? ServiceLauncher.StepType.SHORT : ServiceLauncher.StepType.DONE;
+        Queue<ServiceLauncher.Step> steps = new ConcurrentLinkedQueue<>(List.of(
+                new ServiceLauncher.Step(
+                        ServiceLauncher.StepType.OUTPUT, Optional.of(FakeAgent.NODE), "installing\u001b[2J"),
+                new ServiceLauncher.Step(what, Optional.empty(), "copies: " + replicaCount)));
+        return Optional.of(new Feed<>() {
+            @Override
+            public Optional<ServiceLauncher.Step> next(Duration timeout) {
+                return Optional.ofNullable(steps.poll());
+            }
+
+            @Override
+            public boolean ended() {
+                return steps.isEmpty();
+            }
+
+            @Override
+            public void close() {
+                steps.clear();
+            }
+        });
+    }
+
+    /// Returns the principal that the bearer token in an Authorization header identifies.
+    public Optional<Principal> bearer(Optional<String> authorization) {
+        return authorization
+                .filter(value -> value.startsWith("Bearer "))
+                .map(value -> value.substring("Bearer ".length()))
+                .map(token -> bearers.getOrDefault(token, bearers.get(TokenRequest.digestOf(token))));
+    }
+
+    public Answer.Whole send(TestRequest request) throws IOException, InterruptedException {
+        return (Answer.Whole) api.answer(request);
+    }
+
+    /// Sends the request with a valid CSRF token, as a portal page does.
+    public Answer.Whole sendWithCsrf(TestRequest request) throws IOException, InterruptedException {
+        return send(request.with(ApiProtocol.CSRF_HEADER, CSRF));
+    }
+
+    /// Starts the app for the user and returns the session as JSON.
+    JsonNode start(String user, String app) throws IOException, InterruptedException {
+        return body(sendWithCsrf(TestRequest.post(ApiProtocol.SESSIONS).as(user).json("{\"app\":\"" + app + "\"}")));
+    }
+
+    static SessionId id(JsonNode session) {
+        return new SessionId(session.get("id").asText());
+    }
+
+    public static JsonNode body(Answer.Whole answer) throws IOException {
+        return Json.readTree(answer.body());
+    }
+
+    public static Optional<String> header(Answer.Whole answer, String name) {
+        return answer.headers().stream()
+                .filter(header -> header.name().equalsIgnoreCase(name))
+                .map(Header::value)
+                .findFirst();
+    }
+
+    @Override
+    public synchronized TokenAnswer create(UserId user, Set<Scope> scopes, Duration life) {
+        String id = "t" + (tokens.size() + 1);
+        Instant expires = FakeAgent.NOW.plus(life);
+        List<String> scopeNames = scopes.stream().map(Scope::word).sorted().toList();
+        tokens.put(id, new TokenInfo(id, scopeNames, FakeAgent.NOW, expires));
+        Set<String> groups = user.value().equals("admin") ? Set.of("admin") : Set.of();
+        bearers.put("carrel_" + id, new Principal(user, groups, scopes));
+        return new TokenAnswer("carrel_" + id, expires, scopeNames);
+    }
+
+    @Override
+    public synchronized Optional<TokenAnswer> register(UserId user, Set<Scope> scopes, Duration life, String digest) {
+        if (bearers.containsKey(digest)) return Optional.empty();
+        TokenAnswer made = create(user, scopes, life);
+        bearers.put(digest, bearers.remove(made.token()));
+        return Optional.of(new TokenAnswer("", made.expires(), made.scopes()));
+    }
+
+    @Override
+    public Optional<TokenAnswer> registerSigned(UserId user, String digest, ClientKey key) {
+        return register(user, Set.of(Scope.PUBLISH), Duration.ofDays(365), digest);
+    }
+
+    @Override
+    public void requirePublisher(Principal who) throws PublishRefusal {
+        if (!PublishingRules.DEFAULT.mayPublish(who)) throw new PublishRefusal(403, "may not publish here");
+    }
+
+    @Override
+    public synchronized List<TokenInfo> list(UserId user) {
+        return new ArrayList<>(tokens.values());
+    }
+
+    @Override
+    public synchronized boolean revoke(UserId user, String id) {
+        bearers.remove("carrel_" + id);
+        return tokens.remove(id) != null;
+    }
+
+    @Override
+    public Checked check(String user, String password, RequestHead asked) {
+        if (user.equals("mallory")) return new Checked.Throttled(Duration.ofSeconds(7));
+        if (!password.equals("pw-" + user)) return new Checked.Incorrect();
+        boolean admin = user.equals("admin");
+        Set<Scope> scopes = admin ? Set.of(Scope.values()) : Set.of(Scope.USE);
+        return new Checked.Correct(new Principal(new UserId(user), admin ? Set.of("admin") : Set.of(), scopes));
+    }
+
+    @Override
+    public Optional<ConfirmationAnswer> issue(Request request) {
+        return Optional.of(new ConfirmationAnswer(CONFIRMED, FakeAgent.NOW));
+    }
+
+    @Override
+    public boolean isValid(Request request, String given) {
+        return given.equals(CONFIRMED);
+    }
+
+    @Override
+    public Optional<Header> renewSignIn(Request request, UserId user) {
+        return Optional.of(new Header("Set-Cookie", "signed in anew as " + user));
+    }
+
+    @Override
+    public Optional<String> rejectionReason(Request request) {
+        if (request.head().header(ApiProtocol.CSRF_HEADER).equals(Optional.of(CSRF))) return Optional.empty();
+        return Optional.of("the token is missing");
+    }
+
+    @Override
+    public String tokenFor(Request request) {
+        return request.authMethod() == Request.AuthMethod.COOKIE ? CSRF : "";
+    }
+
+    @Override
+    public Identity identify(RequestHead head, Origin origin) {
+        return present;
+    }
+
+    @Override
+    public long version() {
+        return 0;
+    }
+}
