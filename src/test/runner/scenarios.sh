@@ -84,7 +84,7 @@ scenario_cluster_burst() {
 scenario_visitors() { junit VisitorsTest "visitors=$(size 60 30)"; }
 
 # Open 10,000 connections whose clients vanish, and check that nothing leaks.
-scenario_vanishing_clients() { junit VanishTest "vanish=$(size 10000 1000)"; }
+scenario_vanishing_clients() { junit ClientDisconnectTest "vanish=$(size 10000 1000)"; }
 
 # Send hundreds of megabytes and 10,000 connections through the Rserve front.
 scenario_rserve_clients() { junit FrontClientsTest "doubles=$(size 40000000 4000000)" "connections=$(size 10000 300)"; }

@@ -253,7 +253,7 @@ test_scenarios() {
     echo 'missing_packages_of() { :; }' >>"$home/src/test/runner/packages.sh"
     export CARREL_TEST_CACHE="$box/elsewhere"
     "$home/carrel" test --long vanishing-clients
-    grep -F -- '-Dtest=VanishTest' "$box/mvn-arguments" | grep -F -- '-Dcarrel.vanish=10000'
+    grep -F -- '-Dtest=ClientDisconnectTest' "$box/mvn-arguments" | grep -F -- '-Dcarrel.vanish=10000'
     "$home/carrel" test --long vanishing-clients vanish=7
     grep -- '-Dcarrel.vanish=10000 .*-Dcarrel.vanish=7' "$box/mvn-arguments"
 }

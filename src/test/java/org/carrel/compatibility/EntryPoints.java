@@ -32,14 +32,14 @@ import org.carrel.web.rest.ApiServer;
 /// class is moved or renamed, update this class and leave the recordings unchanged.
 final class EntryPoints {
     private static final String POOL_MESSAGES = "org.carrel.feature.pools.service.PoolMessages";
-    private static final String POOL_RESPONSE = POOL_MESSAGES + "$Told";
+    private static final String POOL_RESPONSE = POOL_MESSAGES + "$Response";
     private static final String JOIN_REQUEST = "org.carrel.cluster.transport.JoinMessages$Join";
     private static final String JOIN_RESPONSE = "org.carrel.cluster.transport.JoinMessages$Joined";
-    private static final String STREAM_HEADER = "org.carrel.cluster.transport.SessionStreamHeader$Words";
+    private static final String STREAM_HEADER = "org.carrel.cluster.transport.SessionStreamHeader$HeaderJson";
     private static final String GOSSIP = "org.carrel.cluster.membership.NodeGossip";
     /// Maps the name of each gossip key constant to the name of the record type in that entry.
     private static final Map<String, String> GOSSIP_ENTRIES =
-            Map.of("ABOUT", "About", "LOAD", "Load", "SESSIONS", "Live", "GUESTS", "Beside");
+            Map.of("ABOUT", "About", "LOAD", "Load", "SESSIONS", "LiveSessions", "GUESTS", "GuestList");
 
     /// A JSON document, described by the type that is written and the mapper that writes it.
     record Message(Class<?> type, ObjectMapper mapper) {}
@@ -59,7 +59,7 @@ final class EntryPoints {
             Map<String, Supplier<Object>> extra,
             String... arguments)
             throws ReflectiveOperationException {
-        Method starting = Main.class.getDeclaredMethod("starting", Optional.class);
+        Method starting = Main.class.getDeclaredMethod("localCommands", Optional.class);
         starting.setAccessible(true);
         Map<String, Supplier<Object>> commands = new HashMap<>(extra);
         commands.putAll((Map<String, Supplier<Object>>) starting.invoke(null, Optional.empty()));

@@ -17,6 +17,6 @@ record PamRequest(String name, Optional<String> password) {
 
     @Override
     public String toString() {
-        return "PamQuestion[" + name + "]";
+        return "PamRequest[" + name + "]";
     }
 }

@@ -23,6 +23,6 @@ public interface Mailer {
 
     /// Opens the mail library. Like `OptionalLibrary.open`, this must be called before root privileges are dropped.
     static ClassLoader openLibrary() throws IOException {
-        return OptionalLibrary.open("mail", "org.carrel.mail.smtp.");
+        return OptionalLibrary.open("mail", "org.carrel.base.mail.smtp.");
     }
 }

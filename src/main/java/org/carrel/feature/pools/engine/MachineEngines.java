@@ -8,7 +8,7 @@ import org.carrel.feature.pools.model.MachineTemplate;
 
 /// Loads cloud providers on demand. A provider's client consists of many JAR files that only pools need.
 public final class MachineEngines {
-    private static final String EC2 = "org.carrel.launch.ec2.";
+    private static final String EC2 = "org.carrel.feature.pools.engine.ec2.";
 
     private MachineEngines() {}
 
