@@ -40,15 +40,18 @@ public final class Auth {
     private final UserDirectory userDirectory;
     private final InstantSource clock;
 
+    /// @param authenticators the authenticators, in the order in which they are tried
+    /// @param enrolments registers the users whom an identity provider has authenticated
+    /// @param proxies reads the identities that authenticating proxies assert
+    public record SignInMethods(List<Authenticator> authenticators, Enrolments enrolments, ProxyClaims proxies) {}
+
     private Auth(
             Path directory,
             ReplicatedStore store,
             Accounts accounts,
             Optional<byte[]> sharedKey,
             UserDirectory userDirectory,
-            List<Authenticator> authenticators,
-            Enrolments enrolments,
-            ProxyClaims proxies,
+            SignInMethods methods,
             InstantSource clock,
             Audit audit)
             throws IOException {
@@ -63,11 +66,12 @@ public final class Auth {
         portal = new PortalCookie(signer, clock);
         OriginCookie origins = new OriginCookie(signer, clock);
         visitors = new VisitorCookie(signer, clock);
-        signIn = new SignInService(authenticators, enrolments, new LoginThrottle(clock), userDirectory, audit);
+        signIn = new SignInService(
+                methods.authenticators(), methods.enrolments(), new LoginThrottle(clock), userDirectory, audit);
         FrameCookie framed = new FrameCookie(signer, clock);
         identities = new RequestAuthenticator(
-                userDirectory, accounts, tokens, portal, origins, visitors, framed, revocations, proxies);
-        proxySignIn = new ProxySignIn(proxies, signIn, identities, portal, revocations);
+                userDirectory, accounts, tokens, portal, origins, visitors, framed, revocations, methods.proxies());
+        proxySignIn = new ProxySignIn(methods.proxies(), signIn, identities, portal, revocations);
         csrf = new Csrf(signer, identities);
         confirmations = new Confirmations(signer, identities, clock);
         handOver = new OriginHandover(signer, origins);
@@ -76,7 +80,6 @@ public final class Auth {
 
     /// @param directory this node's authentication directory, which is created if it does not exist
     /// @param userDirectory looks up the users of all sign-in methods
-    /// @param authenticators the authenticators, in the order in which they are tried
     /// @param audit records every sign-in attempt
     /// @throws IOException if a file cannot be read or written; the message says what to do
     public static Auth open(
@@ -93,43 +96,27 @@ public final class Auth {
                 Accounts.BY_NAME,
                 Optional.empty(),
                 userDirectory,
-                authenticators,
-                Enrolments.NONE,
-                ProxyClaims.NONE,
+                new SignInMethods(authenticators, Enrolments.NONE, ProxyClaims.NONE),
                 clock,
                 audit);
     }
 
     /// @param sharedKey a 32-byte key that all nodes of the cluster share, which makes a sign-in valid on every
     ///     node
-    /// @param enrolments registers the users whom an identity provider has authenticated
-    /// @param proxies reads the identities that authenticating proxies assert
     public static Auth open(
             Path directory,
             ReplicatedStore store,
             Accounts accounts,
             Optional<byte[]> sharedKey,
             UserDirectory userDirectory,
-            List<Authenticator> authenticators,
-            Enrolments enrolments,
-            ProxyClaims proxies,
+            SignInMethods methods,
             InstantSource clock,
             Audit audit)
             throws IOException {
         if (!Files.isDirectory(directory))
             Files.createDirectories(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        return new Auth(
-                directory,
-                store,
-                accounts,
-                sharedKey,
-                userDirectory,
-                authenticators,
-                enrolments,
-                proxies,
-                clock,
-                audit);
+        return new Auth(directory, store, accounts, sharedKey, userDirectory, methods, clock, audit);
     }
 
     /// Returns the sign-in flow for users who authenticate at an external identity provider.

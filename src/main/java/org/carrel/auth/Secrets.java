@@ -2,14 +2,13 @@ package org.carrel.auth;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.regex.Pattern;
+import org.carrel.base.Digests;
+import org.carrel.base.RandomBytes;
 
 /// Generates, hashes and compares random secrets.
 final class Secrets {
-    private static final SecureRandom RANDOM = new SecureRandom();
     private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
 
     private static final Pattern FORMAT = Pattern.compile("[A-Za-z0-9_-]{43}");
@@ -23,20 +22,13 @@ final class Secrets {
 
     /// Returns 256 random bits, encoded as 43 Base64url characters.
     static String random() {
-        byte[] bytes = new byte[32];
-        RANDOM.nextBytes(bytes);
-        return BASE64.encodeToString(bytes);
+        return BASE64.encodeToString(RandomBytes.next(32));
     }
 
     /// Returns the SHA-256 digest as 43 Base64url characters. This is safe for secrets of 256 random bits, but must
     /// never be used for passwords.
     static String digest(String secret) {
-        try {
-            return BASE64.encodeToString(
-                    MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible); // Every JDK provides SHA-256.
-        }
+        return BASE64.encodeToString(Digests.sha256(secret));
     }
 
     /// Compares two strings in constant time, so that the timing reveals only their lengths.

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Base64;
@@ -14,7 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
+import org.carrel.base.Digests;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.OwnerOnlyFile;
 
@@ -65,7 +64,7 @@ public final class Signer {
                 byte[] key = Base64.getDecoder().decode(parts.length == 2 ? parts[1] : "");
                 if (key.length != KEY_BYTES || !parts[0].matches("[0-9a-f]{8}") || keys.size() == MAX_KEYS)
                     throw new IllegalArgumentException();
-                keys.putIfAbsent(parts[0], mac(key));
+                keys.putIfAbsent(parts[0], Digests.hmacSha256(key));
             } catch (IllegalArgumentException _) {
                 throw new IOException(file + " contains an invalid key; delete the file to generate a"
                         + " new key. All users will then have to sign in again");
@@ -80,7 +79,7 @@ public final class Signer {
     /// @param shared the shared key, which must be 32 bytes long
     Signer withSharedKey(byte[] shared) {
         Map<String, Mac> all = new LinkedHashMap<>();
-        Mac mac = mac(shared);
+        Mac mac = Digests.hmacSha256(shared);
         all.put(HexFormat.of().formatHex(mac.doFinal("id".getBytes(StandardCharsets.US_ASCII)), 0, 4), mac);
         keys.forEach(all::putIfAbsent);
         return new Signer(all);
@@ -125,16 +124,6 @@ public final class Signer {
             return mac.doFinal(payload);
         } catch (CloneNotSupportedException impossible) {
             throw new IllegalStateException(impossible); // The JDK's HmacSHA256 supports cloning.
-        }
-    }
-
-    private static Mac mac(byte[] key) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(key, "HmacSHA256"));
-            return mac;
-        } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException(impossible); // Every JDK provides HmacSHA256.
         }
     }
 }

@@ -1,11 +1,11 @@
 package org.carrel.auth;
 
 import java.net.InetAddress;
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Optional;
+import org.carrel.base.RandomBytes;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.RequestHead;
 import org.carrel.domain.route.Origin;
@@ -17,7 +17,6 @@ import org.carrel.domain.user.Visitor;
 final class VisitorCookie {
     private static final String PURPOSE = "visitor cookie";
     private static final String NETWORK_PURPOSE = "network of a visitor";
-    private static final SecureRandom RANDOM = new SecureRandom();
 
     private final Signer signer;
     private final InstantSource clock;
@@ -30,7 +29,7 @@ final class VisitorCookie {
     /// Creates a new visitor, and returns the header that sets the cookie.
     Header issue(RequestHead head) {
         Instant now = clock.instant();
-        Visitor visitor = new Visitor(networkOf(head.remote()) + "." + encode(random()));
+        Visitor visitor = new Visitor(networkOf(head.remote()) + "." + encode(RandomBytes.next(10)));
         SignedIn signedIn = new SignedIn(
                 visitor, Secrets.random(), "", now, now, now.plus(PortalCookie.LIFETIME), Origin.PORTAL, "");
         return AuthCookies.setInFrames(
@@ -49,12 +48,6 @@ final class VisitorCookie {
     private String networkOf(InetAddress address) {
         byte[] mac = signer.mac(NETWORK_PURPOSE, LoginThrottle.network(address));
         return encode(Arrays.copyOf(mac, 10)).substring(0, 8);
-    }
-
-    private static byte[] random() {
-        byte[] bytes = new byte[10];
-        RANDOM.nextBytes(bytes);
-        return bytes;
     }
 
     /// Encodes the bytes with characters that are allowed in names.

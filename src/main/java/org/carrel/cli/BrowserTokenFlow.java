@@ -1,12 +1,12 @@
 package org.carrel.cli;
 
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import org.carrel.base.RandomBytes;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiException;
@@ -33,9 +33,7 @@ record BrowserTokenFlow(ServerOptions server, CommandEnvironment environment) {
         if (address instanceof ServerAddress.Local)
             throw new CommandException(
                     ExitCode.USAGE, "--browser needs Carrel's web address. Specify the address with --url.");
-        byte[] random = new byte[32];
-        new SecureRandom().nextBytes(random);
-        String token = "carrel_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
+        String token = "carrel_" + Base64.getUrlEncoder().withoutPadding().encodeToString(RandomBytes.next(32));
         String digest = TokenRequest.digestOf(token);
         List<String> scopes = Objects.requireNonNullElse(request.scopes(), List.of("use"));
         long seconds = Objects.requireNonNullElse(request.expiresIn(), SECONDS_PER_DAY);

@@ -3,10 +3,9 @@ package org.carrel.gateway;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
+import org.carrel.base.RandomBytes;
 import org.carrel.base.http.RequestId;
 import org.carrel.cluster.transport.RemoteConnections;
 import org.carrel.gateway.http1.ByteArrayBuilder;
@@ -24,7 +23,7 @@ final class EventLoopContext {
     final DeferredFlushes deferredFlushes;
     final CoalescingSelectStrategy coalescing = new CoalescingSelectStrategy();
     final SplicePipe splice = new SplicePipe();
-    private final String idPrefix = HexFormat.of().formatHex(randomBytes());
+    private final String idPrefix = RandomBytes.hex(5);
     private final Optional<RemoteConnections> remote;
     private RawRequest request;
     private byte[] responseHead = new byte[1024];
@@ -103,11 +102,5 @@ final class EventLoopContext {
     /// Copies the content of `out` into a new buffer, with `extraCapacity` spare bytes for data that follows.
     ByteBuf copyOutput(ByteBufAllocator allocator, int extraCapacity) {
         return allocator.directBuffer(out.length() + extraCapacity).writeBytes(out.array(), 0, out.length());
-    }
-
-    private static byte[] randomBytes() {
-        byte[] bytes = new byte[5];
-        new SecureRandom().nextBytes(bytes);
-        return bytes;
     }
 }

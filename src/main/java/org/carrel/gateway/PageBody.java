@@ -2,16 +2,16 @@ package org.carrel.gateway;
 
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import org.carrel.base.BulkInputStream;
 import org.carrel.base.http.BodyTooLargeException;
 
 /// The request body for a page handler. An event loop adds the bytes, and a virtual thread reads them. Reading from the
 /// client pauses when about 64 KiB are buffered.
-final class PageBody extends InputStream {
+final class PageBody extends BulkInputStream {
     private static final int MAX_BUFFERED_BYTES = 64 * 1024;
 
     private final long contentLength;
@@ -76,12 +76,6 @@ final class PageBody extends InputStream {
         } finally {
             lock.unlock();
         }
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     /// @throws BodyTooLargeException if the body exceeds the limit

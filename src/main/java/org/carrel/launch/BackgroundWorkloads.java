@@ -3,13 +3,13 @@ package org.carrel.launch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
+import org.carrel.base.RandomBytes;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
@@ -65,9 +65,7 @@ public final class BackgroundWorkloads {
     /// @param spec creates the launch specification from a new ID and an endpoint on which nothing has to listen
     public RunningWorkload start(BiFunction<SessionId, Endpoint, LaunchSpec> spec)
             throws IOException, LaunchException, InterruptedException {
-        byte[] random = new byte[10];
-        new SecureRandom().nextBytes(random);
-        SessionId id = SessionId.of(random);
+        SessionId id = SessionId.of(RandomBytes.next(10));
         Files.createFile(markerDirectory.resolve(id.value()));
         try {
             Endpoint unused =

@@ -44,7 +44,10 @@ final class ClusterMembership implements Members, AutoCloseable {
         Membership membership = Membership.open(new Membership.Parts(
                 new Membership.Self(trust.node(), settings.node().name(), cluster.peerPort()),
                 cluster,
-                new MdnsNames(trust.derive("callsigns")),
+                new Membership.Network(
+                        new MdnsNames(trust.derive("callsigns")),
+                        peering.probes(),
+                        Optional.of(engines(trust.mutual(Role.ALL)))),
                 Launchers.membershipDirectory(settings),
                 sessions.agent,
                 peering.clusterViews(),
@@ -53,8 +56,6 @@ final class ClusterMembership implements Members, AutoCloseable {
                         startableApps(appCatalog),
                         roleNames(trust.roles()),
                         homeDigest.current()),
-                peering.probes(),
-                Optional.of(engines(trust.mutual(Role.ALL))),
                 context.time));
         peering.server().setProbeHandler(membership);
         registerMetrics(sessions.metrics, membership, peering.clusterViews());

@@ -2,6 +2,7 @@ package org.carrel.server;
 
 import java.time.Duration;
 import org.carrel.base.Cadence;
+import org.carrel.base.Threads;
 
 /// Runs occasional full garbage collections to return unused heap memory to the machine, where sessions can use it.
 ///
@@ -14,7 +15,7 @@ final class HeapTrimmer implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
     private static final int CHECKS_PER_HOUR = 360;
 
-    private final Thread watcher = Thread.ofVirtual().name("spare-memory").unstarted(this::watch);
+    private final Thread watcher = Threads.unstarted("spare-memory", this::watch);
     private long usedAfterLastGc;
     private int checksSinceGc;
 
@@ -39,15 +40,11 @@ final class HeapTrimmer implements AutoCloseable {
         return heap.totalMemory() - heap.freeMemory();
     }
 
-    private void watch() {
+    private void watch() throws InterruptedException {
         Cadence cadence = new Cadence();
-        try {
-            while (true) {
-                cadence.sleep(CHECK_INTERVAL);
-                collectIfDue();
-            }
-        } catch (InterruptedException _) {
-            // The trimmer was closed.
+        while (true) {
+            cadence.sleep(CHECK_INTERVAL);
+            collectIfDue();
         }
     }
 

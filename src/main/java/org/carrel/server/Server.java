@@ -118,17 +118,18 @@ public final class Server implements AutoCloseable {
     private Placements placements() {
         JoinDeadline deadline = new JoinDeadline(node.time.instant());
         Placements placements = new Placements(new Placements.Parts(
-                settings.node().name(),
+                new Placements.Self(
+                        settings.node().name(),
+                        settings.node().labels(),
+                        cluster::isGateway,
+                        () -> cluster.peering.isEmpty()
+                                || isMember()
+                                || deadline.hasPassed(node.time.instant(), cluster.hasRespondingPeers())),
                 cluster.views,
                 node.apps.catalog(),
                 sessions.homes,
                 cluster.nodes,
-                settings.node().labels(),
                 settings.cluster().strategy(),
-                cluster::isGateway,
-                () -> cluster.peering.isEmpty()
-                        || isMember()
-                        || deadline.hasPassed(node.time.instant(), cluster.hasRespondingPeers()),
                 user -> node.extensions.require(UsedTime.class).thisWeek(user),
                 sessions.grants,
                 node.time));

@@ -19,6 +19,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.carrel.auth.AccessToken;
 import org.carrel.auth.SubjectLookup.Status;
+import org.carrel.base.Threads;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.View;
@@ -90,10 +91,10 @@ final class SessionTokenRefresher implements AutoCloseable {
     }
 
     void open() {
-        threads.execute(this::run);
+        threads.execute(Threads.untilInterrupted(this::run));
     }
 
-    private void run() {
+    private void run() throws InterruptedException {
         try (Feed<View> changes = views.follow()) {
             while (!changes.ended()) {
                 changes.next(CHECK_INTERVAL);
@@ -106,8 +107,6 @@ final class SessionTokenRefresher implements AutoCloseable {
                 }
                 Thread.sleep(MIN_CHECK_DELAY);
             }
-        } catch (InterruptedException _) {
-            // The refresher was closed.
         }
     }
 

@@ -94,13 +94,14 @@ public final class UserServices {
                 registry,
                 clusterKey.flatMap(key -> key.tryDerive(ClusterServices.COOKIES)),
                 directory,
-                Stream.concat(
-                                Stream.of(new FileAuthenticator(
-                                        file, registry::passwordEntry, administration::mustSignInAtProvider)),
-                                passwordProviders.stream())
-                        .toList(),
-                enrolments,
-                proxies,
+                new Auth.SignInMethods(
+                        Stream.concat(
+                                        Stream.of(new FileAuthenticator(
+                                                file, registry::passwordEntry, administration::mustSignInAtProvider)),
+                                        passwordProviders.stream())
+                                .toList(),
+                        enrolments,
+                        proxies),
                 time,
                 audit);
         legacy.add(new LegacyCredentials(store, auth, registry, time));

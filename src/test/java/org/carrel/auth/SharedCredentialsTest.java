@@ -60,9 +60,7 @@ class SharedCredentialsTest {
                 Accounts.BY_NAME,
                 Optional.of(SHARED_KEY),
                 user -> user.equals(ADA) ? Optional.of(ACCOUNT) : Optional.empty(),
-                List.of(),
-                Enrolments.NONE,
-                ProxyClaims.NONE,
+                new Auth.SignInMethods(List.of(), Enrolments.NONE, ProxyClaims.NONE),
                 clock,
                 Audit.NONE);
         stores.put(auth, store);

@@ -61,6 +61,7 @@ import org.carrel.feature.alerts.NotifySettings;
 import org.carrel.feature.alerts.WebhookFormat;
 import org.carrel.feature.backup.service.BackupSettings;
 import org.carrel.feature.compat.CompatibilitySettings;
+import org.carrel.feature.compat.maat.MaatSettings;
 import org.carrel.feature.homes.model.ReplicaLimits;
 import org.carrel.feature.notices.Notice;
 import org.carrel.feature.publishing.model.PublishingRules;
@@ -374,7 +375,7 @@ class SettingsTest {
                                 new ClusterSettings.Web(true, List.of(PeerUrl.of("wss://proxy.example/n3"))),
                                 Optional.of(Duration.ofMinutes(10))),
                         new CompatibilitySettings(
-                                Optional.of(new CompatibilitySettings.Maat(
+                                Optional.of(new MaatSettings(
                                         new Listen("0.0.0.0", 8786),
                                         "rsession2",
                                         2,

@@ -70,9 +70,7 @@ public final class AuthNode {
                 registry,
                 Optional.of(new byte[32]),
                 file.or(registry),
-                List.of(),
-                Enrolments.NONE,
-                ProxyClaims.NONE,
+                new Auth.SignInMethods(List.of(), Enrolments.NONE, ProxyClaims.NONE),
                 clock,
                 Audit.NONE);
         invitations =

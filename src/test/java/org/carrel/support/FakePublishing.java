@@ -17,11 +17,11 @@ import org.carrel.feature.publishing.model.AppRecord;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.Digest;
+import org.carrel.feature.publishing.model.ListedAccounts;
 import org.carrel.feature.publishing.model.Permissions;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Release;
 import org.carrel.feature.publishing.model.Requirements;
-import org.carrel.feature.publishing.service.ListedAccounts;
 import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.service.Publishing;
 

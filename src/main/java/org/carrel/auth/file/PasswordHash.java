@@ -2,7 +2,6 @@ package org.carrel.auth.file;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.Optional;
@@ -11,6 +10,7 @@ import java.util.regex.Pattern;
 import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.bouncycastle.crypto.params.Argon2Parameters;
+import org.carrel.base.RandomBytes;
 import org.carrel.domain.user.UserId;
 
 /// A stored password hash. Checking a password is deliberately expensive: it takes about 50 ms and up to 256 MiB.
@@ -35,7 +35,6 @@ public record PasswordHash(String text) {
     private static final Pattern ARGON = Pattern.compile("\\$argon2id\\$v=19\\$m=(\\d{1,7}),t=(\\d{1,3}),p=(\\d{1,2})"
             + "\\$([A-Za-z0-9+/]{11,86})\\$([A-Za-z0-9+/]{22,86})");
     private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(\\d\\d)\\$[./A-Za-z0-9]{53}");
-    private static final SecureRandom RANDOM = new SecureRandom();
 
     /// @throws IllegalArgumentException if the algorithm is unsupported or the hash is too expensive to check
     public PasswordHash {
@@ -77,8 +76,7 @@ public record PasswordHash(String text) {
     }
 
     public static PasswordHash of(String password) {
-        byte[] salt = new byte[SALT_BYTES];
-        RANDOM.nextBytes(salt);
+        byte[] salt = RandomBytes.next(SALT_BYTES);
         byte[] hash = argon(password, salt, MEMORY_KIB, PASSES, LANES, HASH_BYTES);
         Base64.Encoder base64 = Base64.getEncoder().withoutPadding();
         return new PasswordHash("$argon2id$v=19$m=" + MEMORY_KIB + ",t=" + PASSES + ",p=" + LANES + "$"

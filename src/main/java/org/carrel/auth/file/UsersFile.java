@@ -20,6 +20,7 @@ import org.carrel.auth.file.UsersFileContent.Entry;
 import org.carrel.auth.file.UsersFileContent.Fault;
 import org.carrel.auth.identity.FileUsers;
 import org.carrel.base.Cadence;
+import org.carrel.base.Threads;
 import org.carrel.base.file.TextFile;
 import org.carrel.domain.user.Owner;
 import org.slf4j.Logger;
@@ -48,7 +49,7 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
         this.file = file;
         this.last = readFileVersion();
         this.lines = read();
-        this.watcher = Thread.ofVirtual().name("users-file").unstarted(this::watch);
+        this.watcher = Threads.unstarted("users-file", this::watch);
     }
 
     /// @throws IOException if the file does not exist or cannot be read
@@ -153,15 +154,11 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
         watcher.interrupt();
     }
 
-    private void watch() {
+    private void watch() throws InterruptedException {
         Cadence cadence = new Cadence();
-        try {
-            while (true) {
-                cadence.sleep(POLL_INTERVAL);
-                refresh();
-            }
-        } catch (InterruptedException _) {
-            // The watcher is interrupted when this object is closed.
+        while (true) {
+            cadence.sleep(POLL_INTERVAL);
+            refresh();
         }
     }
 

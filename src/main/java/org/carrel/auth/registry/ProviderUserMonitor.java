@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.carrel.auth.SubjectLookup;
 import org.carrel.auth.SubjectLookup.Status;
 import org.carrel.base.AlertSource;
+import org.carrel.base.Threads;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.RegisteredUser;
 import org.slf4j.Logger;
@@ -38,23 +39,20 @@ public final class ProviderUserMonitor implements AlertSource, AutoCloseable {
         checks = new TreeMap<>();
         lookups.forEach(
                 (id, lookup) -> checks.put(id, new ProviderUserChecks(id, lookup, registry, enrolments, clock)));
-        checks.forEach((id, each) ->
-                threads.add(Thread.ofVirtual().name("users of " + id).start(() -> watch(id, each, assignedUsers))));
+        checks.forEach(
+                (id, each) -> threads.add(Threads.start("users of " + id, () -> watch(id, each, assignedUsers))));
     }
 
     private static void watch(
-            ProviderId id, ProviderUserChecks checks, Supplier<Predicate<RegisteredUser>> assignedUsers) {
-        try {
-            while (true) {
-                Thread.sleep(POLL_INTERVAL);
-                try {
-                    checks.checkDueUsers(assignedUsers.get());
-                } catch (IOException | RuntimeException failed) {
-                    LOG.error("could not look up users provider={}", id, failed);
-                }
+            ProviderId id, ProviderUserChecks checks, Supplier<Predicate<RegisteredUser>> assignedUsers)
+            throws InterruptedException {
+        while (true) {
+            Thread.sleep(POLL_INTERVAL);
+            try {
+                checks.checkDueUsers(assignedUsers.get());
+            } catch (IOException | RuntimeException failed) {
+                LOG.error("could not look up users provider={}", id, failed);
             }
-        } catch (InterruptedException _) {
-            // The thread is interrupted when the monitor is closed.
         }
     }
 

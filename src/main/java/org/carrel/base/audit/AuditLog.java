@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import org.carrel.base.Threads;
 import org.carrel.base.json.Json;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +42,7 @@ public final class AuditLog implements Audit, AutoCloseable {
     private AuditLog(AuditFile file, InstantSource time) {
         this.file = file;
         this.time = time;
-        this.writer = Thread.ofVirtual().name("audit").unstarted(this::run);
+        this.writer = Threads.unstarted("audit", this::run);
     }
 
     /// @param directory the log directory, which is created with owner-only permissions if it is missing
@@ -83,28 +84,20 @@ public final class AuditLog implements Audit, AutoCloseable {
         // Wake the writer with a marker. An interrupt would close the file channel before the remaining entries are
         // written.
         queue.offer(WAKE_UP);
-        try {
-            writer.join(CLOSE_TIMEOUT);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.join(writer, CLOSE_TIMEOUT);
         file.close();
     }
 
-    private void run() {
+    private void run() throws InterruptedException {
         List<String> batch = new ArrayList<>();
-        try {
-            while (!closing || !queue.isEmpty()) {
-                String first = queue.take();
-                if (first.isEmpty()) continue;
-                batch.add(first);
-                queue.drainTo(batch, BATCH);
-                batch.remove(WAKE_UP);
-                write(batch);
-                batch.clear();
-            }
-        } catch (InterruptedException unexpected) {
-            Thread.currentThread().interrupt();
+        while (!closing || !queue.isEmpty()) {
+            String first = queue.take();
+            if (first.isEmpty()) continue;
+            batch.add(first);
+            queue.drainTo(batch, BATCH);
+            batch.remove(WAKE_UP);
+            write(batch);
+            batch.clear();
         }
     }
 

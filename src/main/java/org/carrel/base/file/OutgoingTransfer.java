@@ -3,7 +3,6 @@ package org.carrel.base.file;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.carrel.base.Digests;
 
 /// Provides a byte stream in chunks for another machine to fetch. A background thread writes a few chunks ahead of the
 /// receiver. The latest chunk can be fetched again, because a response may be lost.
@@ -100,21 +100,13 @@ public final class OutgoingTransfer implements AutoCloseable {
         }
     }
 
-    public static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
-        }
-    }
-
     @Override
     public void close() {
         writer.interrupt();
     }
 
     private final class ChunkingStream extends OutputStream {
-        private final MessageDigest sum = sha256();
+        private final MessageDigest sum = Digests.sha256();
         private final byte[] buffer = new byte[chunkBytes];
         private int filled;
 

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.base.Threads;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,13 +39,9 @@ public final class LegacyBridge implements AutoCloseable {
         if (tryToRetire(store)) return;
         log.error("could not finish converting the state directory to the new format (Carrel will"
                 + " retry) next=\"free up disk space, and do not go back to an earlier version\"");
-        retrying = Thread.ofVirtual().name("retire-legacy-files").start(() -> {
-            try {
-                do Thread.sleep(RETRY);
-                while (!tryToRetire(store));
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-            }
+        retrying = Threads.start("retire-legacy-files", () -> {
+            do Thread.sleep(RETRY);
+            while (!tryToRetire(store));
         });
     }
 

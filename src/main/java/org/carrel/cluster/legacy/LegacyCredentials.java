@@ -29,7 +29,6 @@ import org.carrel.cluster.store.Batch;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.users.UserInvitations;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +40,9 @@ import org.slf4j.LoggerFactory;
 /// special ID. Revoked invitation links are stored as a revoked token of the user `nobody`.
 public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCursor, LegacyCredentials.Response> {
     public static final String PATH = "/v1/proofs";
+
+    /// The longest lifetime that earlier versions allow for an invitation.
+    private static final Duration MAX_INVITATION_LIFETIME = Duration.ofDays(60);
 
     static final Path TOKENS_FILE = Path.of("auth", "tokens");
     static final Path SIGN_OUTS_FILE = Path.of("auth", "revoked");
@@ -302,7 +304,7 @@ public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCu
                 "nobody",
                 List.of(),
                 at,
-                at.plus(UserInvitations.MAX_LIFETIME),
+                at.plus(MAX_INVITATION_LIFETIME),
                 true,
                 null));
     }

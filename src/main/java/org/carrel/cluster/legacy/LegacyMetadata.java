@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import org.carrel.base.Threads;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
@@ -33,15 +34,11 @@ public final class LegacyMetadata implements AutoCloseable {
 
     public LegacyMetadata(List<Part> parts, Views views, BooleanSupplier hasLegacyPeers) {
         reconcile(parts, Map.of(), false);
-        thread = Thread.ofVirtual().name("legacy-metadata").start(() -> {
-            try {
-                while (true) {
-                    Thread.sleep(INTERVAL);
-                    boolean mixed = hasLegacyPeers.getAsBoolean();
-                    reconcile(parts, mixed ? ofOtherGateways(views.current()) : Map.of(), mixed);
-                }
-            } catch (InterruptedException closing) {
-                Thread.currentThread().interrupt();
+        thread = Threads.start("legacy-metadata", () -> {
+            while (true) {
+                Thread.sleep(INTERVAL);
+                boolean mixed = hasLegacyPeers.getAsBoolean();
+                reconcile(parts, mixed ? ofOtherGateways(views.current()) : Map.of(), mixed);
             }
         });
     }

@@ -1,11 +1,9 @@
 package org.carrel.cluster.membership;
 
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.HexFormat;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
+import org.carrel.base.Digests;
 import org.carrel.domain.machine.NodeId;
 
 /// Creates and verifies the names under which nodes announce themselves over mDNS. A name consists of the node ID and
@@ -16,11 +14,11 @@ import org.carrel.domain.machine.NodeId;
 public final class MdnsNames {
     private static final int HMAC_BYTES = 8;
 
-    private final SecretKeySpec secret;
+    private final byte[] secret;
 
     /// @param secret a cluster secret that is used for no other purpose
     public MdnsNames(byte[] secret) {
-        this.secret = new SecretKeySpec(secret, "HmacSHA256");
+        this.secret = secret.clone();
     }
 
     /// Returns the node's mDNS name, which fits in the 63 bytes of a DNS label.
@@ -34,13 +32,7 @@ public final class MdnsNames {
     }
 
     private String hmac(String id) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(secret);
-            return HexFormat.of().formatHex(mac.doFinal(bytes(id)), 0, HMAC_BYTES);
-        } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException(impossible); // Every Java platform provides HmacSHA256.
-        }
+        return HexFormat.of().formatHex(Digests.hmacSha256(secret).doFinal(bytes(id)), 0, HMAC_BYTES);
     }
 
     private static byte[] bytes(String text) {

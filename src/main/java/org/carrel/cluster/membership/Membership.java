@@ -15,6 +15,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.carrel.base.Threads;
 import org.carrel.cluster.Members;
 import org.carrel.cluster.Probes;
 import org.carrel.cluster.view.OtherNode;
@@ -51,18 +52,20 @@ public final class Membership implements Probes.Responder, Members, AutoCloseabl
     /// @param localViews the local agent's views
     /// @param views the cluster views to which the other nodes are added
     /// @param advertisement supplies the advertised information; called every second and must not block
-    /// @param tls the TLS configuration, or empty for unencrypted connections in loopback tests
     public record Parts(
             Self self,
             ClusterSettings settings,
-            MdnsNames mdnsNames,
+            Network network,
             Path directory,
             Views localViews,
             ClusterViews views,
             Supplier<Advertisement> advertisement,
-            Probes probes,
-            Optional<TlsEngines.Source> tls,
+
             InstantSource time) {}
+
+    /// The means by which this node finds and reaches other nodes.
+    /// @param tls the TLS configuration, or empty for unencrypted connections in loopback tests
+    public record Network(MdnsNames mdnsNames, Probes probes, Optional<TlsEngines.Source> tls) {}
 
     private final Parts parts;
     private final PeerCandidates candidates = new PeerCandidates();
@@ -96,7 +99,8 @@ public final class Membership implements Probes.Responder, Members, AutoCloseabl
         parts.views().updateAbsent(_ -> membershipFile.members());
         // This node may have been renamed to the name of a former member.
         parts.views().forgetAbsent(parts.self().name());
-        peerDiscovery = new PeerDiscovery(parts.settings(), parts.self(), parts.mdnsNames(), candidates);
+        peerDiscovery = new PeerDiscovery(
+                parts.settings(), parts.self(), parts.network().mdnsNames(), candidates);
         thread = Thread.ofPlatform().daemon().name("membership").start(this::runLoop);
     }
 
@@ -149,7 +153,7 @@ public final class Membership implements Probes.Responder, Members, AutoCloseabl
                         parts.self().name(),
                         address.getHostAddress(),
                         parts.settings().port(),
-                        parts.tls().map(source -> new TlsEngines(source, detectors)),
+                        parts.network().tls().map(source -> new TlsEngines(source, detectors)),
                         detectors,
                         this::wakeUp))) {
             MembershipRun membershipRun = new MembershipRun(
@@ -265,11 +269,7 @@ public final class Membership implements Probes.Responder, Members, AutoCloseabl
     public void close() {
         requestStop(parts.localViews().current().sessions().values().stream()
                 .noneMatch(session -> session.state().isLive()));
-        try {
-            thread.join(CLOSE_TIMEOUT.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.join(thread, CLOSE_TIMEOUT);
     }
 
     private void requestStop(boolean leaveCluster) {

@@ -222,7 +222,7 @@ final class MembershipRun {
         Thread.ofVirtual().name("probe " + candidate).start(() -> {
             Optional<MembershipClaim> answer = Optional.empty();
             try {
-                MembershipClaim claim = parts.probes().ask(candidate, own);
+                MembershipClaim claim = parts.network().probes().ask(candidate, own);
                 if (claim.node().equals(own.node())) ownPeerAddresses.add(candidate);
                 else answer = Optional.of(claim);
             } catch (IOException | RuntimeException failure) {

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.carrel.base.Threads;
 import org.carrel.cluster.rpc.NodeMessages.LeaseUse;
 import org.carrel.cluster.transport.PeerCalls;
 import org.carrel.session.access.Lease;
@@ -43,32 +44,26 @@ final class LeaseReporter implements AutoCloseable {
     Lease hold(SocketAddress peer, String name, NodeMessages.Admit request) {
         RemoteLease lease = new RemoteLease(name, request);
         byPeer.computeIfAbsent(peer, it -> ConcurrentHashMap.newKeySet()).add(lease);
-        reporters.computeIfAbsent(
-                peer, it -> Thread.ofVirtual().name("lease-reports").start(() -> report(it)));
+        reporters.computeIfAbsent(peer, it -> Threads.start("lease-reports", () -> report(it)));
         return lease;
     }
 
-    private void report(SocketAddress peer) {
+    private void report(SocketAddress peer) throws InterruptedException {
         boolean failing = false;
-        try {
-            while (!closed) {
-                Thread.sleep(REPORT_INTERVAL);
-                try {
-                    for (List<RemoteLease> batch : batches(byPeer.getOrDefault(peer, Set.of())))
-                        sendReport(peer, batch);
-                    failing = false;
-                } catch (IOException | IllegalArgumentException unreached) {
-                    byPeer.getOrDefault(peer, Set.of()).removeIf(RemoteLease::isForgotten);
-                    if (!failing)
-                        log.warn(
-                                "could not report session activity to a node address={} cause=\"{}\"",
-                                peer,
-                                unreached.getMessage());
-                    failing = true;
-                }
+        while (!closed) {
+            Thread.sleep(REPORT_INTERVAL);
+            try {
+                for (List<RemoteLease> batch : batches(byPeer.getOrDefault(peer, Set.of()))) sendReport(peer, batch);
+                failing = false;
+            } catch (IOException | IllegalArgumentException unreached) {
+                byPeer.getOrDefault(peer, Set.of()).removeIf(RemoteLease::isForgotten);
+                if (!failing)
+                    log.warn(
+                            "could not report session activity to a node address={} cause=\"{}\"",
+                            peer,
+                            unreached.getMessage());
+                failing = true;
             }
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.HashTrie;
+import org.carrel.base.Threads;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.Peers;
 import org.carrel.cluster.transport.PeerCalls;
@@ -102,8 +103,8 @@ public final class PeerSessionViews implements Views, AutoCloseable {
         this.calls = calls;
         View first = own.current();
         this.last = new Merged(first, known, first);
-        this.follower = Thread.ofVirtual().name("own-view").start(this::followOwn);
-        this.publisher = Thread.ofVirtual().name("cluster-view").start(this::publish);
+        this.follower = Threads.start("own-view", this::followOwn);
+        this.publisher = Threads.start("cluster-view", this::publish);
         this.poller =
                 new PeerPoller("sessions", scheduler, peers, calls.reachability(), this::createPoll, this::forget);
     }
@@ -180,16 +181,12 @@ public final class PeerSessionViews implements Views, AutoCloseable {
         if (updates.availablePermits() == 0) updates.release();
     }
 
-    private void publish() {
-        try {
-            while (true) {
-                updates.acquire();
-                updates.drainPermits(); // Later changes go into the next view.
-                bringUpToDate();
-                Thread.sleep(MIN_PUBLISH_INTERVAL);
-            }
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
+    private void publish() throws InterruptedException {
+        while (true) {
+            updates.acquire();
+            updates.drainPermits(); // Later changes go into the next view.
+            bringUpToDate();
+            Thread.sleep(MIN_PUBLISH_INTERVAL);
         }
     }
 
@@ -273,7 +270,7 @@ public final class PeerSessionViews implements Views, AutoCloseable {
         refresh();
     }
 
-    private void followOwn() {
+    private void followOwn() throws InterruptedException {
         Set<NodeId> members = Set.of();
         try (Feed<View> views = own.follow()) {
             while (!views.ended()) {
@@ -281,8 +278,6 @@ public final class PeerSessionViews implements Views, AutoCloseable {
                 if (view.isPresent()) members = updateDeparted(members, view.get());
                 refresh();
             }
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
         }
     }
 

@@ -1,12 +1,11 @@
 package org.carrel.cluster.rpc;
 
-import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.carrel.base.RandomBytes;
 import org.carrel.cluster.rpc.NodeMessages.LeaseUse;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.session.access.Lease;
@@ -20,7 +19,6 @@ final class RemoteLeases implements AutoCloseable {
     static final int MAX_LEASES = 100_000;
 
     private final Map<String, HeldLease> leases = new ConcurrentHashMap<>();
-    private final SecureRandom random = new SecureRandom();
     private volatile long lastSweepNanos = System.nanoTime();
 
     private static final class HeldLease {
@@ -45,9 +43,7 @@ final class RemoteLeases implements AutoCloseable {
             throw new IllegalArgumentException(
                     "other gateways have too many open connections to the sessions on this node");
         }
-        byte[] bytes = new byte[12];
-        random.nextBytes(bytes);
-        String name = HexFormat.of().formatHex(bytes);
+        String name = RandomBytes.hex(12);
         leases.put(name, new HeldLease(gateway, lease));
         return name;
     }

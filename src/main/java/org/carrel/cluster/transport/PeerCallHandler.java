@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
+import org.carrel.base.Threads;
 import org.carrel.cluster.trust.Peer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,16 +52,15 @@ final class PeerCallHandler extends SimpleChannelInboundHandler<FullHttpRequest>
             return;
         }
         byte[] body = ByteBufUtil.getBytes(request.content());
-        Thread.ofVirtual().name("door-call").start(() -> call(context, path, call.get(), body));
+        Threads.start("door-call", () -> call(context, path, call.get(), body));
     }
 
-    private void call(ChannelHandlerContext context, String path, PeerCallRegistry.Call call, byte[] body) {
+    private void call(ChannelHandlerContext context, String path, PeerCallRegistry.Call call, byte[] body)
+            throws InterruptedException {
         try {
             respond(context, HttpResponseStatus.OK, call.handle(peer, body));
         } catch (IllegalArgumentException invalid) {
             respond(context, HttpResponseStatus.BAD_REQUEST, text(String.valueOf(invalid.getMessage())));
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
         } catch (IOException failure) {
             log.warn(
                     "could not complete a call from another node peer={} path={} cause=\"{}\"",

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.carrel.base.Threads;
 import org.carrel.cluster.transport.PeerServerCounters.RejectionReason;
 import org.carrel.cluster.trust.Peer;
 import org.carrel.cluster.trust.Role;
@@ -117,7 +118,7 @@ final class SessionStream extends ChannelInboundHandlerAdapter {
         http = header.kind() == Traffic.HTTP;
         if (headerTimeout != null) headerTimeout.cancel(false);
         context.channel().config().setAutoRead(false);
-        Thread.ofVirtual().name("door-admit").start(() -> {
+        Threads.start("door-admit", () -> {
             try {
                 Verdict verdict = server.admission.admit(header.request());
                 switch (verdict) {
@@ -127,8 +128,6 @@ final class SessionStream extends ChannelInboundHandlerAdapter {
                     case Verdict.Absent _, Verdict.Booting _ -> refuseOnLoop(context, SessionStreamStatus.ABSENT);
                     case Verdict.Unreachable elsewhere -> refuseOnLoop(context, SessionStreamStatus.ABSENT);
                 }
-            } catch (InterruptedException closing) {
-                Thread.currentThread().interrupt();
             } catch (RuntimeException broken) {
                 log.error(
                         "could not check whether access to the session is allowed session={} peer={}",

@@ -9,7 +9,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
-import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Base64;
@@ -17,8 +16,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
+import org.carrel.base.Digests;
+import org.carrel.base.RandomBytes;
 import org.carrel.base.file.AtomicFile;
 
 /// A cluster's key, stored as a directory that is copied to each node. Anyone who has the key can impersonate any node.
@@ -76,8 +75,7 @@ public final class ClusterKey {
                     directory + " already exists and was not changed. To create a key for a new cluster, move"
                             + " this directory away first, or choose another directory with --key DIR");
         KeyPair keys = Certificates.newKeys();
-        byte[] secret = new byte[SECRET_BYTES];
-        new SecureRandom().nextBytes(secret);
+        byte[] secret = RandomBytes.next(SECRET_BYTES);
         writeDirectory(
                 directory,
                 Map.of(
@@ -211,13 +209,7 @@ public final class ClusterKey {
     }
 
     private static byte[] derive(byte[] secret, String purpose) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(secret, "HmacSHA256"));
-            return mac.doFinal(purpose.getBytes(StandardCharsets.UTF_8));
-        } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException(impossible); // Every Java runtime supports HmacSHA256.
-        }
+        return Digests.hmacSha256(secret).doFinal(purpose.getBytes(StandardCharsets.UTF_8));
     }
 
     X509Certificate certificate() {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.carrel.base.Threads;
 import org.carrel.domain.machine.NodeId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,7 +93,7 @@ public final class ClusterTrust implements AutoCloseable {
                         revokedNodes,
                         time))
                 : Optional.empty();
-        this.renewer = Thread.ofVirtual().name("certificate-renewal").unstarted(this::renewalLoop);
+        this.renewer = Threads.unstarted("certificate-renewal", this::renewalLoop);
     }
 
     /// @param keyDirectory the directory of the `ClusterKey`
@@ -229,14 +230,10 @@ public final class ClusterTrust implements AutoCloseable {
         return fresh;
     }
 
-    private void renewalLoop() {
-        try {
-            while (true) {
-                Thread.sleep(credentials.roles().equals(roles) ? CHECK_INTERVAL : ROLE_CHANGE_CHECK_INTERVAL);
-                renewIfDue();
-            }
-        } catch (InterruptedException closed) {
-            Thread.currentThread().interrupt();
+    private void renewalLoop() throws InterruptedException {
+        while (true) {
+            Thread.sleep(credentials.roles().equals(roles) ? CHECK_INTERVAL : ROLE_CHANGE_CHECK_INTERVAL);
+            renewIfDue();
         }
     }
 

@@ -1,19 +1,17 @@
 package org.carrel.cluster.trust;
 
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.base.Digests;
+import org.carrel.base.RandomBytes;
 
 /// Tracks the join tokens that this node has issued, storing only digests of their secrets. Each token admits one
 /// machine until it expires. Used and expired tokens are remembered for a day, so that errors can be specific. All
@@ -53,7 +51,6 @@ public final class JoinTokenRegistry {
 
     private final String fingerprint;
     private final InstantSource time;
-    private final SecureRandom random = new SecureRandom();
     private final Map<String, IssuedToken> issued = new LinkedHashMap<>();
 
     /// @param fingerprint the cluster's fingerprint, which is included in each token
@@ -77,10 +74,10 @@ public final class JoinTokenRegistry {
                 .filter(it -> !it.used && now.isBefore(it.expires))
                 .count();
         if (alive >= MAX_VALID_TOKENS || issued.size() >= MAX_TRACKED_TOKENS) return Optional.empty();
-        String id = randomHex(ID_BYTES);
-        String secret = randomHex(SECRET_BYTES);
+        String id = RandomBytes.hex(ID_BYTES);
+        String secret = RandomBytes.hex(SECRET_BYTES);
         Instant expires = now.plus(lifetime);
-        issued.put(id, new IssuedToken(digest(secret), expires, roles));
+        issued.put(id, new IssuedToken(Digests.sha256(secret), expires, roles));
         return Optional.of(new JoinToken(fingerprint, id, secret, expires, peerAddresses));
     }
 
@@ -89,7 +86,7 @@ public final class JoinTokenRegistry {
         Instant now = time.instant();
         purgeExpired(now);
         IssuedToken known = issued.get(id);
-        if (known == null || !MessageDigest.isEqual(known.digest, digest(secret))) return RedeemResult.UNKNOWN;
+        if (known == null || !MessageDigest.isEqual(known.digest, Digests.sha256(secret))) return RedeemResult.UNKNOWN;
         if (known.used) return RedeemResult.USED;
         if (!now.isBefore(known.expires)) return RedeemResult.OLD;
         known.used = true;
@@ -112,19 +109,5 @@ public final class JoinTokenRegistry {
     private void purgeExpired(Instant now) {
         for (Map.Entry<String, IssuedToken> one : new ArrayList<>(issued.entrySet()))
             if (now.isAfter(one.getValue().expires.plus(RETENTION))) issued.remove(one.getKey());
-    }
-
-    private String randomHex(int bytes) {
-        byte[] drawn = new byte[bytes];
-        random.nextBytes(drawn);
-        return HexFormat.of().formatHex(drawn);
-    }
-
-    private static byte[] digest(String secret) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8));
-        } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException(impossible); // Every Java runtime supports SHA-256.
-        }
     }
 }

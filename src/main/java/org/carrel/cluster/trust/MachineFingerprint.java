@@ -5,12 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.carrel.base.Digests;
 
 /// The identifiers that distinguish one machine from another. They are hashed, because a machine ID is confidential
 /// (see machine-id(5)).
@@ -75,12 +74,7 @@ record MachineFingerprint(Optional<String> machineId, Set<String> hardware) {
     }
 
     private static String hash(String kind, String value) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256")
-                    .digest(("carrel " + kind + " " + value).getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest, 0, 8);
-        } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException(impossible); // Every Java runtime supports SHA-256.
-        }
+        byte[] digest = Digests.sha256("carrel " + kind + " " + value);
+        return HexFormat.of().formatHex(digest, 0, 8);
     }
 }

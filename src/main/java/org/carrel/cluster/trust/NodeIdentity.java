@@ -5,10 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.carrel.base.RandomBytes;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.domain.machine.NodeId;
 import org.slf4j.Logger;
@@ -97,8 +97,6 @@ public record NodeIdentity(NodeId id, Optional<NodeId> copiedFrom) {
     }
 
     private static NodeId newId() {
-        byte[] random = new byte[8];
-        new SecureRandom().nextBytes(random);
-        return NodeId.of(random);
+        return NodeId.of(RandomBytes.next(8));
     }
 }

@@ -2,6 +2,7 @@ package org.carrel.cluster.view;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.carrel.base.Threads;
 import org.carrel.base.http.Feed;
 
 /// Passes the current view and each later view to one reader, on a dedicated virtual thread.
@@ -14,7 +15,7 @@ public final class ViewFollower implements AutoCloseable {
     /// @param thread the name of the thread
     public ViewFollower(String thread, Views views, Reader reader) {
         this.views = views.follow();
-        this.thread = Thread.ofVirtual().name(thread).start(() -> follow(reader));
+        this.thread = Threads.start(thread, () -> follow(reader));
     }
 
     /// Delivers at most one view per second. Use this for a reader that scans all sessions or nodes, because views
@@ -31,14 +32,10 @@ public final class ViewFollower implements AutoCloseable {
         void read(View view) throws InterruptedException;
     }
 
-    private void follow(Reader reader) {
-        try {
-            while (!views.ended()) {
-                Optional<View> next = views.next(POLL_TIMEOUT);
-                if (next.isPresent()) reader.read(next.get());
-            }
-        } catch (InterruptedException closed) {
-            Thread.currentThread().interrupt();
+    private void follow(Reader reader) throws InterruptedException {
+        while (!views.ended()) {
+            Optional<View> next = views.next(POLL_TIMEOUT);
+            if (next.isPresent()) reader.read(next.get());
         }
     }
 

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.carrel.base.Threads;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
 import org.slf4j.Logger;
@@ -40,19 +41,15 @@ public final class Notifier implements AutoCloseable {
         this.channels = List.copyOf(channels);
         this.time = time;
         this.interval = interval;
-        this.thread = Thread.ofVirtual().name("notifier").start(this::watch);
+        this.thread = Threads.start("notifier", this::watch);
     }
 
-    private void watch() {
-        try {
-            while (true) {
-                for (NodeOutageDetector.Event event : detector.check(views.current(), time.instant()))
-                    for (Channel channel : channels) send(channel, Notification.of(event));
-                checkCount++;
-                TimeUnit.NANOSECONDS.sleep(interval.toNanos());
-            }
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
+    private void watch() throws InterruptedException {
+        while (true) {
+            for (NodeOutageDetector.Event event : detector.check(views.current(), time.instant()))
+                for (Channel channel : channels) send(channel, Notification.of(event));
+            checkCount++;
+            TimeUnit.NANOSECONDS.sleep(interval.toNanos());
         }
     }
 

@@ -6,18 +6,16 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.carrel.config.catalog.AppCatalog;
+import org.carrel.config.catalog.ForwardingAppCatalog;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.ExpectedUsers;
 import org.carrel.domain.app.LogReaders;
-import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.app.Published;
 import org.carrel.domain.app.SessionVersion;
 import org.carrel.domain.app.Warm;
-import org.carrel.domain.quota.Allowance;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
@@ -26,10 +24,9 @@ import org.carrel.feature.courses.model.Course;
 /// An app catalog that adjusts apps during course meetings. It adds warm sessions for the participants, and reduces
 /// resource reservations if the course requests that. Each node applies the schedule by its own clock, so meetings need
 /// not be started or ended explicitly.
-public final class CourseCatalog implements AppCatalog {
+public final class CourseCatalog extends ForwardingAppCatalog {
     private static final Warm NO_WARM_SESSIONS = new Warm(0, Warm.MAX_SESSIONS, Warm.DEFAULT_TTL);
 
-    private final AppCatalog delegate;
     private final CourseStore store;
     private final Predicate<App> supportsWarm;
     private final InstantSource time;
@@ -40,7 +37,7 @@ public final class CourseCatalog implements AppCatalog {
 
     /// @param supportsWarm tests whether an app supports warm sessions
     public CourseCatalog(AppCatalog delegate, CourseStore store, Predicate<App> supportsWarm, InstantSource time) {
-        this.delegate = delegate;
+        super(delegate);
         this.store = store;
         this.supportsWarm = supportsWarm;
         this.time = time;
@@ -49,16 +46,6 @@ public final class CourseCatalog implements AppCatalog {
     @Override
     public List<Entry> entries() {
         return delegate.entries().stream().map(this::adjustForCourses).toList();
-    }
-
-    @Override
-    public Set<AppId> ids() {
-        return delegate.ids();
-    }
-
-    @Override
-    public Optional<App> definition(AppId id) {
-        return delegate.definition(id);
     }
 
     @Override
@@ -122,25 +109,5 @@ public final class CourseCatalog implements AppCatalog {
                 .toList();
         open = new OpenCourses(all, now.getEpochSecond(), courses);
         return courses;
-    }
-
-    @Override
-    public List<MachineApp> machines() {
-        return delegate.machines();
-    }
-
-    @Override
-    public Allowance allowance(App app, Owner user) {
-        return delegate.allowance(app, user);
-    }
-
-    @Override
-    public Optional<String> quotaGroup(Owner user) {
-        return delegate.quotaGroup(user);
-    }
-
-    @Override
-    public Optional<Logo> logo(AppId id) {
-        return delegate.logo(id);
     }
 }

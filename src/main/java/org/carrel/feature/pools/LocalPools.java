@@ -3,7 +3,6 @@ package org.carrel.feature.pools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -15,6 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.carrel.base.AlertSource.Alert;
+import org.carrel.base.RandomBytes;
+import org.carrel.base.Threads;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.domain.user.UserId;
@@ -71,7 +72,7 @@ public final class LocalPools implements Pools, AutoCloseable {
         this.runs = runs;
         this.time = time;
         this.key = key;
-        this.opening = Thread.ofVirtual().name("pools-open").start(this::open);
+        this.opening = Threads.start("pools-open", this::open);
     }
 
     /// @param directory the node's private state directory
@@ -113,8 +114,7 @@ public final class LocalPools implements Pools, AutoCloseable {
         Files.createDirectories(directory);
         Path file = directory.resolve(KEY_FILE);
         if (Files.notExists(file)) {
-            byte[] seed = new byte[OrderKey.SEED_BYTES];
-            new SecureRandom().nextBytes(seed);
+            byte[] seed = RandomBytes.next(OrderKey.SEED_BYTES);
             AtomicFile.replace(file, seed);
         }
         byte[] seed = Files.readAllBytes(file);
@@ -125,23 +125,19 @@ public final class LocalPools implements Pools, AutoCloseable {
         return seed;
     }
 
-    private void open() {
-        try {
-            while (!opened.isDone()) {
-                try {
-                    ManagedPools pools = ManagedPools.open(sites(), key, poolOverrides, runs, time);
-                    if (!opened.complete(pools)) pools.close();
-                } catch (IOException | RuntimeException failed) {
-                    failure = Optional.of(String.valueOf(failed.getMessage()));
-                    log.error(
-                            "could not start managing pools (Carrel will try again) retry_delay={} cause=\"{}\"",
-                            RETRY_DELAY,
-                            failed.getMessage());
-                    Thread.sleep(RETRY_DELAY);
-                }
+    private void open() throws InterruptedException {
+        while (!opened.isDone()) {
+            try {
+                ManagedPools pools = ManagedPools.open(sites(), key, poolOverrides, runs, time);
+                if (!opened.complete(pools)) pools.close();
+            } catch (IOException | RuntimeException failed) {
+                failure = Optional.of(String.valueOf(failed.getMessage()));
+                log.error(
+                        "could not start managing pools (Carrel will try again) retry_delay={} cause=\"{}\"",
+                        RETRY_DELAY,
+                        failed.getMessage());
+                Thread.sleep(RETRY_DELAY);
             }
-        } catch (InterruptedException closed) {
-            Thread.currentThread().interrupt();
         }
     }
 

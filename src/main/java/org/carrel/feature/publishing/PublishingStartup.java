@@ -129,9 +129,7 @@ final class PublishingStartup implements Feature.Startup {
                 toolchain,
                 deployments,
                 cluster.sessions,
-                settings.publishing(),
-                cluster::isGateway,
-                isPathMode(),
+                new PublishedApps.Policy(settings.publishing(), cluster::isGateway, isPathMode()),
                 node.audit,
                 time));
     }

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.carrel.base.Threads;
 import org.carrel.feature.usage.api.UsageAggregator;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.api.UsageReports;
@@ -60,8 +61,7 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
     /// @param retention how long a period is retained after its end
     public static CentralLedger open(LedgerStore local, LedgerStore central, Duration retention, InstantSource time) {
         CentralLedger ledger = new CentralLedger(local, central, retention, time);
-        ledger.thread =
-                Optional.of(Thread.ofPlatform().daemon().name("central-ledger").start(ledger::run));
+        ledger.thread = Optional.of(Threads.startDaemon("central-ledger", ledger::run));
         return ledger;
     }
 
@@ -94,13 +94,9 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
         }
     }
 
-    private void run() {
-        try {
-            while (!closing.await(COPY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) tryCopy();
-            tryCopy(); // Copy the final rows.
-        } catch (InterruptedException unexpected) {
-            Thread.currentThread().interrupt();
-        }
+    private void run() throws InterruptedException {
+        while (!closing.await(COPY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) tryCopy();
+        tryCopy(); // Copy the final rows.
     }
 
     /// @return whether all rows have been copied

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import org.carrel.base.Threads;
 import org.carrel.cluster.Nodes;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
@@ -61,22 +62,17 @@ public final class MachineLedger implements MachineRuns {
             recentRuns.addLast(finishedRun);
             if (recentRuns.size() > NodeLedger.MAX_RUNS) recentRuns.removeFirst();
         }
-        if (broadcastPending.compareAndSet(false, true))
-            Thread.ofVirtual().name("runs-told").start(this::broadcast);
+        if (broadcastPending.compareAndSet(false, true)) Threads.start("runs-told", this::broadcast);
     }
 
-    private void broadcast() {
+    private void broadcast() throws InterruptedException {
         broadcastPending.set(false); // A run that is added from now on starts another broadcast.
         List<FinishedRun> runs;
         synchronized (recentRuns) {
             runs = List.copyOf(recentRuns);
         }
         Instant latest = runs.getLast().run().until();
-        try {
-            cluster.machines(latest, latest.plusMillis(1), runs);
-        } catch (InterruptedException unexpected) {
-            Thread.currentThread().interrupt();
-        }
+        cluster.machines(latest, latest.plusMillis(1), runs);
     }
 
     @Override

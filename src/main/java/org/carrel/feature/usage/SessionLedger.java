@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.base.Threads;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
@@ -109,11 +110,7 @@ public final class SessionLedger implements NodeLedger, AutoCloseable {
     public void close() {
         if (following.isEmpty()) return;
         following.get().views().close();
-        try {
-            following.get().thread().join(CLOSE_TIMEOUT);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.join(following.get().thread(), CLOSE_TIMEOUT);
     }
 
     private void follow(Feed<View> views) {

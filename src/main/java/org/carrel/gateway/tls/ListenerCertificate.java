@@ -13,6 +13,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.carrel.base.Threads;
 import org.carrel.cluster.trust.ServerKey;
 import org.carrel.cluster.trust.ServerKey.UnusableException;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +54,7 @@ public final class ListenerCertificate implements AutoCloseable {
         this.loadedStamps = stamps();
         this.lastStamps = loadedStamps;
         this.inUse = load();
-        this.watcher = Thread.ofVirtual().name("certificate").unstarted(this::watch);
+        this.watcher = Threads.unstarted("certificate", this::watch);
     }
 
     /// @throws UnusableException if the initial certificate cannot be loaded
@@ -96,14 +97,10 @@ public final class ListenerCertificate implements AutoCloseable {
                 : Optional.empty();
     }
 
-    private void watch() {
-        try {
-            while (true) {
-                TimeUnit.NANOSECONDS.sleep(pollInterval.toNanos());
-                poll();
-            }
-        } catch (InterruptedException closed) {
-            Thread.currentThread().interrupt();
+    private void watch() throws InterruptedException {
+        while (true) {
+            TimeUnit.NANOSECONDS.sleep(pollInterval.toNanos());
+            poll();
         }
     }
 

@@ -3,12 +3,12 @@ package org.carrel.launch.docker;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.carrel.base.RandomBytes;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.ContainerSpec;
@@ -33,8 +33,6 @@ final class ImageUsers {
 
     private static final int TAR_SIZE_AT = 124;
     private static final int TAR_SIZE_DIGITS = 11;
-
-    private static final SecureRandom RANDOM = new SecureRandom();
 
     private final DockerApi engine;
     private final Map<String, Map<String, String>> cache = new ConcurrentHashMap<>();
@@ -67,9 +65,7 @@ final class ImageUsers {
 
     private Map<String, String> read(String image, String instanceDirectory) throws IOException {
         // If an engine outage leaves this container behind, it is later found and removed like an interrupted start.
-        byte[] random = new byte[10];
-        RANDOM.nextBytes(random);
-        SessionId temporaryId = SessionId.of(random);
+        SessionId temporaryId = SessionId.of(RandomBytes.next(10));
         ContainerSpec unused = new ContainerSpec(
                 temporaryId,
                 instanceDirectory,

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import org.carrel.base.BulkInputStream;
 
 /// Transfers a byte stream of unknown length between the lines of `StarterWire`. Each frame has a 4-byte length and at
 /// most `MAX_FRAME_BYTES` bytes of data. An empty frame ends the stream. If the sender aborts, the connection closes
@@ -72,15 +73,9 @@ final class ChunkedBytes {
 
     /// Returns a stream that reads frames up to the terminating empty frame.
     static InputStream input(SocketChannel channel, InactivityWatchdog watchdog) {
-        return new InputStream() {
+        return new BulkInputStream() {
             private ByteBuffer frame = ByteBuffer.allocate(0);
             private boolean finished;
-
-            @Override
-            public int read() throws IOException {
-                byte[] one = new byte[1];
-                return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-            }
 
             @Override
             public int read(byte[] into, int offset, int length) throws IOException {

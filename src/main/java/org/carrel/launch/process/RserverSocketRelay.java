@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import jdk.net.ExtendedSocketOptions;
+import org.carrel.base.Threads;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.slf4j.Logger;
@@ -58,7 +59,7 @@ final class RserverSocketRelay implements Closeable {
         this.gateway = gateway;
         this.listener = bind();
         this.file = fileKey();
-        this.watch = Thread.ofVirtual().name("rserver-gate-watch").unstarted(this::watch);
+        this.watch = Threads.unstarted("rserver-gate-watch", this::watch);
     }
 
     /// Returns the path of the relay socket for a server.
@@ -102,7 +103,7 @@ final class RserverSocketRelay implements Closeable {
         }
     }
 
-    private void watch() {
+    private void watch() throws InterruptedException {
         try {
             while (listener.isOpen()) {
                 Thread.sleep(CHECK_INTERVAL);
@@ -114,8 +115,6 @@ final class RserverSocketRelay implements Closeable {
                 before.close();
                 log.info("recreated the socket that relays connections to RStudio Server server={}", server);
             }
-        } catch (InterruptedException closed) {
-            Thread.currentThread().interrupt();
         } catch (IOException e) {
             log.error(
                     "could not recreate the relay socket for RStudio Server server={} because={}",

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.base.Threads;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.HomeLabel.Transfer;
@@ -245,14 +246,10 @@ final class RsyncReplicas implements ReplicaFiles {
 
     /// Relays bytes in both directions until rsync closes its output.
     private static void relay(UserProgram rsync, InputStream from, OutputStream to) throws IOException {
-        Thread.ofPlatform().daemon().name("replica-in").start(() -> {
+        Threads.startDaemon("replica-in", () -> {
             feed(rsync, from);
-            try {
-                // Otherwise rsync would wait for more input until its timeout.
-                rsync.terminateAfter(EXIT_GRACE_PERIOD);
-            } catch (InterruptedException closing) {
-                Thread.currentThread().interrupt();
-            }
+            // Otherwise rsync would wait for more input until its timeout.
+            rsync.terminateAfter(EXIT_GRACE_PERIOD);
         });
         try (InputStream output = rsync.output();
                 to) {

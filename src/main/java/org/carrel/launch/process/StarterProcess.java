@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.base.Threads;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.launch.process.StarterMessages.Configuration;
 import org.slf4j.Logger;
@@ -158,13 +159,9 @@ public final class StarterProcess implements AutoCloseable {
 
     private void awaitListening() throws IOException {
         long started = System.nanoTime();
-        Thread deadline = Thread.ofVirtual().start(() -> {
-            try {
-                if (!process.waitFor(START_TIMEOUT)) process.destroyForcibly();
-            } catch (InterruptedException e) {
-                // The wait ended before the deadline.
-            }
-        });
+        Thread deadline = Thread.ofVirtual().start(Threads.untilInterrupted(() -> {
+            if (!process.waitFor(START_TIMEOUT)) process.destroyForcibly();
+        }));
         BufferedReader output =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
         Optional<String> line = readLine(output);

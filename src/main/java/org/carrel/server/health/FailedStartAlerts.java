@@ -15,9 +15,9 @@ import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
+import org.carrel.domain.session.TrialSessionKeys;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
-import org.carrel.feature.publishing.service.PublishedCatalog;
 
 /// Reports the apps that users could not start in the last `WINDOW`, on any node.
 public final class FailedStartAlerts implements AlertSource {
@@ -46,7 +46,7 @@ public final class FailedStartAlerts implements AlertSource {
     /// Warm sessions have their own report, and a publisher sees a failed trial in the build log.
     private static boolean affectsUser(Session session) {
         return (session.owner() instanceof UserId || session.owner() instanceof Visitor)
-                && !PublishedCatalog.isTrial(session.key());
+                && !TrialSessionKeys.isTrial(session.key());
     }
 
     private void removeExpired() {

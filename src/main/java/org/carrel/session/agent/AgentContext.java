@@ -3,10 +3,8 @@ package org.carrel.session.agent;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.carrel.auth.identity.UserStatuses;
+import org.carrel.base.RandomBytes;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.base.http.Header;
 import org.carrel.domain.app.App;
@@ -50,7 +49,6 @@ record AgentContext(
         UserStatuses users,
         Failpoint failpoint) {
     private static final Logger log = LoggerFactory.getLogger(AgentContext.class);
-    private static final SecureRandom RANDOM = new SecureRandom();
     private static final int LAST_LINES = 20;
     private static final Duration FILES_TIMEOUT = Duration.ofSeconds(5);
 
@@ -192,16 +190,10 @@ record AgentContext(
     }
 
     static Secret newSecret() {
-        return new Secret(HexFormat.of().formatHex(random(16)));
+        return new Secret(RandomBytes.hex(16));
     }
 
     static SessionId newId() {
-        return SessionId.of(random(10));
-    }
-
-    private static byte[] random(int length) {
-        byte[] bytes = new byte[length];
-        RANDOM.nextBytes(bytes);
-        return bytes;
+        return SessionId.of(RandomBytes.next(10));
     }
 }

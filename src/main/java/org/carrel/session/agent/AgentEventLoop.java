@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.carrel.base.Cadence;
+import org.carrel.base.Threads;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.Sample;
 import org.carrel.cluster.view.SessionTable;
@@ -123,11 +124,7 @@ final class AgentEventLoop implements AutoCloseable {
     public void close() {
         closed = true;
         thread.interrupt();
-        try {
-            thread.join(Duration.ofSeconds(5));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.join(thread, Duration.ofSeconds(5));
         for (QueuedEvent queued : queue) queued.reply().cancel(false);
     }
 

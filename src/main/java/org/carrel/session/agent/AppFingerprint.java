@@ -1,15 +1,12 @@
 package org.carrel.session.agent;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -17,6 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.carrel.base.Digests;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Published;
 import org.carrel.domain.machine.Endpoint;
@@ -80,14 +78,7 @@ final class AppFingerprint {
         all.add(new TreeMap<>(plan.environment()).toString());
         all.add(new TreeMap<>(plan.files()).toString());
         all.addAll(files);
-        try {
-            byte[] bytes = String.join("\0", all).getBytes(StandardCharsets.UTF_8);
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(bytes))
-                    .substring(0, DIGITS);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible); // Every Java runtime supports SHA-256.
-        }
+        return HexFormat.of().formatHex(Digests.sha256(String.join("\0", all))).substring(0, DIGITS);
     }
 
     /// Lists the app's files with their sizes and modification times. The traversal is breadth-first, so if there

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import org.carrel.base.Threads;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
@@ -60,7 +61,7 @@ public final class ChildProcessSupervisor implements AutoCloseable {
         this.views = views;
         this.appCatalog = appCatalog;
         this.clients = clients;
-        this.thread = Thread.ofVirtual().name("agent children").unstarted(this::run);
+        this.thread = Threads.unstarted("agent children", this::run);
     }
 
     void open() {
@@ -82,7 +83,7 @@ public final class ChildProcessSupervisor implements AutoCloseable {
         return terminatedOnRequest.sum();
     }
 
-    private void run() {
+    private void run() throws InterruptedException {
         long swept = System.nanoTime();
         try (Feed<View> updates = views.follow()) {
             while (!updates.ended()) {
@@ -99,8 +100,6 @@ public final class ChildProcessSupervisor implements AutoCloseable {
                     log.error("could not check child processes", broken);
                 }
             }
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
         }
     }
 

@@ -20,14 +20,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.carrel.base.AlertSource;
 import org.carrel.base.Cadence;
+import org.carrel.base.Threads;
 import org.carrel.config.catalog.AppCatalog;
+import org.carrel.config.catalog.ForwardingAppCatalog;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
-import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.app.Source;
 import org.carrel.domain.node.RestartBackoff;
-import org.carrel.domain.quota.Allowance;
-import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.launch.Launcher;
 import org.slf4j.Logger;
@@ -39,7 +38,7 @@ import org.slf4j.LoggerFactory;
 /// Downloads start automatically when the settings name a source, and a few run at a time. Until the files are
 /// available, the app's entry reports the progress or failure as its problem. When the settings name another revision,
 /// new sessions use the previous revision until the download is complete.
-public final class DownloadingAppCatalog implements AppCatalog, AlertSource, AutoCloseable {
+public final class DownloadingAppCatalog extends ForwardingAppCatalog implements AlertSource, AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     /// How long the result of checking an app's other prerequisites is cached. The check can be slow.
     private static final Duration PROBLEM_CACHE_TIME = Duration.ofSeconds(30);
@@ -52,7 +51,6 @@ public final class DownloadingAppCatalog implements AppCatalog, AlertSource, Aut
 
     private static final Logger log = LoggerFactory.getLogger(DownloadingAppCatalog.class);
 
-    private final AppCatalog appCatalog;
     private final Launcher launcher;
     private final Function<App, Optional<String>> problemCheck;
     private final Map<String, String> labels;
@@ -85,7 +83,7 @@ public final class DownloadingAppCatalog implements AppCatalog, AlertSource, Aut
             Function<App, Optional<String>> problemCheck,
             Map<String, String> labels,
             SourceFetcher sourceFetcher) {
-        this.appCatalog = appCatalog;
+        super(appCatalog);
         this.launcher = launcher;
         this.problemCheck = problemCheck;
         this.labels = Map.copyOf(labels);
@@ -118,48 +116,18 @@ public final class DownloadingAppCatalog implements AppCatalog, AlertSource, Aut
     }
 
     @Override
-    public Optional<String> quotaGroup(Owner user) {
-        return appCatalog.quotaGroup(user);
-    }
-
-    @Override
     public List<Entry> entries() {
-        return appCatalog.entries().stream().map(this::withLocalFiles).toList();
-    }
-
-    @Override
-    public Set<AppId> ids() {
-        return appCatalog.ids();
-    }
-
-    @Override
-    public Optional<App> definition(AppId id) {
-        return appCatalog.definition(id);
+        return delegate.entries().stream().map(this::withLocalFiles).toList();
     }
 
     @Override
     public Optional<Entry> find(AppId id) {
-        return appCatalog.find(id).map(this::withLocalFiles);
-    }
-
-    @Override
-    public List<MachineApp> machines() {
-        return appCatalog.machines();
-    }
-
-    @Override
-    public Allowance allowance(App app, Owner user) {
-        return appCatalog.allowance(app, user);
-    }
-
-    @Override
-    public Optional<Logo> logo(AppId id) {
-        return appCatalog.logo(id);
+        return delegate.find(id).map(this::withLocalFiles);
     }
 
     @Override
     public List<Alert> activeAlerts() {
-        Set<AppId> offered = appCatalog.entries().stream()
+        Set<AppId> offered = delegate.entries().stream()
                 .map(Entry::app)
                 .filter(app -> app.source().isPresent())
                 .map(App::id)
@@ -189,7 +157,7 @@ public final class DownloadingAppCatalog implements AppCatalog, AlertSource, Aut
         try {
             while (!Thread.currentThread().isInterrupted()) {
                 try {
-                    for (Entry entry : appCatalog.entries())
+                    for (Entry entry : delegate.entries())
                         if (entry.app().source().isPresent())
                             startCheck(entry.app(), entry.app().source().get());
                 } catch (RejectedExecutionException closing) {
@@ -301,10 +269,6 @@ public final class DownloadingAppCatalog implements AppCatalog, AlertSource, Aut
     @Override
     public void close() {
         threads.shutdownNow();
-        try {
-            threads.awaitTermination(5, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.runUntilInterrupted(() -> threads.awaitTermination(5, TimeUnit.SECONDS));
     }
 }

@@ -6,6 +6,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.carrel.base.Threads;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.node.NodeEffect;
@@ -113,15 +114,13 @@ final class EffectRunner implements AutoCloseable {
 
     private void run(ExecutorService threads, SessionId id, Task task) {
         try {
-            threads.execute(() -> {
+            threads.execute(Threads.untilInterrupted(() -> {
                 try {
                     task.run();
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
                 } catch (RuntimeException e) {
                     if (!closed) log.error("background task failed session={}", id, e);
                 }
-            });
+            }));
         } catch (RejectedExecutionException e) {
             log.info("postponed a background task until Carrel is restarted session={}", id);
         }

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.carrel.base.AlertSource;
 import org.carrel.base.Cadence;
+import org.carrel.base.Threads;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
@@ -86,7 +87,7 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
     }
 
     void open(Node node) {
-        thread = Thread.ofVirtual().name("agent parents").start(() -> run(node));
+        thread = Threads.start("agent parents", () -> run(node));
     }
 
     // ---- Planning new sessions
@@ -164,20 +165,16 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
 
     // ---- Maintaining parents
 
-    private void run(Node node) {
+    private void run(Node node) throws InterruptedException {
         Cadence cadence = new Cadence();
-        try {
-            while (!Thread.currentThread().isInterrupted()) {
-                boolean any = false;
-                try {
-                    any = reconcile(node);
-                } catch (RuntimeException broken) {
-                    log.error("could not check the parent processes from which sessions are forked", broken);
-                }
-                Thread.sleep(any ? CHECK_INTERVAL : cadence.pause(IDLE_INTERVAL));
+        while (!Thread.currentThread().isInterrupted()) {
+            boolean any = false;
+            try {
+                any = reconcile(node);
+            } catch (RuntimeException broken) {
+                log.error("could not check the parent processes from which sessions are forked", broken);
             }
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
+            Thread.sleep(any ? CHECK_INTERVAL : cadence.pause(IDLE_INTERVAL));
         }
     }
 
@@ -355,10 +352,6 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
     @Override
     public void close() {
         thread.interrupt();
-        try {
-            thread.join(Duration.ofSeconds(5));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.join(thread, Duration.ofSeconds(5));
     }
 }

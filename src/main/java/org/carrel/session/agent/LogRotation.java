@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.carrel.base.Cadence;
+import org.carrel.base.Threads;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
@@ -32,14 +33,14 @@ final class LogRotation implements AutoCloseable {
     LogRotation(AgentContext agentContext, Views views) {
         this.agentContext = agentContext;
         this.views = views;
-        this.thread = Thread.ofVirtual().name("agent logs").unstarted(this::run);
+        this.thread = Threads.unstarted("agent logs", this::run);
     }
 
     void open() {
         thread.start();
     }
 
-    private void run() {
+    private void run() throws InterruptedException {
         Cadence cadence = new Cadence();
         try (Feed<View> updates = views.follow()) {
             while (!updates.ended()) {
@@ -52,8 +53,6 @@ final class LogRotation implements AutoCloseable {
                 if (live.isEmpty()) updates.next(cadence.pause(IDLE_INTERVAL));
                 else Thread.sleep(flooded ? FLOOD_CHECK_INTERVAL : CHECK_INTERVAL);
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 
@@ -71,10 +70,6 @@ final class LogRotation implements AutoCloseable {
     @Override
     public void close() {
         thread.interrupt();
-        try {
-            thread.join(Duration.ofSeconds(5));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.join(thread, Duration.ofSeconds(5));
     }
 }

@@ -6,8 +6,6 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -15,6 +13,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.carrel.base.Digests;
+import org.carrel.base.Threads;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.slf4j.Logger;
@@ -62,12 +62,7 @@ final class ServiceInstallation {
 
     /// Returns a digest that is used to detect whether the command has changed.
     static String digest(List<String> command) {
-        try {
-            byte[] bytes = String.join("\0", command).getBytes(StandardCharsets.UTF_8);
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible); // Every Java runtime supports SHA-256.
-        }
+        return HexFormat.of().formatHex(Digests.sha256(String.join("\0", command)));
     }
 
     List<String> command() {
@@ -111,7 +106,7 @@ final class ServiceInstallation {
             process = Optional.of(started);
             if (stopped) kill(started);
             started.getOutputStream().close();
-            Thread deadline = Thread.ofVirtual().start(() -> killAfterTimeout(started));
+            Thread deadline = Thread.ofVirtual().start(Threads.untilInterrupted(() -> killAfterTimeout(started)));
             try (BufferedReader reader = started.inputReader(StandardCharsets.UTF_8);
                     OutputStream logFile = Files.newOutputStream(output)) {
                 captureOutput(reader, logFile);
@@ -134,12 +129,8 @@ final class ServiceInstallation {
         }
     }
 
-    private void killAfterTimeout(Process started) {
-        try {
-            if (!started.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) kill(started);
-        } catch (InterruptedException ended) {
-            Thread.currentThread().interrupt();
-        }
+    private void killAfterTimeout(Process started) throws InterruptedException {
+        if (!started.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) kill(started);
     }
 
     private void captureOutput(BufferedReader reader, OutputStream logFile) throws IOException {

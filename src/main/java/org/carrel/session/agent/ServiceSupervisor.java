@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.carrel.base.Cadence;
+import org.carrel.base.Threads;
 import org.carrel.base.http.Feed;
 import org.carrel.base.http.RequestId;
 import org.carrel.cluster.view.View;
@@ -63,7 +64,7 @@ final class ServiceSupervisor implements AutoCloseable {
         this.appCatalog = appCatalog;
         this.labels = Map.copyOf(labels);
         this.logs = logs;
-        this.thread = Thread.ofVirtual().name("agent services").unstarted(this::run);
+        this.thread = Threads.unstarted("agent services", this::run);
     }
 
     void open() {
@@ -87,7 +88,7 @@ final class ServiceSupervisor implements AutoCloseable {
         }
     }
 
-    private void run() {
+    private void run() throws InterruptedException {
         Cadence cadence = new Cadence();
         try (Feed<View> views = agent.follow()) {
             while (!views.ended()) {
@@ -98,8 +99,6 @@ final class ServiceSupervisor implements AutoCloseable {
                 }
                 views.next(replicas.isEmpty() ? cadence.pause(IDLE_INTERVAL) : CHECK_INTERVAL);
             }
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
         }
     }
 
@@ -192,11 +191,7 @@ final class ServiceSupervisor implements AutoCloseable {
     public void close() {
         thread.interrupt();
         replicas.values().forEach(ServiceReplicaRunner::close);
-        try {
-            thread.join(Duration.ofSeconds(5));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.join(thread, Duration.ofSeconds(5));
     }
 
     private final class LocalReplicaNode implements ServiceReplicaRunner.Node {

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.carrel.base.Threads;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.ViewFollower;
@@ -76,7 +77,7 @@ public final class SessionLogArchive implements AutoCloseable {
         this.options = options;
         this.time = time;
         Files.createDirectories(options.directory());
-        this.sweeper = Thread.ofVirtual().name("ended-logs-sweeper").start(this::sweepPeriodically);
+        this.sweeper = Threads.start("ended-logs-sweeper", this::sweepPeriodically);
         this.views = new ViewFollower("ended-logs", views, this::archiveEndedSessions);
     }
 
@@ -127,7 +128,7 @@ public final class SessionLogArchive implements AutoCloseable {
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         // Without a deadline, a command that does not read its input would block this thread forever.
-        Thread deadline = Thread.ofVirtual().start(() -> killAfterTimeout(shipper));
+        Thread deadline = Thread.ofVirtual().start(Threads.untilInterrupted(() -> killAfterTimeout(shipper)));
         try (OutputStream to = shipper.getOutputStream()) {
             for (String line : last) to.write((from + line + "\n").getBytes(StandardCharsets.UTF_8));
         }
@@ -136,22 +137,14 @@ public final class SessionLogArchive implements AutoCloseable {
         if (status != 0) throw new IOException(options.forwardCommand().getFirst() + " exited with status " + status);
     }
 
-    private static void killAfterTimeout(Process shipper) {
-        try {
-            if (!shipper.waitFor(FORWARD_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) shipper.destroyForcibly();
-        } catch (InterruptedException intime) {
-            // The command exited before the deadline.
-        }
+    private static void killAfterTimeout(Process shipper) throws InterruptedException {
+        if (!shipper.waitFor(FORWARD_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) shipper.destroyForcibly();
     }
 
-    private void sweepPeriodically() {
-        try {
-            while (true) {
-                sweep();
-                Thread.sleep(CLEANUP_INTERVAL);
-            }
-        } catch (InterruptedException closing) {
-            // The archive is closing, and no cleanup is in progress.
+    private void sweepPeriodically() throws InterruptedException {
+        while (true) {
+            sweep();
+            Thread.sleep(CLEANUP_INTERVAL);
         }
     }
 

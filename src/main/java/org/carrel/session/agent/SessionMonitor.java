@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.carrel.base.Threads;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.view.Sample;
 import org.carrel.cluster.view.View;
@@ -80,7 +81,7 @@ final class SessionMonitor implements AutoCloseable {
         this.eventLoop = eventLoop;
         this.guests = guests;
         this.reading = gauge.read();
-        this.thread = Thread.ofVirtual().name("agent observer").unstarted(this::run);
+        this.thread = Threads.unstarted("agent observer", this::run);
     }
 
     void open() {
@@ -95,14 +96,10 @@ final class SessionMonitor implements AutoCloseable {
     public void close() {
         thread.interrupt();
         executor.shutdownNow();
-        try {
-            thread.join(Duration.ofSeconds(5));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.join(thread, Duration.ofSeconds(5));
     }
 
-    private void run() {
+    private void run() throws InterruptedException {
         Duration pause = agentContext.settings().sampleInterval().compareTo(CHECK_INTERVAL) < 0
                 ? agentContext.settings().sampleInterval()
                 : CHECK_INTERVAL;
@@ -123,8 +120,6 @@ final class SessionMonitor implements AutoCloseable {
                 Thread.sleep(pause);
                 if (hasNoLiveSessions()) updates.next(Duration.ofNanos(nextSample - System.nanoTime()));
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 

@@ -11,8 +11,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,6 +22,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.carrel.base.Digests;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Source;
 import org.carrel.domain.machine.Endpoint;
@@ -75,12 +74,7 @@ final class SourceFetcher {
     static String digest(Source source) {
         List<String> all = new ArrayList<>(List.of(source.address(), source.revision()));
         all.addAll(source.prepare());
-        try {
-            byte[] bytes = String.join("\0", all).getBytes(StandardCharsets.UTF_8);
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes), 0, 8);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible); // Every Java runtime supports SHA-256.
-        }
+        return HexFormat.of().formatHex(Digests.sha256(String.join("\0", all)), 0, 8);
     }
 
     /// Returns whether the directory has been fully downloaded and prepared. The directory can exist before it is

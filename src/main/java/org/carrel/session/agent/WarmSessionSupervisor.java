@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.carrel.base.AlertSource;
 import org.carrel.base.Cadence;
+import org.carrel.base.Threads;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
@@ -109,7 +110,7 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
     void open(Node node, WarmSessionTarget wanted) {
         // Scan now, so that the first user after a restart can claim an existing warm session.
         lastScan = scanApps(_ -> true);
-        thread = Thread.ofVirtual().name("agent warm").start(() -> run(node, wanted));
+        thread = Threads.start("agent warm", () -> run(node, wanted));
     }
 
     /// Returns the fingerprint that a warm or shared session must have to be assigned to a user now. Warm sessions
@@ -143,20 +144,16 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
         return all.stream().limit(AlertSource.MAX_ALERTS).toList();
     }
 
-    private void run(Node node, WarmSessionTarget wanted) {
+    private void run(Node node, WarmSessionTarget wanted) throws InterruptedException {
         Cadence cadence = new Cadence();
-        try {
-            while (!Thread.currentThread().isInterrupted()) {
-                boolean any = true;
-                try {
-                    any = reconcile(node, wanted);
-                } catch (RuntimeException broken) {
-                    log.error("could not check warm sessions", broken);
-                }
-                Thread.sleep(any ? CHECK_INTERVAL : cadence.pause(IDLE_INTERVAL));
+        while (!Thread.currentThread().isInterrupted()) {
+            boolean any = true;
+            try {
+                any = reconcile(node, wanted);
+            } catch (RuntimeException broken) {
+                log.error("could not check warm sessions", broken);
             }
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
+            Thread.sleep(any ? CHECK_INTERVAL : cadence.pause(IDLE_INTERVAL));
         }
     }
 
@@ -355,10 +352,6 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
     public void close() {
         if (!thread.isAlive()) return;
         thread.interrupt();
-        try {
-            thread.join(Duration.ofSeconds(5));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.join(thread, Duration.ofSeconds(5));
     }
 }

@@ -1,14 +1,12 @@
 package org.carrel.session.kind;
 
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Base64;
 import java.util.Locale;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
+import org.carrel.base.Digests;
 
 /// Creates RStudio's signed authentication cookie. Its format is `value|expires|mac`, with each part percent-encoded.
 /// The MAC is `base64(HMAC-SHA256(key, value + expires))`, computed before encoding. Source:
@@ -31,13 +29,8 @@ final class SecureCookie {
     }
 
     private static String mac(byte[] key, String text) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(key, "HmacSHA256"));
-            return Base64.getEncoder().encodeToString(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
-        } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("this JDK does not provide HmacSHA256", missing);
-        }
+        return Base64.getEncoder()
+                .encodeToString(Digests.hmacSha256(key).doFinal(text.getBytes(StandardCharsets.UTF_8)));
     }
 
     private static String encoded(String text) {

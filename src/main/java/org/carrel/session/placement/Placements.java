@@ -1,10 +1,8 @@
 package org.carrel.session.placement;
 
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import org.carrel.base.RandomBytes;
 import org.carrel.base.http.RequestId;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.StartOutlook;
@@ -80,47 +79,46 @@ public final class Placements implements Starts, AutoCloseable {
     private final RecentSessionEnds recentEnds;
     private final Map<Ticket, Placement> open = new ConcurrentHashMap<>();
     private final AtomicLong idCounter = new AtomicLong();
-    private final String run = HexFormat.of().formatHex(random());
+    private final String run = RandomBytes.hex(6);
 
-    /// @param me the name of this node
     /// @param homes the locations of home directories
-    /// @param labels this node's labels
-    /// @param isGateway whether this node's certificate has the gateway role; other nodes do not reveal their
-    ///     sessions without it
-    /// @param ready whether this node has finished discovering the other members
     /// @param used the users' session time in the current week
     /// @param time a monotonic clock
     public record Parts(
-            NodeName me,
+            Self self,
             Views views,
             AppCatalog catalog,
             Homes homes,
             Nodes nodes,
-            Map<String, String> labels,
             PlacementStrategy strategy,
-            BooleanSupplier isGateway,
-            BooleanSupplier ready,
             UsedTime used,
             QuotaGrants grants,
             InstantSource time) {}
 
+    /// The node on which the placements run.
+    /// @param isGateway whether this node's certificate has the gateway role; other nodes do not reveal their
+    ///     sessions without it
+    /// @param ready whether this node has finished discovering the other members
+    public record Self(NodeName name, Map<String, String> labels, BooleanSupplier isGateway, BooleanSupplier ready) {}
+
     public Placements(Parts parts) {
-        this.me = parts.me();
+        this.me = parts.self().name();
         this.catalog = parts.catalog();
         this.homes = parts.homes();
         this.strategy = parts.strategy();
         this.nodes = parts.nodes();
-        this.isGateway = parts.isGateway();
+        this.isGateway = parts.self().isGateway();
         this.views = parts.views();
         this.time = parts.time();
-        this.nodeTracker = new NodeTracker(parts.views(), catalog::ids, parts.labels(), parts.time());
+        this.nodeTracker =
+                new NodeTracker(parts.views(), catalog::ids, parts.self().labels(), parts.time());
         nodeTracker.current();
         this.context = new Placement.Context(
                 nodeTracker,
                 homes,
                 this::call,
                 new ConcurrencyLimiter(MAX_CONCURRENT_QUERIES),
-                () -> parts.ready().getAsBoolean(),
+                () -> parts.self().ready().getAsBoolean(),
                 parts.time(),
                 this::onFinished);
         this.recentEnds = new RecentSessionEnds(parts.views(), parts.time());
@@ -365,11 +363,5 @@ public final class Placements implements Starts, AutoCloseable {
     /// Returns a placement ID that is unique across nodes and restarts.
     private String nextPlacementId() {
         return me + "." + run + "." + idCounter.incrementAndGet();
-    }
-
-    private static byte[] random() {
-        byte[] bytes = new byte[6];
-        new SecureRandom().nextBytes(bytes);
-        return bytes;
     }
 }

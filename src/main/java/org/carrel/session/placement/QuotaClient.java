@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.base.Threads;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
@@ -182,7 +183,7 @@ final class QuotaClient {
         synchronized (tracked) {
             if (tracked.remove(new Request(key, ticket)) == null) return;
         }
-        Thread.ofVirtual().name("permit-news").start(() -> {
+        Threads.start("permit-news", () -> {
             try {
                 Optional<NodeName> quotaServer = parts.nodeTracker().quotaServer();
                 if (quotaServer.isPresent()) parts.calls().call(quotaServer.get(), new PlacementCall.ForQuota(update));
@@ -192,8 +193,6 @@ final class QuotaClient {
                                 + " start a session is left to expire key={} cause=\"{}\"",
                         key,
                         lost.getMessage());
-            } catch (InterruptedException closing) {
-                Thread.currentThread().interrupt();
             }
         });
     }

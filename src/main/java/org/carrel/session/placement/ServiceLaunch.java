@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import org.carrel.base.Threads;
 import org.carrel.cluster.Nodes;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
@@ -217,13 +218,9 @@ final class ServiceLaunch {
         AtomicInteger succeeded = new AtomicInteger();
         List<Thread> threads = new ArrayList<>();
         for (T one : all)
-            threads.add(Thread.ofVirtual().start(() -> {
-                try {
-                    if (task.run(one)) succeeded.incrementAndGet();
-                } catch (InterruptedException closing) {
-                    Thread.currentThread().interrupt();
-                }
-            }));
+            threads.add(Thread.ofVirtual().start(Threads.untilInterrupted(() -> {
+                if (task.run(one)) succeeded.incrementAndGet();
+            })));
         try {
             for (Thread thread : threads) thread.join();
         } catch (InterruptedException closing) {

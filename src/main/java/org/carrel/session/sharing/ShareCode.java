@@ -1,24 +1,21 @@
 package org.carrel.session.sharing;
 
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.carrel.base.Digests;
+import org.carrel.base.RandomBytes;
 import org.carrel.domain.session.SessionId;
 
 /// The code in a sharing link, which consists of the session ID and 128 random bits. Carrel does not store the code
 /// itself.
 public record ShareCode(SessionId session, String secret) {
-    private static final SecureRandom RANDOM = new SecureRandom();
     private static final int SECRET_BYTES = 16;
     private static final Pattern PATTERN = Pattern.compile("[a-z2-7]{16}-[0-9a-f]{32}");
 
     public static ShareCode generate(SessionId session) {
-        byte[] secret = new byte[SECRET_BYTES];
-        RANDOM.nextBytes(secret);
+        byte[] secret = RandomBytes.next(SECRET_BYTES);
         return new ShareCode(session, HexFormat.of().formatHex(secret));
     }
 
@@ -34,12 +31,8 @@ public record ShareCode(SessionId session, String secret) {
 
     /// Returns the hex SHA-256 of the code, by which the session's node recognizes it.
     public String digest() {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(text().getBytes(StandardCharsets.US_ASCII));
-            return HexFormat.of().formatHex(hash);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible); // Every JDK provides SHA-256.
-        }
+        byte[] hash = Digests.sha256().digest(text().getBytes(StandardCharsets.US_ASCII));
+        return HexFormat.of().formatHex(hash);
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.carrel.base.Threads;
 import org.carrel.server.CarrelInstallation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,15 +124,11 @@ final class DemoNodes {
     /// method.
     static void exitWithFirstNode(DemoNode me, int port) {
         URI first = URI.create("http://127.0.0.1:" + (port - me.number() + 1) + "/health/live");
-        Thread.ofVirtual().name("first-node").start(() -> {
-            try {
-                for (int failures = 0; failures < MAX_FAILED_POLLS; failures = isLive(first) ? 0 : failures + 1)
-                    TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
-                log.info("stopping this node because the demo's first node is no longer running");
-                System.exit(0);
-            } catch (InterruptedException ending) {
-                Thread.currentThread().interrupt();
-            }
+        Threads.start("first-node", () -> {
+            for (int failures = 0; failures < MAX_FAILED_POLLS; failures = isLive(first) ? 0 : failures + 1)
+                TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
+            log.info("stopping this node because the demo's first node is no longer running");
+            System.exit(0);
         });
     }
 

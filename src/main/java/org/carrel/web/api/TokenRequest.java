@@ -1,10 +1,9 @@
 package org.carrel.web.api;
 
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.List;
+import org.carrel.base.Digests;
 import org.jspecify.annotations.Nullable;
 
 /// The body of `POST /api/v1/tokens`, which is sent with Basic credentials.
@@ -18,11 +17,7 @@ public record TokenRequest(
         @Nullable String digest) {
     /// Returns the token's SHA-256 digest in base64url, which identifies the token without revealing it.
     public static String digestOf(String token) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.US_ASCII));
-            return Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible); // Every Java runtime supports SHA-256.
-        }
+        byte[] digest = Digests.sha256().digest(token.getBytes(StandardCharsets.US_ASCII));
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
     }
 }

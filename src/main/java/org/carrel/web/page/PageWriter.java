@@ -1,7 +1,6 @@
 package org.carrel.web.page;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.carrel.base.RandomBytes;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.RequestHead;
@@ -21,7 +21,6 @@ import org.carrel.web.page.PageFacts.BrandingFacts;
 
 /// Renders page templates, and adds the security headers that restrict scripts, framing and form targets.
 public final class PageWriter {
-    private static final SecureRandom RANDOM = new SecureRandom();
 
     private final StaticFiles files;
     private final Supplier<Addresses> addresses;
@@ -68,9 +67,7 @@ public final class PageWriter {
             String web,
             List<String> sites,
             Map<String, String> placeholders) {
-        byte[] random = new byte[16];
-        RANDOM.nextBytes(random);
-        String nonce = Base64.getEncoder().encodeToString(random);
+        String nonce = Base64.getEncoder().encodeToString(RandomBytes.next(16));
         String template = files.template(pageFacts.page()).orElse(FALLBACK_TEMPLATE);
         String html = template.replace("=\"/web/", "=\"" + web + "/").replace("{{web}}", web);
         for (var placeholder : placeholders.entrySet())

@@ -10,8 +10,6 @@ import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -25,6 +23,7 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
+import org.carrel.base.Digests;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.RequestHead;
@@ -147,12 +146,8 @@ final class StaticFiles {
     }
 
     private static String etag(byte[] content) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(content);
-            return "\"" + HexFormat.of().formatHex(digest, 0, 8) + "\"";
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible); // Every Java runtime supports SHA-256.
-        }
+        byte[] digest = Digests.sha256().digest(content);
+        return "\"" + HexFormat.of().formatHex(digest, 0, 8) + "\"";
     }
 
     /// Reads all files, keyed by their path relative to `web/`. The JAR is read directly, because a class loader

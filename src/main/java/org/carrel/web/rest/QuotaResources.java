@@ -1,7 +1,6 @@
 package org.carrel.web.rest;
 
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.carrel.base.RandomBytes;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
@@ -43,7 +43,6 @@ public final class QuotaResources {
     private final QuotaGrants grants;
     private final Predicate<UserId> canSignIn;
     private final Audit audit;
-    private final SecureRandom random = new SecureRandom();
 
     public QuotaResources(
             AppCatalog appCatalog,
@@ -166,8 +165,7 @@ public final class QuotaResources {
     }
 
     private Grant createGrant(ApiCall apiCall, UserId user, GrantRequest request, Instant until) {
-        byte[] id = new byte[4];
-        random.nextBytes(id);
+        byte[] id = RandomBytes.next(4);
         try {
             return new Grant(
                     HexFormat.of().formatHex(id),

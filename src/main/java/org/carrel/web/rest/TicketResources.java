@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.carrel.base.Threads;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.RequestId;
@@ -116,13 +117,9 @@ public final class TicketResources {
     /// time.
     private void onDisconnect(Ticket ticket) {
         release(ticket);
-        Thread.ofVirtual().name("left-the-line").start(() -> {
-            try {
-                Thread.sleep(RECONNECT_GRACE_PERIOD);
-                if (!streamCounts.containsKey(ticket)) starts.leave(ticket.key(), ticket.id());
-            } catch (InterruptedException closing) {
-                Thread.currentThread().interrupt();
-            }
+        Threads.start("left-the-line", () -> {
+            Thread.sleep(RECONNECT_GRACE_PERIOD);
+            if (!streamCounts.containsKey(ticket)) starts.leave(ticket.key(), ticket.id());
         });
     }
 

@@ -67,14 +67,13 @@ public final class MemberMain {
                             Optional.empty(),
                             arguments[3].equals("on") ? ClusterSettings.Mdns.ON : ClusterSettings.Mdns.OFF,
                             PlacementStrategy.SPREAD),
-                    new MdnsNames(new byte[32]),
+                    new Membership.Network(
+                            new MdnsNames(new byte[32]), probes, Optional.of(engines(trust.mutual(Role.ALL)))),
                     Path.of(arguments[4]),
                     own,
                     views,
                     () -> new Membership.Advertisement(
                             Map.of("of", name.value()), Set.of(new AppId("hello")), Set.of(), ""),
-                    probes,
-                    Optional.of(engines(trust.mutual(Role.ALL))),
                     InstantSource.system()));
             probes.setAnswerer(membership);
             Thread.ofPlatform().daemon().start(() -> printChanges(membership, views));

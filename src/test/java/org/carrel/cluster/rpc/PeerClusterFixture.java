@@ -81,9 +81,7 @@ public final class PeerClusterFixture extends ClusterKeyFixture {
                 Accounts.BY_NAME,
                 Optional.of(trust.derive("cookies")),
                 users,
-                List.of(),
-                Enrolments.NONE,
-                ProxyClaims.NONE,
+                new Auth.SignInMethods(List.of(), Enrolments.NONE, ProxyClaims.NONE),
                 InstantSource.system(),
                 Audit.NONE);
     }

@@ -103,15 +103,12 @@ final class PlacementFixture implements AutoCloseable {
             answers.enableQuotaServer(board, appCatalog);
             board.publish(new View(0, Map.of(), Map.of(), List.of(facts()), Map.of()));
             placements = new Placements(new Placements.Parts(
-                    name,
+                    new Placements.Self(name, Map.of(), () -> gateway, () -> joined),
                     board,
                     appCatalog,
                     homes,
                     this::at,
-                    Map.of(),
                     PlacementStrategy.SPREAD,
-                    () -> gateway,
-                    () -> joined,
                     user -> new UsedTime.Used(
                             Map.of(APP_ID.value(), usedThisWeek.getOrDefault(user.value(), Duration.ZERO)),
                             new CalendarWeek(Instant.EPOCH, WEEK_ENDS),

@@ -133,9 +133,7 @@ public final class PortalPagesFixture implements AutoCloseable {
                 Accounts.BY_NAME,
                 Optional.empty(),
                 ((UserDirectory) user -> Optional.ofNullable(accounts.get(user))).or(registered.registry),
-                List.of(new PlainPasswords()),
-                this::enrol,
-                new FakeProxy(),
+                new Auth.SignInMethods(List.of(new PlainPasswords()), this::enrol, new FakeProxy()),
                 clock,
                 audited::add);
         pages = new PortalPages(new PortalPages.Parts(

@@ -1,7 +1,6 @@
 package org.carrel.base.http.client;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedSelectorException;
@@ -9,10 +8,11 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import org.carrel.base.BulkInputStream;
 
 /// Reads from a socket channel with a timeout, which the JDK provides only for network sockets. Closing the stream
 /// closes the channel and wakes a blocked reader.
-final class ChannelTimeoutInputStream extends InputStream {
+final class ChannelTimeoutInputStream extends BulkInputStream {
     private final SocketChannel channel;
     private final Selector selector;
     private final Duration readTimeout;
@@ -25,12 +25,6 @@ final class ChannelTimeoutInputStream extends InputStream {
         this.selector = Selector.open();
         channel.configureBlocking(false);
         channel.register(selector, SelectionKey.OP_READ);
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

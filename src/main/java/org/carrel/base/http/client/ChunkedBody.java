@@ -3,10 +3,11 @@ package org.carrel.base.http.client;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import org.carrel.base.BulkInputStream;
 
 /// Decodes an HTTP body with chunked transfer encoding (RFC 9112, section 7.1). Each chunk has the form `<hex
 /// length>[;extensions] CRLF <bytes> CRLF`, and the body ends with `0 CRLF <trailers> CRLF`.
-final class ChunkedBody extends InputStream {
+final class ChunkedBody extends BulkInputStream {
     private final InputStream in;
     private final int maxLine;
     private long remaining;
@@ -16,12 +17,6 @@ final class ChunkedBody extends InputStream {
     ChunkedBody(InputStream in, int maxLine) {
         this.in = in;
         this.maxLine = maxLine;
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

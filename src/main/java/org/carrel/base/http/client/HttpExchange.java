@@ -26,6 +26,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import org.carrel.base.BulkInputStream;
 
 /// One blocking HTTP/1.1 request and its response, on a dedicated connection (RFC 9112).
 ///
@@ -276,19 +277,13 @@ public final class HttpExchange implements Closeable {
     }
 
     /// A body of known length. Reading throws an exception if the body is truncated.
-    private static final class FixedBody extends InputStream {
+    private static final class FixedBody extends BulkInputStream {
         private final InputStream in;
         private long left;
 
         FixedBody(InputStream in, long length) {
             this.in = in;
             this.left = length;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
         }
 
         @Override

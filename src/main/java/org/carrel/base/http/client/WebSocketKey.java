@@ -1,9 +1,8 @@
 package org.carrel.base.http.client;
 
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
+import org.carrel.base.Digests;
 
 /// Validates the key of a WebSocket opening handshake and computes the response to it (RFC 6455, section 4).
 public final class WebSocketKey {
@@ -22,12 +21,7 @@ public final class WebSocketKey {
 
     /// Returns the `Sec-WebSocket-Accept` value for a `Sec-WebSocket-Key`.
     public static String acceptValue(String key) {
-        try {
-            byte[] digest =
-                    MessageDigest.getInstance("SHA-1").digest((key + MAGIC).getBytes(StandardCharsets.US_ASCII));
-            return Base64.getEncoder().encodeToString(digest);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible); // Every Java runtime supports SHA-1.
-        }
+        byte[] digest = Digests.of("SHA-1").digest((key + MAGIC).getBytes(StandardCharsets.US_ASCII));
+        return Base64.getEncoder().encodeToString(digest);
     }
 }

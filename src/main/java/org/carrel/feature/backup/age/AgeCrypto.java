@@ -6,10 +6,10 @@ import java.util.Optional;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.KDF;
-import javax.crypto.Mac;
 import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
+import org.carrel.base.Digests;
 
 /// Provides the cryptographic primitives of the age format: ChaCha20-Poly1305 (RFC 8439) and HKDF with SHA-256 (RFC
 /// 5869).
@@ -32,13 +32,7 @@ final class AgeCrypto {
     }
 
     static byte[] headerMac(byte[] fileKey, byte[] header) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(derive(fileKey, new byte[0], "header"), "HmacSHA256"));
-            return mac.doFinal(header);
-        } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+        return Digests.hmacSha256(derive(fileKey, new byte[0], "header")).doFinal(header);
     }
 
     /// Encrypts a file key.

@@ -9,10 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import javax.crypto.Cipher;
+import org.carrel.base.BulkInputStream;
 
 /// Decrypts a file in the age format. The stream returns only authenticated data, and it throws an exception if the
 /// file was modified or truncated.
-public final class AgeInputStream extends InputStream {
+public final class AgeInputStream extends BulkInputStream {
     private static final int MAX_LINE_LENGTH = 1024;
     private static final int MAX_STANZAS = 64;
 
@@ -113,12 +114,6 @@ public final class AgeInputStream extends InputStream {
 
     private static IOException damagedFile() {
         return new IOException("the file is damaged or incomplete; use another copy");
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

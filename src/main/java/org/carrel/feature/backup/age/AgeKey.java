@@ -1,8 +1,8 @@
 package org.carrel.feature.backup.age;
 
-import java.security.SecureRandom;
 import java.util.Locale;
 import org.bouncycastle.math.ec.rfc7748.X25519;
+import org.carrel.base.RandomBytes;
 
 /// An X25519 key pair in the format that `age-keygen` generates. Data that is encrypted for the public key (`age1…`)
 /// can be decrypted only with the secret key (`AGE-SECRET-KEY-1…`).
@@ -18,9 +18,7 @@ public final class AgeKey {
     }
 
     public static AgeKey generate() {
-        byte[] random = new byte[BYTES];
-        new SecureRandom().nextBytes(random);
-        return new AgeKey(random);
+        return new AgeKey(RandomBytes.next(BYTES));
     }
 
     /// Parses the first key in a key file. Lines that start with `#` are comments.

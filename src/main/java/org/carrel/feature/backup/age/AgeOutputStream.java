@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import javax.crypto.Cipher;
+import org.carrel.base.RandomBytes;
 
 /// Encrypts data in the age format. The final chunk is written only when the stream is closed, so readers reject an
 /// unfinished file as incomplete.
@@ -23,10 +24,8 @@ public final class AgeOutputStream extends OutputStream {
     public AgeOutputStream(OutputStream output, AgeRecipient recipient) throws IOException {
         this.output = output;
         SecureRandom random = new SecureRandom();
-        byte[] fileKey = new byte[FILE_KEY_BYTES];
-        random.nextBytes(fileKey);
-        byte[] nonce = new byte[AgeChunkCipher.NONCE_BYTES];
-        random.nextBytes(nonce);
+        byte[] fileKey = RandomBytes.next(FILE_KEY_BYTES);
+        byte[] nonce = RandomBytes.next(AgeChunkCipher.NONCE_BYTES);
         AgeStanza stanza = recipient.wrap(fileKey);
         String header = VERSION + "\n-> " + stanza.kind() + " " + stanza.arguments() + "\n"
                 + AgeStanza.encodeBase64(stanza.body()) + "\n---";

@@ -1,8 +1,8 @@
 package org.carrel.feature.backup.age;
 
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import org.bouncycastle.crypto.generators.SCrypt;
+import org.carrel.base.RandomBytes;
 
 /// The public key or passphrase for which a file is encrypted. The recipient wraps the file key, so that only the
 /// holder of the matching secret can recover that key.
@@ -41,8 +41,7 @@ public sealed interface AgeRecipient {
     record Passphrase(char[] characters) implements AgeRecipient {
         @Override
         public AgeStanza wrap(byte[] fileKey) {
-            byte[] salt = new byte[16];
-            new SecureRandom().nextBytes(salt);
+            byte[] salt = RandomBytes.next(16);
             return new AgeStanza(
                     "scrypt",
                     AgeStanza.encodeBase64(salt) + " " + SCRYPT_LOG_N,

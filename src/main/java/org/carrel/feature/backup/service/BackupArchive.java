@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
-import org.carrel.base.file.OutgoingTransfer;
+import org.carrel.base.BulkInputStream;
+import org.carrel.base.Digests;
 import org.carrel.base.json.Json;
 
 /// The layout of a backup, and the code that reads it. A backup is a gzipped tar archive with these entries:
@@ -75,7 +76,7 @@ public final class BackupArchive {
     public static Checked check(InputStream archive) throws IOException, InterruptedException {
         Map<String, CompletePart> found = new HashMap<>();
         Checked checked = read(archive, (part, from) -> {
-            MessageDigest sum = OutgoingTransfer.sha256();
+            MessageDigest sum = Digests.sha256();
             long bytes = new DigestInputStream(from, sum).transferTo(OutputStream.nullOutputStream());
             found.put(part, new CompletePart(part, bytes, HexFormat.of().formatHex(sum.digest())));
         });
@@ -123,7 +124,7 @@ public final class BackupArchive {
     }
 
     /// Joins the pieces of one part.
-    private static final class PartInput extends InputStream {
+    private static final class PartInput extends BulkInputStream {
         private final TarArchiveInputStream tar;
         private final String name;
         private Optional<String> next = Optional.empty();
@@ -132,12 +133,6 @@ public final class BackupArchive {
         PartInput(TarArchiveInputStream tar, String name) {
             this.tar = tar;
             this.name = name;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
         }
 
         @Override

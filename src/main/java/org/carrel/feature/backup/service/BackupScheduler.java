@@ -11,6 +11,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.base.AlertSource;
+import org.carrel.base.Threads;
 import org.carrel.feature.backup.age.AgeRecipient;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,8 +43,7 @@ public final class BackupScheduler implements AlertSource, AutoCloseable {
 
     public static BackupScheduler open(Plan plan, Writer writer, InstantSource time) {
         BackupScheduler scheduler = new BackupScheduler(plan, writer, time);
-        scheduler.thread =
-                Optional.of(Thread.ofVirtual().name("backup-calendar").start(scheduler::run));
+        scheduler.thread = Optional.of(Threads.start("backup-calendar", scheduler::run));
         return scheduler;
     }
 
@@ -55,13 +55,9 @@ public final class BackupScheduler implements AlertSource, AutoCloseable {
         this.time = time;
     }
 
-    private void run() {
-        try {
-            Thread.sleep(INITIAL_DELAY);
-            while (true) Thread.sleep(runIfDue() ? CHECK_INTERVAL : RETRY_INTERVAL);
-        } catch (InterruptedException closing) {
-            // The next backup deletes an unfinished file.
-        }
+    private void run() throws InterruptedException {
+        Thread.sleep(INITIAL_DELAY);
+        while (true) Thread.sleep(runIfDue() ? CHECK_INTERVAL : RETRY_INTERVAL);
     }
 
     /// Creates a backup if one is due.

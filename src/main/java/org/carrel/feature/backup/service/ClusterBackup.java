@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
-import org.carrel.base.file.OutgoingTransfer;
+import org.carrel.base.Digests;
 import org.carrel.base.json.Json;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.NodeFacts;
@@ -131,7 +131,7 @@ public final class ClusterBackup implements BackupScheduler.Writer {
             key.write(bytes).forEach(missingFiles::add);
             if (key.files().isEmpty()) return;
             add(BackupArchive.KEY + "/000000", bytes.toByteArray());
-            String sum = HexFormat.of().formatHex(OutgoingTransfer.sha256().digest(bytes.toByteArray()));
+            String sum = HexFormat.of().formatHex(Digests.sha256().digest(bytes.toByteArray()));
             complete.add(new CompletePart(BackupArchive.KEY, bytes.size(), sum));
         }
 

@@ -1,13 +1,12 @@
 package org.carrel.feature.backup.service;
 
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.carrel.base.RandomBytes;
 import org.carrel.base.file.OutgoingTransfer;
 
 /// Serves this node's backup parts in pieces. At most `MAX_OPEN_PARTS` parts can be open at a time. Parts that are no
@@ -61,9 +60,7 @@ public final class NodeBackup implements BackupService, AutoCloseable {
         if (open.size() == MAX_OPEN_PARTS)
             throw new IOException("too many backups are in progress; wait until they"
                     + " finish. An interrupted backup times out after " + IDLE_TIMEOUT.toMinutes() + " minutes");
-        byte[] random = new byte[16];
-        new SecureRandom().nextBytes(random);
-        String name = HexFormat.of().formatHex(random);
+        String name = RandomBytes.hex(16);
         open.put(name, new OutgoingTransfer("backup-part", MAX_PIECE_BYTES, READ_TIMEOUT, source.part(part)::write));
         return name;
     }

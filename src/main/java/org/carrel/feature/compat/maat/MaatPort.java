@@ -20,7 +20,6 @@ import org.carrel.cluster.view.Views;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.route.Destination;
 import org.carrel.domain.route.Origin;
-import org.carrel.feature.compat.CompatibilitySettings;
 import org.carrel.gateway.Gateway;
 import org.carrel.gateway.GatewayLimits;
 import org.carrel.gateway.GatewayMetrics;
@@ -48,11 +47,7 @@ public final class MaatPort implements AutoCloseable {
     }
 
     public static MaatPort open(
-            CompatibilitySettings.Maat settings,
-            Supplier<Addresses> addresses,
-            OsMonitor watch,
-            Metrics metrics,
-            InstantSource time)
+            MaatSettings settings, Supplier<Addresses> addresses, OsMonitor watch, Metrics metrics, InstantSource time)
             throws IOException {
         MaatApi api = new MaatApi(
                 new MaatApi.Rules(

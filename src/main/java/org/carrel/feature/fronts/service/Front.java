@@ -60,9 +60,7 @@ final class Front implements AutoCloseable {
     /// @param connectors returns the session connector for a channel's event loop
     /// @throws IOException if the port is in use
     Front(
-            AppId app,
-            KindId kind,
-            FrontRules rules,
+            Fronts.FrontSpec spec,
             InetSocketAddress address,
             FrontCounts counts,
             Views views,
@@ -72,9 +70,9 @@ final class Front implements AutoCloseable {
             boolean epoll,
             Function<Channel, SessionConnector> connectors)
             throws IOException {
-        this.app = app;
-        this.kind = kind;
-        this.rules = rules;
+        this.app = spec.app();
+        this.kind = spec.kind();
+        this.rules = spec.rules();
         this.counts = counts;
         this.connectors = connectors;
         this.views = views;

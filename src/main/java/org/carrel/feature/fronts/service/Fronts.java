@@ -33,6 +33,7 @@ import java.util.function.Supplier;
 import org.carrel.auth.identity.ClientLogins;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.Cadence;
+import org.carrel.base.Threads;
 import org.carrel.cluster.transport.ConnectionLimiters;
 import org.carrel.cluster.transport.FrontTunnels;
 import org.carrel.cluster.transport.PersistentEpollHandler;
@@ -65,7 +66,7 @@ public final class Fronts implements FrontTunnels, AutoCloseable {
     /// The timeout for connecting to a replica, including the time in its queue and the wait for its greeting.
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
 
-    private record FrontSpec(AppId app, KindId kind, FrontRules rules) {}
+    record FrontSpec(AppId app, KindId kind, FrontRules rules) {}
 
     private final AppCatalog appCatalog;
     private final Predicate<App> hasFront;
@@ -113,7 +114,7 @@ public final class Fronts implements FrontTunnels, AutoCloseable {
         this.connectionLimiters = connectionLimiters;
         this.trust = trust;
         this.authentication = authentication;
-        this.thread = Thread.ofVirtual().name("fronts").unstarted(this::refreshLoop);
+        this.thread = Threads.unstarted("fronts", this::refreshLoop);
     }
 
     public void open() {
@@ -184,19 +185,15 @@ public final class Fronts implements FrontTunnels, AutoCloseable {
         return counts.values().stream().mapToLong(FrontCounts::open).sum();
     }
 
-    private void refreshLoop() {
+    private void refreshLoop() throws InterruptedException {
         Cadence cadence = new Cadence();
-        try {
-            while (true) {
-                cadence.sleep(REFRESH_INTERVAL);
-                try {
-                    refresh();
-                } catch (RuntimeException broken) {
-                    log.error("could not update the TCP listeners of services", broken);
-                }
+        while (true) {
+            cadence.sleep(REFRESH_INTERVAL);
+            try {
+                refresh();
+            } catch (RuntimeException broken) {
+                log.error("could not update the TCP listeners of services", broken);
             }
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
         }
     }
 
@@ -255,9 +252,7 @@ public final class Fronts implements FrontTunnels, AutoCloseable {
         open.put(
                 wanted,
                 new Front(
-                        wanted.app(),
-                        wanted.kind(),
-                        wanted.rules(),
+                        wanted,
                         new InetSocketAddress(where, wanted.rules().port()),
                         counts(wanted.app()),
                         views,

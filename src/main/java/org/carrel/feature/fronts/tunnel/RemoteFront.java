@@ -8,7 +8,6 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Locale;
@@ -16,6 +15,7 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import org.carrel.base.RandomBytes;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.base.http.client.WebProxy;
 import org.carrel.base.http.client.WebSocketKey;
@@ -50,9 +50,7 @@ public record RemoteFront(
     public WebSocketStream open() throws IOException {
         Socket socket = connect();
         try {
-            byte[] random = new byte[16];
-            new SecureRandom().nextBytes(random);
-            String key = Base64.getEncoder().encodeToString(random);
+            String key = Base64.getEncoder().encodeToString(RandomBytes.next(16));
             Response response = sendRequest(
                     socket,
                     "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: "

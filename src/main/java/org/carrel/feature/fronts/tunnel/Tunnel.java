@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import org.carrel.base.Threads;
 
 /// Listens on a local port and forwards each connection over a separate WebSocket. Each direction is copied by one
 /// thread with blocking I/O, so a slow receiver applies backpressure to the sender.
@@ -105,11 +106,7 @@ public final class Tunnel implements AutoCloseable {
         for (int count = webSocket.read(buffer); count >= 0; count = webSocket.read(buffer))
             out.write(buffer, 0, count);
         client.shutdownOutput();
-        try {
-            sender.join(LINGER);
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.join(sender, LINGER);
     }
 
     private static void send(Socket client, WebSocketStream webSocket) {

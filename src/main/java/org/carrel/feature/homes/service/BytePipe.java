@@ -6,6 +6,7 @@ import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Optional;
+import org.carrel.base.BulkInputStream;
 
 /// Passes bytes from one thread to another. A writer blocks while `CAPACITY` bytes are buffered. Unlike with the pipes
 /// of `java.io`, a reader receives available bytes immediately and can specify a timeout.
@@ -70,13 +71,7 @@ final class BytePipe implements AutoCloseable {
     }
 
     InputStream input() {
-        return new InputStream() {
-            @Override
-            public int read() throws IOException {
-                byte[] one = new byte[1];
-                return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-            }
-
+        return new BulkInputStream() {
             @Override
             public int read(byte[] into, int offset, int length) throws IOException {
                 if (length == 0) return 0;

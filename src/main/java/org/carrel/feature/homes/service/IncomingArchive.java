@@ -1,24 +1,24 @@
 package org.carrel.feature.homes.service;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import org.carrel.base.file.OutgoingTransfer;
+import org.carrel.base.BulkInputStream;
+import org.carrel.base.Digests;
 import org.carrel.feature.homes.service.HomeService.Piece;
 
 /// Reads the archive of a home directory from another node, piece by piece. The end of the stream is reported only
 /// after the checksum has been verified.
-final class IncomingArchive extends InputStream {
+final class IncomingArchive extends BulkInputStream {
     private static final int TRIES = 3;
 
     private final HomeService from;
     private final String archiveId;
     private final AtomicLong bytes;
-    private final MessageDigest digest = OutgoingTransfer.sha256();
+    private final MessageDigest digest = Digests.sha256();
     private byte[] piece = new byte[0];
     private int read;
     private long next;
@@ -29,12 +29,6 @@ final class IncomingArchive extends InputStream {
         this.from = from;
         this.archiveId = archiveId;
         this.bytes = bytes;
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

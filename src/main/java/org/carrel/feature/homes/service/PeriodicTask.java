@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.carrel.base.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +25,10 @@ final class PeriodicTask implements AutoCloseable {
 
     /// @param description completes the log message "could not ..."
     PeriodicTask(String name, String description, Duration interval, Task task) {
-        thread = Thread.ofPlatform().daemon().name(name).unstarted(() -> repeat(description, interval, task));
+        thread = Thread.ofPlatform()
+                .daemon()
+                .name(name)
+                .unstarted(Threads.untilInterrupted(() -> repeat(description, interval, task)));
     }
 
     /// The first round starts at once.
@@ -36,30 +40,22 @@ final class PeriodicTask implements AutoCloseable {
         requests.release();
     }
 
-    private void repeat(String description, Duration interval, Task task) {
-        try {
-            while (true) {
-                requests.drainPermits();
-                try {
-                    task.run();
-                } catch (IOException | RuntimeException failed) {
-                    if (!thread.isInterrupted()) log.warn("could not {} cause={}", description, failed.toString());
-                }
-                Thread.sleep(MIN_PAUSE);
-                requests.tryAcquire(interval.toMillis(), TimeUnit.MILLISECONDS);
+    private void repeat(String description, Duration interval, Task task) throws InterruptedException {
+        while (true) {
+            requests.drainPermits();
+            try {
+                task.run();
+            } catch (IOException | RuntimeException failed) {
+                if (!thread.isInterrupted()) log.warn("could not {} cause={}", description, failed.toString());
             }
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
+            Thread.sleep(MIN_PAUSE);
+            requests.tryAcquire(interval.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
     @Override
     public void close() {
         thread.interrupt();
-        try {
-            if (thread.isAlive()) thread.join(CLOSE_TIMEOUT);
-        } catch (InterruptedException hurry) {
-            Thread.currentThread().interrupt();
-        }
+        if (thread.isAlive()) Threads.join(thread, CLOSE_TIMEOUT);
     }
 }

@@ -3,6 +3,7 @@ package org.carrel.feature.homes.service;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import org.carrel.base.Threads;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.user.AccountId;
@@ -40,10 +41,10 @@ record ReplicaSender(ReplicaFiles files, NodeId me) {
             throws IOException, InterruptedException {
         BytePipe outgoing = new BytePipe();
         BytePipe incoming = new BytePipe();
-        Thread server = Thread.ofVirtual().name("replica-serve").start(() -> serve(copy, user, incoming, outgoing));
+        Thread server = Threads.start("replica-serve", () -> serve(copy, user, incoming, outgoing));
         try (outgoing;
                 incoming) {
-            Thread.ofVirtual().name("replica-write").start(() -> write(to, transfer, outgoing));
+            Threads.start("replica-write", () -> write(to, transfer, outgoing));
             while (true) {
                 ReplicaService.Piece piece = to.read(transfer);
                 if (piece.last()) return;
@@ -56,17 +57,15 @@ record ReplicaSender(ReplicaFiles files, NodeId me) {
     }
 
     /// Runs the rsync server. A failure is only logged, because it also fails the receiving end, which reports it.
-    private void serve(StoredCopy copy, Owner user, BytePipe incoming, BytePipe outgoing) {
+    private void serve(StoredCopy copy, Owner user, BytePipe incoming, BytePipe outgoing) throws InterruptedException {
         try (outgoing) {
             files.serve(copy, user, incoming.input(), outgoing.output());
         } catch (IOException failed) {
             log.debug("stopped sending a home directory user={} cause={}", user, failed.toString());
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
         }
     }
 
-    private static void write(ReplicaService to, String transfer, BytePipe outgoing) {
+    private static void write(ReplicaService to, String transfer, BytePipe outgoing) throws InterruptedException {
         try (outgoing) {
             while (true) {
                 Optional<byte[]> bytes = outgoing.read(ReplicaService.MAX_PIECE_BYTES, Duration.ofMinutes(1));
@@ -75,8 +74,6 @@ record ReplicaSender(ReplicaFiles files, NodeId me) {
             }
         } catch (IOException over) {
             // The transfer has ended. The reading thread reports the reason.
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
         }
     }
 }

@@ -10,6 +10,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.carrel.base.Threads;
 import org.carrel.domain.idle.ActivitySignals;
 import org.carrel.domain.idle.IdleDecision;
 import org.carrel.feature.pools.model.Ownership;
@@ -46,7 +47,7 @@ public final class PoolMachineAgentServer implements AutoCloseable {
     private final OwnershipFile file;
     private final Instant booted;
     private final HttpServer server;
-    private final Thread monitor = Thread.ofVirtual().name("inside").unstarted(this::runMonitor);
+    private final Thread monitor = Threads.unstarted("inside", this::runMonitor);
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private OwnershipFile.State state;
     private Instant lastInput = Instant.MIN;
@@ -86,14 +87,12 @@ public final class PoolMachineAgentServer implements AutoCloseable {
         return server.getAddress();
     }
 
-    private void runMonitor() {
+    private void runMonitor() throws InterruptedException {
         try {
             while (true) {
                 tick();
                 Thread.sleep(TICK_INTERVAL);
             }
-        } catch (InterruptedException closed) {
-            Thread.currentThread().interrupt();
         } catch (IOException full) {
             log.error(
                     "could not write the file that records this machine's assigned user cause=\"{}\"", full.toString());

@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.carrel.base.Threads;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.engine.MachineEngine;
 import org.carrel.feature.pools.engine.MachineEngine.Found;
@@ -91,7 +92,7 @@ public final class ManagedPools implements Pools, AutoCloseable {
                     months.getOrDefault(name, List.of()));
             pools.put(name, new Managed(definition.rules(), definition.purpose(), manager, inherited, uses));
         }
-        this.ticker = startTicker ? Optional.of(Thread.ofVirtual().name("pools").start(this::run)) : Optional.empty();
+        this.ticker = startTicker ? Optional.of(Threads.start("pools", this::run)) : Optional.empty();
     }
 
     /// Reads this month's machine runs before any pool starts. No machine may be launched if the month's cost is
@@ -134,18 +135,14 @@ public final class ManagedPools implements Pools, AutoCloseable {
         return new ManagedPools(definitions, key, poolOverrides, runs, time, false);
     }
 
-    private void run() {
-        try {
-            while (true) {
-                try {
-                    tick();
-                } catch (RuntimeException broken) {
-                    log.error("periodic pool check failed and will run again at the next interval", broken);
-                }
-                Thread.sleep(TICK_INTERVAL);
+    private void run() throws InterruptedException {
+        while (true) {
+            try {
+                tick();
+            } catch (RuntimeException broken) {
+                log.error("periodic pool check failed and will run again at the next interval", broken);
             }
-        } catch (InterruptedException closed) {
-            Thread.currentThread().interrupt();
+            Thread.sleep(TICK_INTERVAL);
         }
     }
 

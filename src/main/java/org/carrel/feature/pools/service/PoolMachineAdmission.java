@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import org.carrel.base.Threads;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.route.MachinePath;
@@ -265,25 +266,21 @@ public final class PoolMachineAdmission implements Admission, Machines, AutoClos
     }
 
     private synchronized void startPoller() {
-        if (poller == null) poller = Thread.ofVirtual().name("machines").start(this::poll);
+        if (poller == null) poller = Threads.start("machines", this::poll);
     }
 
-    private void poll() {
+    private void poll() throws InterruptedException {
         boolean failing = false;
-        try {
-            while (true) {
-                Thread.sleep(POLL_INTERVAL);
-                try {
-                    refresh();
-                    failing = false;
-                } catch (IOException | RuntimeException failure) {
-                    if (!failing)
-                        log.warn("could not look up the owners of cloud machines cause=\"{}\"", failure.toString());
-                    failing = true;
-                }
+        while (true) {
+            Thread.sleep(POLL_INTERVAL);
+            try {
+                refresh();
+                failing = false;
+            } catch (IOException | RuntimeException failure) {
+                if (!failing)
+                    log.warn("could not look up the owners of cloud machines cause=\"{}\"", failure.toString());
+                failing = true;
             }
-        } catch (InterruptedException closed) {
-            Thread.currentThread().interrupt();
         }
     }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.base.Threads;
 import org.carrel.cluster.rpc.RemoteNode;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.service.PoolMessages.Operation;
@@ -55,13 +56,11 @@ public final class RemotePools implements Pools {
     /// Reports the activity asynchronously. A lost report is harmless, because the next activity is reported again.
     @Override
     public void used(String pool, UserId user) {
-        Thread.ofVirtual().name("used").start(() -> {
+        Threads.start("used", () -> {
             try {
                 send(Request.of(Operation.USED, pool, user));
             } catch (IOException | IllegalArgumentException ignored) {
                 // Ignored, because the next synchronous request reports the failure.
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
             }
         });
     }

@@ -3,12 +3,13 @@ package org.carrel.feature.publishing.connect;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
+import org.carrel.base.BulkInputStream;
+import org.carrel.base.Digests;
 
 /// Verifies a request body against the checksum in the request headers. If the checksum does not match, the stream
 /// throws an exception instead of reporting the end of the body.
-final class ChecksumVerifyingStream extends InputStream {
+final class ChecksumVerifyingStream extends BulkInputStream {
     /// The header that contains the Base64-encoded MD5 checksum of the body.
     static final String HEADER = "X-Content-Checksum";
 
@@ -20,17 +21,7 @@ final class ChecksumVerifyingStream extends InputStream {
     ChecksumVerifyingStream(InputStream body, String expectedChecksum) {
         this.body = body;
         this.expectedChecksum = expectedChecksum;
-        try {
-            digest = MessageDigest.getInstance("MD5");
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible); // Every OpenJDK provides MD5.
-        }
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+        digest = Digests.of("MD5");
     }
 
     @Override

@@ -8,10 +8,11 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.carrel.base.BulkInputStream;
 
 /// Streams one part of a `multipart/form-data` body (RFC 7578) through a 64 KiB buffer. The rest of the body is read
 /// before this stream ends, so that errors later in the body are also detected.
-final class MultipartFieldStream extends InputStream {
+final class MultipartFieldStream extends BulkInputStream {
     /// The number of bytes allowed in a form in addition to the requested part.
     static final int MAX_OVERHEAD_BYTES = 64 * 1024;
 
@@ -40,12 +41,6 @@ final class MultipartFieldStream extends InputStream {
     static Optional<String> boundary(String contentType) {
         Matcher type = TYPE.matcher(contentType);
         return type.matches() ? Optional.of(type.group(type.group(1) == null ? 2 : 1)) : Optional.empty();
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

@@ -17,10 +17,10 @@ import org.carrel.feature.publishing.model.AppNames;
 import org.carrel.feature.publishing.model.AppRecord;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Deployment;
+import org.carrel.feature.publishing.model.ListedAccounts;
 import org.carrel.feature.publishing.model.Permissions;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.VersionHistory;
-import org.carrel.feature.publishing.service.ListedAccounts;
 
 /// A published app as earlier versions store and send it. All component names are part of that format.
 public record LegacyApp(

@@ -20,7 +20,7 @@ import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.feature.publishing.model.AccountNames;
 import org.carrel.feature.publishing.model.AppRecord;
-import org.carrel.feature.publishing.service.ListedAccounts;
+import org.carrel.feature.publishing.model.ListedAccounts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

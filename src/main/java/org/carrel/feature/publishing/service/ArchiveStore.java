@@ -4,17 +4,16 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.base.Digests;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.feature.publishing.model.Digest;
 import org.carrel.feature.publishing.model.PublishingRules;
@@ -83,7 +82,7 @@ public final class ArchiveStore {
     private <T> Stored<T> put(InputStream from, long limit, Check<T> check) throws IOException, PublishRefusal {
         Path temporary = Files.createTempFile(PrivateDirectory.make(directory), ".", AtomicFile.TEMP_SUFFIX);
         try {
-            MessageDigest sum = sha256();
+            MessageDigest sum = Digests.sha256();
             long bytes;
             try (OutputStream to = new DigestOutputStream(Files.newOutputStream(temporary), sum)) {
                 bytes = write(from, to, limit);
@@ -141,14 +140,6 @@ public final class ArchiveStore {
 
     /// Returns the SHA-256 digest of a text.
     public static Digest digest(String text) {
-        return new Digest(HexFormat.of().formatHex(sha256().digest(text.getBytes(StandardCharsets.UTF_8))));
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible); // Every JDK provides SHA-256.
-        }
+        return new Digest(HexFormat.of().formatHex(Digests.sha256(text)));
     }
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.carrel.base.Threads;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Deployment;
@@ -168,10 +169,6 @@ public final class BuildRunner implements AutoCloseable {
     @Override
     public void close() {
         threads.shutdownNow();
-        try {
-            threads.awaitTermination(10, TimeUnit.SECONDS);
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.runUntilInterrupted(() -> threads.awaitTermination(10, TimeUnit.SECONDS));
     }
 }

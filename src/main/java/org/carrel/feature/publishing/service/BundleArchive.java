@@ -14,6 +14,7 @@ import java.util.zip.GZIPInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
+import org.carrel.base.BulkInputStream;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.WriteFault;
 
@@ -156,18 +157,12 @@ final class BundleArchive {
     }
 
     /// A stream that fails once `remaining` bytes have been read.
-    private static final class LimitedInputStream extends InputStream {
+    private static final class LimitedInputStream extends BulkInputStream {
         private final InputStream from;
         private long remaining = MAX_HEADER_BYTES;
 
         LimitedInputStream(InputStream from) {
             this.from = from;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
         }
 
         @Override

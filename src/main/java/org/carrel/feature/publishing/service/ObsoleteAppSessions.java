@@ -4,6 +4,7 @@ import java.util.Optional;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.session.TrialSessionKeys;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.session.Sessions;
 
@@ -25,7 +26,7 @@ public record ObsoleteAppSessions(PublishedCatalog catalog, Views views, Session
 
     private static Optional<String> reasonToStop(PublishedApp app, Session session) {
         if (app.deleted()) return Optional.of("the app was deleted");
-        if (app.app().equals(session.app()) || PublishedCatalog.isTrial(session.key())) return Optional.empty();
+        if (app.app().equals(session.app()) || TrialSessionKeys.isTrial(session.key())) return Optional.empty();
         return Optional.of("the app has moved to /app/" + app.app());
     }
 }

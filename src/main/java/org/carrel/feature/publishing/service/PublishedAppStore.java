@@ -24,6 +24,7 @@ import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AccountNames;
 import org.carrel.feature.publishing.model.AppAddress;
 import org.carrel.feature.publishing.model.AppRecord;
+import org.carrel.feature.publishing.model.ListedAccounts;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Variables;
 

@@ -52,8 +52,6 @@ public final class PublishedApps implements Publishing {
     private final PublishedAppStore store;
 
     /// @param sessions the sessions of the whole cluster
-    /// @param isGateway whether other nodes accept this node's changes
-    /// @param pathMode whether all sessions share the portal's origin
     public record Parts(
             SynchronousAppStore shared,
             PublishedCatalog catalog,
@@ -61,11 +59,14 @@ public final class PublishedApps implements Publishing {
             Toolchain toolchain,
             Deployments deployments,
             Sessions sessions,
-            PublishingRules rules,
-            BooleanSupplier isGateway,
-            boolean pathMode,
+            Policy policy,
             Audit audit,
             InstantSource time) {}
+
+    /// The conditions under which this node accepts apps.
+    /// @param isGateway whether other nodes accept this node's changes
+    /// @param pathMode whether all sessions share the portal's origin
+    public record Policy(PublishingRules rules, BooleanSupplier isGateway, boolean pathMode) {}
 
     public PublishedApps(Parts parts) {
         this.parts = parts;
@@ -74,13 +75,13 @@ public final class PublishedApps implements Publishing {
 
     @Override
     public boolean mayPublish(Principal who) {
-        return parts.rules().mayPublish(who);
+        return parts.policy().rules().mayPublish(who);
     }
 
     @Override
     public void requirePublisher(Principal who) throws PublishRefusal {
         if (mayPublish(who)) return;
-        String how = parts.rules().publishers().groups().stream()
+        String how = parts.policy().rules().publishers().groups().stream()
                 .sorted()
                 .findFirst()
                 .map(group -> "add you to the group " + group)
@@ -91,12 +92,12 @@ public final class PublishedApps implements Publishing {
 
     @Override
     public long maxBundleBytes() {
-        return parts.rules().sizeBytes();
+        return parts.policy().rules().sizeBytes();
     }
 
     @Override
     public boolean isPathMode() {
-        return parts.pathMode();
+        return parts.policy().pathMode();
     }
 
     @Override
@@ -145,7 +146,7 @@ public final class PublishedApps implements Publishing {
     }
 
     private void requireGateway() throws PublishRefusal {
-        if (!parts.isGateway().getAsBoolean())
+        if (!parts.policy().isGateway().getAsBoolean())
             throw new PublishRefusal(
                     409,
                     "this server only runs sessions and does not accept uploads;"

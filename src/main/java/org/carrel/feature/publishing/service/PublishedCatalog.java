@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.config.catalog.AppCatalog;
+import org.carrel.config.catalog.ForwardingAppCatalog;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
@@ -27,9 +28,9 @@ import org.carrel.domain.app.Published;
 import org.carrel.domain.app.SessionVersion;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.machine.Resources;
-import org.carrel.domain.quota.Allowance;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.TrialSessionKeys;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppVersion;
@@ -45,8 +46,7 @@ import org.carrel.session.access.PathModeRule;
 ///
 /// A problem that prevents a published app from running on this node is reported only for a session that would start
 /// here, because another node may be able to run the app.
-public final class PublishedCatalog implements AppCatalog, PathModeRule {
-    private static final String TRIAL = "trial-";
+public final class PublishedCatalog extends ForwardingAppCatalog implements PathModeRule {
     private static final Pattern PREVIEW = Pattern.compile(AppVersion.PREVIEW_PREFIX + "[0-9]+");
 
     private final Parts parts;
@@ -77,6 +77,7 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
     private record Trial(PublishedApp app, Release release) {}
 
     public PublishedCatalog(Parts parts) {
+        super(parts.ofSettings());
         this.parts = parts;
     }
 
@@ -140,13 +141,12 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
     }
 
     private Set<AppId> ofSettings() {
-        return Stream.concat(
-                        parts.ofSettings().ids().stream(), machines().stream().map(MachineApp::id))
+        return Stream.concat(delegate.ids().stream(), machines().stream().map(MachineApp::id))
                 .collect(Collectors.toSet());
     }
 
     private boolean isOfSettings(AppId id) {
-        return parts.ofSettings().ids().contains(id)
+        return delegate.ids().contains(id)
                 || machines().stream().anyMatch(it -> it.id().equals(id));
     }
 
@@ -180,10 +180,10 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
     @Override
     public List<Entry> entries() {
         Map<AppId, Entry> published = index().entries();
-        if (published.isEmpty()) return parts.ofSettings().entries();
+        if (published.isEmpty()) return delegate.entries();
         Set<AppId> taken = ofSettings();
         return Stream.concat(
-                        parts.ofSettings().entries().stream(),
+                        delegate.entries().stream(),
                         published.values().stream()
                                 .filter(it -> !taken.contains(it.app().id())))
                 .toList();
@@ -191,7 +191,7 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
 
     @Override
     public Set<AppId> ids() {
-        Set<AppId> ofSettings = parts.ofSettings().ids();
+        Set<AppId> ofSettings = delegate.ids();
         Index published = index();
         Names known = names;
         if (known.index() == published && known.ofSettings().equals(ofSettings)) return known.all();
@@ -204,14 +204,12 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
 
     @Override
     public Optional<App> definition(AppId id) {
-        return parts.ofSettings().definition(id).or(() -> find(id).map(Entry::app));
+        return delegate.definition(id).or(() -> find(id).map(Entry::app));
     }
 
     @Override
     public Optional<Entry> find(AppId id) {
-        return parts.ofSettings()
-                .find(id)
-                .or(() -> claim(id).map(_ -> index().entries().get(id)));
+        return delegate.find(id).or(() -> claim(id).map(_ -> index().entries().get(id)));
     }
 
     @Override
@@ -219,7 +217,7 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
         Trial trial = trials.get(key);
         if (trial != null) return Optional.of(new Entry(app(trial.app(), trial.release(), false), Optional.empty()));
         Optional<PublishedApp> published = claim(key.app());
-        if (published.isEmpty()) return parts.ofSettings().find(key);
+        if (published.isEmpty()) return delegate.find(key);
         PublishedApp app = published.get();
         if (!PREVIEW.matcher(key.name()).matches()) return defaultRelease(app).map(release -> localEntry(app, release));
         if (!app.owners().contains(key.owner())
@@ -248,7 +246,7 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
     /// Returns a session key that runs a release that is not in the store yet. The key is valid until
     /// `unregisterTrial` is called.
     SessionKey registerTrial(PublishedApp app, Deployment deployment, Release release) {
-        SessionKey key = new SessionKey(deployment.by(), app.app(), TRIAL + deployment.id());
+        SessionKey key = TrialSessionKeys.of(deployment.by(), app.app(), deployment.id());
         trials.put(key, new Trial(app, release));
         return key;
     }
@@ -256,11 +254,7 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
     /// A trial runs on the node that has built the version, so it cannot use the app's storage.
     @Override
     public Optional<Owner> storageOf(SessionKey key) {
-        return trials.containsKey(key) ? Optional.empty() : AppCatalog.super.storageOf(key);
-    }
-
-    public static boolean isTrial(SessionKey key) {
-        return key.name().matches(TRIAL + "[0-9a-f]{16}");
+        return trials.containsKey(key) ? Optional.empty() : super.storageOf(key);
     }
 
     void unregisterTrial(SessionKey key) {
@@ -283,7 +277,7 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
     @Override
     public Optional<SessionVersion> versionOf(Session session) {
         return session.release()
-                .filter(_ -> !isTrial(session.key()))
+                .filter(_ -> !TrialSessionKeys.isTrial(session.key()))
                 .flatMap(release -> appOf(session)
                         .map(app -> SessionVersion.of(
                                 app.history(), release, session.key().name())));
@@ -304,25 +298,5 @@ public final class PublishedCatalog implements AppCatalog, PathModeRule {
     public boolean allows(AppId app, Owner user) {
         PublishedApp published = index().claims().get(app);
         return published == null || published.mayShareOriginFor(user) || isOfSettings(app);
-    }
-
-    @Override
-    public List<MachineApp> machines() {
-        return parts.ofSettings().machines();
-    }
-
-    @Override
-    public Allowance allowance(App app, Owner user) {
-        return parts.ofSettings().allowance(app, user);
-    }
-
-    @Override
-    public Optional<String> quotaGroup(Owner user) {
-        return parts.ofSettings().quotaGroup(user);
-    }
-
-    @Override
-    public Optional<Logo> logo(AppId id) {
-        return parts.ofSettings().logo(id);
     }
 }

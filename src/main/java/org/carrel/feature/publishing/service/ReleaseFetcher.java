@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.carrel.base.AlertSource;
+import org.carrel.base.Threads;
 import org.carrel.domain.app.AppId;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Deployment;
@@ -69,13 +70,7 @@ public final class ReleaseFetcher implements AlertSource, AutoCloseable {
     /// Starts the background thread. Call this method once the other nodes can be reached.
     /// @param onChange runs at startup and after each change to the published apps
     public void open(ReleaseCleanup sweep, Task onChange) {
-        threads.execute(() -> {
-            try {
-                runLoop(sweep, onChange);
-            } catch (InterruptedException closing) {
-                Thread.currentThread().interrupt();
-            }
-        });
+        threads.execute(Threads.untilInterrupted(() -> runLoop(sweep, onChange)));
     }
 
     private void runLoop(ReleaseCleanup sweep, Task onChange) throws InterruptedException {
@@ -212,10 +207,6 @@ public final class ReleaseFetcher implements AlertSource, AutoCloseable {
     @Override
     public void close() {
         threads.shutdownNow();
-        try {
-            threads.awaitTermination(5, TimeUnit.SECONDS);
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.runUntilInterrupted(() -> threads.awaitTermination(5, TimeUnit.SECONDS));
     }
 }

@@ -9,6 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.carrel.base.Threads;
 import org.carrel.base.http.Feed;
 import org.carrel.base.http.RequestId;
 import org.carrel.cluster.view.View;
@@ -16,6 +17,7 @@ import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.TrialSessionKeys;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Release;
@@ -51,14 +53,8 @@ public record TrialStart(PublishedCatalog catalog, Agent agent, Sessions session
     /// @param view a view of only this node, taken before any build starts
     public void stopLeftoverTrials(View view) {
         for (Session session : view.sessions().values())
-            if (session.state().isLive() && PublishedCatalog.isTrial(session.key()))
-                Thread.ofVirtual().name("trial-left").start(() -> {
-                    try {
-                        sessions.stop(session.id(), STOP_REASON);
-                    } catch (InterruptedException closing) {
-                        Thread.currentThread().interrupt();
-                    }
-                });
+            if (session.state().isLive() && TrialSessionKeys.isTrial(session.key()))
+                Threads.start("trial-left", () -> sessions.stop(session.id(), STOP_REASON));
     }
 
     void run(PublishedApp app, Deployment deployment, Release release, BuildLog log)

@@ -19,7 +19,6 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.Deployment.Outcome;
 import org.carrel.feature.publishing.model.Deployment.State;
-import org.carrel.feature.publishing.service.ListedAccounts;
 import org.carrel.support.AuthNode;
 import org.carrel.support.MergeLaws;
 import org.carrel.support.TestClock;

@@ -180,9 +180,7 @@ final class PublishingFixture implements AutoCloseable {
                     this,
                     deployments,
                     agent,
-                    rules,
-                    () -> true,
-                    pathMode,
+                    new PublishedApps.Policy(rules, () -> true, pathMode),
                     audit::add,
                     clock)));
         }

@@ -104,9 +104,7 @@ final class StateSimulationNode {
                 registry,
                 Optional.of(new byte[32]),
                 registry,
-                List.of(),
-                Enrolments.NONE,
-                ProxyClaims.NONE,
+                new Auth.SignInMethods(List.of(), Enrolments.NONE, ProxyClaims.NONE),
                 clock,
                 Audit.NONE);
         invitations = new UserInvitations(auth.signer(), users, auth.groupInvitations(), _ -> false, clock);

@@ -1,10 +1,9 @@
-package org.carrel.feature.publishing.service;
+package org.carrel.feature.publishing.model;
 
 import java.util.Optional;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.publishing.model.AccountNames;
 
 /// Resolves the names under which accounts are listed as owners and viewers of published apps.
 public record ListedAccounts(Accounts accounts) implements AccountNames {

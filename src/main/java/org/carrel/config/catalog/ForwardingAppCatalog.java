@@ -1,0 +1,50 @@
+package org.carrel.config.catalog;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.carrel.domain.app.App;
+import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.MachineApp;
+import org.carrel.domain.quota.Allowance;
+import org.carrel.domain.user.Owner;
+
+/// The base of catalogs that change or add to the entries of another catalog. It forwards the queries about apps'
+/// settings. Queries about sessions keep their defaults, which depend on the subclass's entries.
+public abstract class ForwardingAppCatalog implements AppCatalog {
+    protected final AppCatalog delegate;
+
+    protected ForwardingAppCatalog(AppCatalog delegate) {
+        this.delegate = delegate;
+    }
+
+    @Override
+    public Set<AppId> ids() {
+        return delegate.ids();
+    }
+
+    @Override
+    public Optional<App> definition(AppId id) {
+        return delegate.definition(id);
+    }
+
+    @Override
+    public List<MachineApp> machines() {
+        return delegate.machines();
+    }
+
+    @Override
+    public Allowance allowance(App app, Owner user) {
+        return delegate.allowance(app, user);
+    }
+
+    @Override
+    public Optional<String> quotaGroup(Owner user) {
+        return delegate.quotaGroup(user);
+    }
+
+    @Override
+    public Optional<Logo> logo(AppId id) {
+        return delegate.logo(id);
+    }
+}
