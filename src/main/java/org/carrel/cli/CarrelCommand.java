@@ -2,28 +2,14 @@ package org.carrel.cli;
 
 import java.io.PrintWriter;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Supplier;
 import org.carrel.base.ProgramVersion;
-import org.carrel.feature.backup.cli.BackupCommand;
-import org.carrel.feature.fronts.cli.RserveCommand;
-import org.carrel.feature.fronts.cli.TunnelCommand;
-import org.carrel.feature.homes.cli.HomeCommand;
-import org.carrel.feature.notices.NoticeCommand;
-import org.carrel.feature.pools.cli.PoolCommand;
-import org.carrel.feature.pools.cli.PoolsCommand;
-import org.carrel.feature.publishing.cli.PublishCommand;
-import org.carrel.feature.publishing.cli.PublishedCommand;
-import org.carrel.feature.usage.LedgerCommand;
-import org.carrel.feature.users.UserCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Spec;
 
 /// The top-level `carrel` command. The `main` package adds the subcommands that need more than the REST API.
@@ -35,6 +21,24 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND",
         footer = {"", "Example:", "  carrel demo", "", "For help on a command, run: carrel COMMAND --help"})
 public final class CarrelCommand implements Runnable {
+    private static final List<Subcommand> CLIENT_COMMANDS = List.of(
+            new Subcommand("apps", CommandGroup.USERS, 10, AppsCommand::new),
+            new Subcommand("start", CommandGroup.USERS, 20, StartCommand::new),
+            new Subcommand("sessions", CommandGroup.USERS, 30, SessionsCommand::new),
+            new Subcommand("logs", CommandGroup.USERS, 40, LogsCommand::new),
+            new Subcommand("stop", CommandGroup.USERS, 50, StopCommand::new),
+            new Subcommand("extend", CommandGroup.USERS, 60, ExtendCommand::new),
+            new Subcommand("share", CommandGroup.USERS, 70, ShareCommand::new),
+            new Subcommand("quota", CommandGroup.USERS, 80, QuotaCommand::new),
+            new Subcommand("token", CommandGroup.USERS, 100, TokenCommand::new),
+            new Subcommand("nodes", CommandGroup.ADMINISTRATORS, 30, NodesCommand::new),
+            new Subcommand("drain", CommandGroup.ADMINISTRATORS, 40, DrainCommand.Drain::new),
+            new Subcommand("undrain", CommandGroup.ADMINISTRATORS, 50, DrainCommand.Undrain::new),
+            new Subcommand("forget", CommandGroup.ADMINISTRATORS, 60, ForgetCommand::new),
+            new Subcommand("meta", CommandGroup.ADMINISTRATORS, 70, MetaCommand::new),
+            new Subcommand("launch", CommandGroup.ADMINISTRATORS, 90, LaunchCommand::new),
+            new Subcommand("invite", CommandGroup.SERVER, 90, InviteCommand::new));
+
     @Spec
     CommandSpec spec = CommandSpec.create();
 
@@ -45,50 +49,31 @@ public final class CarrelCommand implements Runnable {
     }
 
     /// Parses the command line and runs the command.
-    /// @param extraCommands additional commands from other packages, keyed by name. Each must be annotated with
-    ///     `@Command`
+    /// @param extraCommands the commands of the server, the tools and the features
     /// @return the exit code
-    public static int execute(
-            CommandEnvironment environment, Map<String, Supplier<Object>> extraCommands, String... arguments) {
-        Map<String, Supplier<Object>> all = new LinkedHashMap<>(extraCommands);
-        all.put("apps", () -> new AppsCommand(environment));
-        all.put("start", () -> new StartCommand(environment));
-        all.put("sessions", () -> new SessionsCommand(environment));
-        all.put("logs", () -> new LogsCommand(environment));
-        all.put("stop", () -> new StopCommand(environment));
-        all.put("nodes", () -> new NodesCommand(environment));
-        all.put("drain", () -> new DrainCommand.Drain(environment));
-        all.put("undrain", () -> new DrainCommand.Undrain(environment));
-        all.put("notice", () -> new NoticeCommand(environment));
-        all.put("launch", () -> new LaunchCommand(environment));
-        all.put("meta", () -> new MetaCommand(environment));
-        all.put("pools", () -> new PoolsCommand(environment));
-        all.put("pool", () -> PoolCommand.buildCommandLine(environment));
-        all.put("ledger", () -> new LedgerCommand(environment));
-        all.put("rserve", () -> new RserveCommand(environment));
-        all.put("forget", () -> new ForgetCommand(environment));
-        all.put("extend", () -> new ExtendCommand(environment));
-        all.put("share", () -> new ShareCommand(environment));
-        all.put("publish", () -> new PublishCommand(environment));
-        all.put("published", () -> PublishedCommand.commandLine(environment));
-        all.put("quota", () -> new QuotaCommand(environment));
-        all.put("home", () -> new HomeCommand(environment));
-        all.put("invite", () -> new InviteCommand(environment));
-        all.put("backup", () -> new BackupCommand(environment));
-        all.put("tunnel", () -> new TunnelCommand(environment));
-        all.put("token", () -> new TokenCommand(environment));
-        all.put("user", () -> UserCommand.commandLine(environment));
+    public static int execute(CommandEnvironment environment, List<Subcommand> extraCommands, String... arguments) {
+        List<Subcommand> all = new ArrayList<>(extraCommands);
+        all.addAll(CLIENT_COMMANDS);
         // Reading one command's annotations takes 15 ms, so only the requested command is loaded.
-        if (arguments.length > 0 && all.containsKey(arguments[0])) all.keySet().retainAll(Set.of(arguments[0]));
-        return buildCommandLine(environment, all).execute(arguments);
+        List<Subcommand> requested = all.stream()
+                .filter(command -> arguments.length > 0 && command.firstWord().equals(arguments[0]))
+                .toList();
+        return buildCommandLine(environment, requested.isEmpty() ? all : requested)
+                .execute(arguments);
     }
 
-    private static CommandLine buildCommandLine(
-            CommandEnvironment environment, Map<String, Supplier<Object>> commands) {
+    private static CommandLine buildCommandLine(CommandEnvironment environment, List<Subcommand> commands) {
         CommandLine line = new CommandLine(new CarrelCommand(environment));
-        commands.forEach((name, command) -> line.addSubcommand(name, command.get()));
-        for (CommandLine command : line.getSubcommands().values()) configureHelp(command);
-        CommandGroups.apply(line);
+        for (Subcommand command : commands) {
+            CommandLine parent = line.getSubcommands().get(command.firstWord());
+            if (command.name().equals(command.firstWord()))
+                line.addSubcommand(command.name(), command.factory().apply(environment));
+            else if (parent != null) parent.addSubcommand(command.factory().apply(environment));
+        }
+        line.getSubcommands().values().forEach(CarrelCommand::configureHelp);
+        line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, _ -> "");
+        line.getHelpSectionMap()
+                .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> CommandGroup.render(help, commands));
         line.setOut(new PrintWriter(environment.out(), true));
         line.setErr(new PrintWriter(environment.err(), true));
         line.setColorScheme(CommandLine.Help.defaultColorScheme(

@@ -2,7 +2,6 @@ package org.carrel.cli;
 
 import java.io.IOException;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.carrel.base.json.Json;
 import org.carrel.web.api.ApiClient;
@@ -10,8 +9,6 @@ import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.SessionInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /// Implements `carrel extend`, which resets the idle timeout of a session.
 @Command(
@@ -24,16 +21,8 @@ final class ExtendCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(
-            paramLabel = "ID|APP",
-            description = "Session ID, or the app name if you have only one session of that app.")
-    String sessionOrApp = "";
-
-    @Option(
-            names = "--name",
-            paramLabel = "NAME",
-            description = "Session name, if you have several sessions of the app.")
-    Optional<String> name = Optional.empty();
+    @Mixin
+    SessionArgument sessionArgument = new SessionArgument();
 
     ExtendCommand(CommandEnvironment environment) {
         this.environment = environment;
@@ -42,7 +31,7 @@ final class ExtendCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, CommandException {
         ApiClient client = server.client(environment);
-        SessionInfo session = SessionArgumentResolver.find(client, sessionOrApp, name, false);
+        SessionInfo session = sessionArgument.find(client, false);
         // Report an error if the session would be stopped even after an extension.
         if (Boolean.TRUE.equals(session.stopsAnyway()) && session.stopsAt() != null && "warn".equals(session.verdict()))
             throw new CommandException(

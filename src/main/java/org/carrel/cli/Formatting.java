@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.carrel.web.api.ApiProtocol;
+import org.carrel.web.api.HomeReplicaInfo;
 
 /// Formats tables, times, sizes and colors for the terminal. Control characters in text from a server are replaced, so
 /// that the text cannot inject terminal escape sequences.
@@ -45,6 +46,12 @@ public final class Formatting {
     /// Formats a duration in the same way as the server.
     public static String duration(Duration length) {
         return ApiProtocol.formatDuration(length);
+    }
+
+    /// Describes the location and the age of a home directory's replica.
+    public static String replica(HomeReplicaInfo replica) {
+        String missing = replica.missing() == null ? "" : ", missing " + clean(replica.missing());
+        return clean(replica.node()) + " (" + ago(replica.at(), Instant.now()) + missing + ")";
     }
 
     static String seconds(long millis) {

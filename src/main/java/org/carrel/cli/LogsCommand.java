@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.carrel.base.json.Json;
 import org.carrel.web.api.ApiClient;
@@ -13,7 +12,6 @@ import org.carrel.web.api.SessionInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /// Implements `carrel logs`, which prints or follows the log of a session.
 @Command(
@@ -29,16 +27,8 @@ final class LogsCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(
-            paramLabel = "ID|APP",
-            description = "Session ID, or the app name if you have only one session of that app.")
-    String sessionOrApp = "";
-
-    @Option(
-            names = "--name",
-            paramLabel = "NAME",
-            description = "Session name, if you have several sessions of the app.")
-    Optional<String> name = Optional.empty();
+    @Mixin
+    SessionArgument sessionArgument = new SessionArgument();
 
     @Option(
             names = {"-f", "--follow"},
@@ -60,7 +50,7 @@ final class LogsCommand implements Callable<Integer> {
         if (lines < 1 || lines > MAX_LINES)
             throw new CommandException(ExitCode.USAGE, "-n must be from 1 to " + MAX_LINES);
         ApiClient client = server.client(environment);
-        SessionInfo session = SessionArgumentResolver.find(client, sessionOrApp, name, true);
+        SessionInfo session = sessionArgument.find(client, true);
         List<String> whole = read(client, session.id(), follow ? MAX_LINES : lines);
         List<String> shown = whole.subList(Math.max(0, whole.size() - lines), whole.size());
         if (server.json && !follow) {

@@ -16,7 +16,6 @@ import org.carrel.web.api.SharingInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /// Implements `carrel share ID|APP`, which creates, lists and revokes a session's sharing links.
 @Command(
@@ -33,16 +32,8 @@ final class ShareCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(
-            paramLabel = "ID|APP",
-            description = "Session ID, or the app name if you have only one session of that app.")
-    String idOrApp = "";
-
-    @Option(
-            names = "--name",
-            paramLabel = "NAME",
-            description = "Session name, if you have several sessions of the app.")
-    Optional<String> name = Optional.empty();
+    @Mixin
+    SessionArgument sessionArgument = new SessionArgument();
 
     @Option(
             names = "--look",
@@ -76,7 +67,7 @@ final class ShareCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, CommandException {
         ApiClient client = server.client(environment);
-        SessionInfo session = SessionArgumentResolver.find(client, idOrApp, name, false);
+        SessionInfo session = sessionArgument.find(client, false);
         String sharing = ApiProtocol.SESSIONS + "/" + session.id() + "/sharing";
         if (list) return show(client.get(sharing, SharingInfo.class));
         if (end) return show(client.delete(sharing, SharingInfo.class));

@@ -11,12 +11,11 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.carrel.base.json.Json;
-import org.carrel.feature.homes.cli.HomeReplicaActions;
-import org.carrel.feature.homes.web.HomeInfo;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiException;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.EventReader;
+import org.carrel.web.api.HomeReplicaInfo;
 import org.carrel.web.api.Me;
 import org.carrel.web.api.Problem;
 import org.carrel.web.api.Problem.OwnSession;
@@ -128,7 +127,7 @@ final class StartCommand implements Callable<Integer> {
     }
 
     private void stopOtherSession(ApiClient client, String idOrApp) throws IOException, CommandException {
-        SessionInfo old = SessionArgumentResolver.find(client, idOrApp, Optional.empty(), false);
+        SessionInfo old = SessionArgument.find(client, idOrApp, Optional.empty(), false);
         client.delete(ApiProtocol.SESSIONS + "/" + old.id(), SessionInfo.class);
         printProgress("Stopping " + old.app() + " (" + old.id() + ").");
         queue = true; // Wait in the queue until the old session has ended.
@@ -200,8 +199,10 @@ final class StartCommand implements Callable<Integer> {
                         + name.map(it -> " --name " + it).orElse("") + " --elsewhere";
             case HOME_UNAVAILABLE -> {
                 String user = client.get(ApiProtocol.ME, Me.class).user();
-                HomeInfo home = client.get(ApiProtocol.HOMES + "/" + user, HomeInfo.class);
-                yield HomeReplicaActions.describeNewest(home)
+                HomeStatus home = client.get(ApiProtocol.HOMES + "/" + user, HomeStatus.class);
+                yield Optional.ofNullable(home.replicas())
+                        .flatMap(replicas -> replicas.stream().findFirst())
+                        .map(Formatting::replica)
                         .filter(copy -> home.silentSince() != null)
                         .map(copy -> " A replica of your home directory is on server " + copy
                                 + ". To use the replica, run: carrel home restore " + Formatting.clean(user))
@@ -210,6 +211,10 @@ final class StartCommand implements Callable<Integer> {
             default -> "";
         };
     }
+
+    /// The fields of a home's REST resource that this command reads. The newest replica comes first.
+    record HomeStatus(
+            @Nullable Instant silentSince, @Nullable List<HomeReplicaInfo> replicas) {}
 
     private static String describeWait(WaitInfo wait) {
         return " The expected wait is about " + Formatting.duration(Duration.ofSeconds(wait.likelySeconds()))

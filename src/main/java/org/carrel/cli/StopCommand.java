@@ -13,7 +13,6 @@ import org.carrel.web.api.SessionInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /// Implements `carrel stop ID|APP`, which stops a session.
 @Command(
@@ -26,16 +25,8 @@ final class StopCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(
-            paramLabel = "ID|APP",
-            description = "Session ID, or the app name if you have only one session of that app.")
-    String idOrApp = "";
-
-    @Option(
-            names = "--name",
-            paramLabel = "NAME",
-            description = "Session name, if you have several sessions of the app.")
-    Optional<String> name = Optional.empty();
+    @Mixin
+    SessionArgument sessionArgument = new SessionArgument();
 
     @Option(
             names = "--reason",
@@ -56,7 +47,7 @@ final class StopCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, CommandException {
         ApiClient client = server.client(environment);
-        SessionInfo session = SessionArgumentResolver.find(client, idOrApp, name, false);
+        SessionInfo session = sessionArgument.find(client, false);
         if (environment.terminal() && !yes && !confirm(session))
             throw new CommandException(ExitCode.FAILED, "Canceled. The session was not stopped.");
         String query = reason.map(it -> "?reason=" + URLEncoder.encode(it, StandardCharsets.UTF_8))

@@ -14,7 +14,6 @@ import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.Quantities;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.base.yaml.SettingsTree;
-import org.carrel.base.yaml.Suggestion;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Attachment;
@@ -39,7 +38,6 @@ import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.pools.service.PoolSettings;
 
 /// Reads the settings of one app, either from the `apps:` section or from the `carrel.yaml` file in the app's
 /// directory.
@@ -270,8 +268,7 @@ public final class AppReader {
     }
 
     /// Reads an app that has the setting `pool: NAME`.
-    /// @param pools the pools defined in this settings file; the app may also name a pool that another node manages
-    static Optional<MachineApp> readMachineApp(AppId id, SectionReader section, List<PoolSettings> pools) {
+    static Optional<MachineApp> readMachineApp(AppId id, SectionReader section) {
         List<String> unsupportedKeys = KEYS.stream()
                 .filter(key -> section.has(key) && !MACHINE_APP_KEYS.contains(key))
                 .toList();
@@ -280,14 +277,7 @@ public final class AppReader {
                     key,
                     "cannot be used with the `pool` setting, because each user"
                             + " of this app gets a whole machine from the pool");
-        List<String> names = pools.stream().map(PoolSettings::name).toList();
         Optional<String> pool = section.string("pool");
-        if (pool.isPresent() && !names.isEmpty() && !names.contains(pool.get()))
-            section.warning(
-                    "pool",
-                    "refers to the pool \"" + SettingsTree.forDisplay(pool.get())
-                            + "\", which is not in this file; check that the pool is defined on another node"
-                            + Suggestion.hint(pool.get(), names));
         MachineApp app = new MachineApp(
                 id,
                 pool.orElse("?"),

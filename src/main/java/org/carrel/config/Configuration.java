@@ -8,19 +8,17 @@ import org.carrel.base.yaml.SettingsReport;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.base.yaml.SourcePosition;
 import org.carrel.base.yaml.YamlTreeParser;
-import org.carrel.domain.kind.AppKinds;
 
 /// The sources from which the settings are loaded. Loading has no side effects and can be repeated.
 /// @param file the settings file that the user named, which must exist, or empty to use the default file if it exists
 /// @param environment all environment variables, of which only those starting with `CARREL_` are used
 /// @param flags the command-line overrides, keyed by the dotted path of the setting
-/// @param kinds the supported app kinds
 /// @param fixed generated settings, such as the demo's, that replace all other sources
 public record Configuration(
         Optional<Path> file,
         Map<String, String> environment,
         Map<String, String> flags,
-        AppKinds kinds,
+        SettingsSchema schema,
         DefaultPaths defaultPaths,
         MachineSize machine,
         Optional<Settings> fixed) {
@@ -31,7 +29,7 @@ public record Configuration(
 
     /// Returns the configuration that `carrel up` uses. The settings file is taken from `--config`,
     /// `$CARREL_CONFIG` or the default path, in that order.
-    public static Configuration forThisProcess(Optional<Path> file, Map<String, String> flags, AppKinds kinds) {
+    public static Configuration forThisProcess(Optional<Path> file, Map<String, String> flags, SettingsSchema schema) {
         Map<String, String> environment = System.getenv();
         Optional<Path> named = file.or(() -> Optional.ofNullable(environment.get("CARREL_CONFIG"))
                 .filter(text -> !text.isBlank())
@@ -40,7 +38,7 @@ public record Configuration(
                 named,
                 environment,
                 flags,
-                kinds,
+                schema,
                 DefaultPaths.forCurrentUser(),
                 MachineSize.detect(),
                 Optional.empty());
@@ -48,10 +46,10 @@ public record Configuration(
 
     /// Returns a configuration with generated settings and no settings file. Apps can still be added to and removed
     /// from the apps directory.
-    public static Configuration fixed(Settings settings, Path nominal, AppKinds kinds, MachineSize machine) {
+    public static Configuration fixed(Settings settings, Path nominal, SettingsSchema schema, MachineSize machine) {
         DefaultPaths defaultPaths = new DefaultPaths(nominal, settings.stateDirectory(), settings.runDirectory());
         return new Configuration(
-                Optional.of(nominal), Map.of(), Map.of(), kinds, defaultPaths, machine, Optional.of(settings));
+                Optional.of(nominal), Map.of(), Map.of(), schema, defaultPaths, machine, Optional.of(settings));
     }
 
     public sealed interface Loaded {
@@ -86,11 +84,11 @@ public record Configuration(
         SettingsTree.Fields tree = SettingsTree.Fields.empty(SourcePosition.of(name()));
         if (needed || Files.exists(path()))
             tree = YamlTreeParser.file(path(), name(), findings).orElse(tree);
-        SettingsOverrides overrides = new SettingsOverrides(findings);
+        SettingsOverrides overrides = new SettingsOverrides(schema, findings);
         tree = overrides.applyFlags(overrides.applyEnvironment(tree, environment), flags);
         Path base = Optional.ofNullable(path().getParent()).orElse(path());
         Settings settings =
-                new SettingsReader(defaultPaths, machine, kinds, allowsMissingKey, findings).read(tree, base);
+                new SettingsReader(defaultPaths, machine, schema, allowsMissingKey, findings).read(tree, base);
         SettingsReport report = findings.report();
         return report.hasErrors() ? new Loaded.Unusable(report) : new Loaded.Usable(settings, report);
     }

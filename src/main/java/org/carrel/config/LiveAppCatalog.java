@@ -39,7 +39,6 @@ import org.carrel.domain.portal.Branding;
 import org.carrel.domain.quota.Allowance;
 import org.carrel.domain.route.ServiceAddresses;
 import org.carrel.domain.user.Owner;
-import org.carrel.feature.notices.Notice;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -193,9 +192,9 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
         return branding().logo().flatMap(file -> Logos.at(Path.of(file)));
     }
 
-    /// Returns the notices for all users from the settings, including past and future notices.
-    public List<Notice> notices() {
-        return state.settings().notices();
+    /// Returns the last valid settings. Only their reloadable parts are in effect.
+    public Settings settings() {
+        return state.settings();
     }
 
     /// Returns a consistent snapshot of the current services' addresses.
@@ -284,7 +283,7 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
 
     private String fingerprint() {
         return AppsDirectory.stamp(configuration.path())
-                + new AppsDirectory(state.settings(), configuration.kinds()).fingerprint();
+                + new AppsDirectory(state.settings(), configuration.schema().kinds()).fingerprint();
     }
 
     private SettingsReport read() {
@@ -321,7 +320,7 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
         settings.apps().forEach(app -> taken.add(app.id()));
         settings.machines().forEach(app -> taken.add(app.id()));
         Map<AppId, App> directoryApps = new HashMap<>();
-        for (var found : new AppsDirectory(settings, configuration.kinds()).scan(taken, findings))
+        for (var found : new AppsDirectory(settings, configuration.schema().kinds()).scan(taken, findings))
             found.app()
                     .or(() -> Optional.ofNullable(before.get(found.id())))
                     .ifPresent(app -> directoryApps.put(found.id(), app));
@@ -349,28 +348,36 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
         audit.note(Audit.Entry.of(Audit.EventType.SETTINGS_READ, "", outcome).with("apps", read.ids()));
     }
 
-    private static void logChanges(State before, State next) {
+    private void logChanges(State before, State next) {
         next.problem()
                 .filter(problem -> !before.problem().equals(Optional.of(problem)))
                 .ifPresent(problem -> problem.lines().forEach(line -> log.warn("could not apply settings: {}", line)));
         if (before.problem().isPresent() && next.problem().isEmpty()) log.info("settings are valid again");
         if (!before.hasSameApps(next)) log.info("apps changed apps={}", next.ids());
-        if (!before.settings().branding().equals(next.settings().branding())
-                || !before.settings().notices().equals(next.settings().notices()))
+        if (!before.settings().branding().equals(next.settings().branding()))
             log.info(
-                    "portal settings changed name=\"{}\" notices={}",
-                    next.settings().branding().name(),
-                    next.settings().notices().size());
+                    "portal settings changed name=\"{}\"",
+                    next.settings().branding().name());
+        for (SettingsSection<?> section : configuration.schema().sections())
+            if (section.isReloadable()
+                    && !before.settings().of(section).equals(next.settings().of(section)))
+                log.info("settings changed keys={}", String.join(",", section.paths()));
         if (!before.settings().groups().equals(next.settings().groups()))
             log.info(
                     "group limits changed groups={}",
                     String.join(",", next.settings().groups().rules().keySet()));
     }
 
-    private static void warnWhenRestartIsNeeded(Settings before, Settings after) {
-        if (!before.withoutReloadable().equals(after.withoutReloadable()))
-            log.warn("some changed settings require a restart; only the `apps`, `groups`,"
-                    + " `portal` and `notices` sections are reloaded automatically");
+    private void warnWhenRestartIsNeeded(Settings before, Settings after) {
+        if (before.withoutReloadable().equals(after.withoutReloadable())) return;
+        List<String> reloadable = new ArrayList<>(List.of("apps", "groups", "portal"));
+        for (SettingsSection<?> section : configuration.schema().sections())
+            if (section.isReloadable()) reloadable.addAll(section.paths());
+        String last = reloadable.removeLast();
+        log.warn(
+                "some changed settings require a restart; only the `{}` and `{}` sections are reloaded automatically",
+                String.join("`, `", reloadable),
+                last);
     }
 
     private Optional<String> startProblem(App app) {

@@ -6,8 +6,10 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.base.mail.MailSettings;
@@ -22,113 +24,148 @@ import org.carrel.domain.portal.Branding;
 import org.carrel.domain.quota.GroupRules;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.visitor.VisitorLimits;
-import org.carrel.feature.alerts.NotifySettings;
-import org.carrel.feature.backup.service.BackupSettings;
-import org.carrel.feature.compat.CompatibilitySettings;
-import org.carrel.feature.homes.model.ReplicaLimits;
-import org.carrel.feature.notices.Notice;
-import org.carrel.feature.pools.service.PoolSettings;
-import org.carrel.feature.publishing.model.PublishingRules;
-import org.carrel.feature.usage.LedgerSettings;
 
 /// The validated content of `carrel.yaml`, with all defaults applied. See `docs/guide/config.md` for the meaning of
 /// each key.
-/// @param listen the addresses on which the gateway listens, at least one
-/// @param hosts the portal's host names in lower case, in addition to localhost and the machine's own addresses
-/// @param publicUrl the portal's public URL, if it cannot be derived; see [#portal()]
-/// @param contentDomain the wildcard domain for session origins, without `*.`, or empty for path mode
-/// @param usersFile the file of user names, password hashes and groups
-/// @param providers the identity providers, at most 16
-/// @param insecure whether the administrator allows plain HTTP from other machines
-/// @param tls the listener's certificate and key, or empty for plain HTTP
-/// @param trustedProxies the proxies whose `X-Forwarded-…` headers are trusted
-/// @param appsDirectory the directory in which each subdirectory becomes an app
-/// @param stateDirectory the directory for data that must survive a restart
-/// @param runDirectory the directory for sockets, whose path must be short because Unix socket paths are limited to 100
-///     bytes
-/// @param sharedHomes the location of home directories on a shared file system, or empty if each node stores its own
-/// @param accounts the mapping from users to the system accounts under which their sessions run
-/// @param replicas the limits for replicating home directories, or empty if this node neither sends nor stores replicas
 /// @param cluster the settings for finding other nodes, which apply only with a cluster key
-/// @param compatibility the settings of the compatibility APIs
-/// @param pools the pools of cloud instances that this node manages
-/// @param drain how long a shutdown waits for requests in flight
-/// @param upgradeDrain how long the old process waits for requests in flight after a hot restart, at most one day
-/// @param apps the apps defined in the settings file, at most 500 together with `machines`
-/// @param machines the apps in the settings file that give each user a machine from a pool
-/// @param groups the limits for the members of each group
-/// @param ledger the settings of the usage ledger
-/// @param notification how administrators are notified when a node stops responding
-/// @param mail the server for outgoing email
-/// @param backup the settings for backups of the whole cluster that this node creates
-/// @param publishing who may publish apps, and the resource limits of published apps
-/// @param sessionLogs the settings for the logs of ended sessions
-/// @param branding the organization's branding of the portal
-/// @param notices the messages shown to all users, at most 20
+/// @param sections the value of each feature's section; see [#of]
 public record Settings(
-        List<Listen> listen,
-        List<String> hosts,
-        Optional<URI> publicUrl,
-        Optional<String> contentDomain,
-        Path usersFile,
-        List<ProviderSettings> providers,
+        Http http,
+        SignIn signIn,
         Node node,
         ClusterSettings cluster,
-        CompatibilitySettings compatibility,
-        List<PoolSettings> pools,
-        Limits limits,
-        Duration drain,
-        Duration upgradeDrain,
-        LogFormat log,
-        boolean insecure,
-        Optional<Tls> tls,
-        List<AddressRange> trustedProxies,
-        Path appsDirectory,
-        Path stateDirectory,
-        Path runDirectory,
-        Optional<Path> sharedHomes,
-        SystemAccountMapping accounts,
-        Optional<String> pamService,
-        Optional<ReplicaLimits> replicas,
-        List<App> apps,
-        List<MachineApp> machines,
-        GroupRules groups,
-        LedgerSettings ledger,
-        NotifySettings notification,
-        Optional<MailSettings> mail,
-        Optional<BackupSettings> backup,
-        PublishingRules publishing,
-        SessionLogSettings sessionLogs,
-        Branding branding,
-        List<Notice> notices) {
+        Storage storage,
+        Sessions sessions,
+        Operations operations,
+        Catalog catalog,
+        Map<SettingsSection<?>, Object> sections) {
     /// The default for `upgradeDrain`, which allows time for requests such as long downloads.
     public static final Duration DEFAULT_UPGRADE_DRAIN = Duration.ofHours(1);
 
     public Settings {
-        require(!listen.isEmpty(), "at least one listen address is required");
-        listen = List.copyOf(listen);
-        hosts = List.copyOf(hosts);
-        providers = List.copyOf(providers);
-        trustedProxies = List.copyOf(trustedProxies);
-        pools = List.copyOf(pools);
-        apps = List.copyOf(apps);
-        machines = List.copyOf(machines);
-        notices = List.copyOf(notices);
+        sections = Map.copyOf(sections);
+    }
+
+    /// Returns the value of a feature's section.
+    @SuppressWarnings("unchecked") // `with` stores each value under a section of its type.
+    public <T> T of(SettingsSection<T> section) {
+        return (T) Objects.requireNonNull(sections.get(section), "no feature has declared this settings section");
+    }
+
+    public List<Listen> listen() {
+        return http.listen;
+    }
+
+    public List<String> hosts() {
+        return http.hosts;
+    }
+
+    public Optional<URI> publicUrl() {
+        return http.publicUrl;
+    }
+
+    public Optional<String> contentDomain() {
+        return http.contentDomain;
+    }
+
+    public boolean insecure() {
+        return http.insecure;
+    }
+
+    public Optional<Tls> tls() {
+        return http.tls;
+    }
+
+    public List<AddressRange> trustedProxies() {
+        return http.trustedProxies;
+    }
+
+    public Limits limits() {
+        return http.limits;
+    }
+
+    public Path usersFile() {
+        return signIn.usersFile;
+    }
+
+    public List<ProviderSettings> providers() {
+        return signIn.providers;
+    }
+
+    public Path appsDirectory() {
+        return storage.appsDirectory;
+    }
+
+    public Path stateDirectory() {
+        return storage.stateDirectory;
+    }
+
+    public Path runDirectory() {
+        return storage.runDirectory;
+    }
+
+    public Optional<Path> sharedHomes() {
+        return storage.sharedHomes;
+    }
+
+    public SystemAccountMapping accounts() {
+        return sessions.accounts;
+    }
+
+    public Optional<String> pamService() {
+        return sessions.pamService;
+    }
+
+    public SessionLogSettings sessionLogs() {
+        return sessions.sessionLogs;
+    }
+
+    public Duration drain() {
+        return operations.drain;
+    }
+
+    public Duration upgradeDrain() {
+        return operations.upgradeDrain;
+    }
+
+    public LogFormat log() {
+        return operations.log;
+    }
+
+    public Optional<MailSettings> mail() {
+        return operations.mail;
+    }
+
+    public List<App> apps() {
+        return catalog.apps;
+    }
+
+    public List<MachineApp> machines() {
+        return catalog.machines;
+    }
+
+    public GroupRules groups() {
+        return catalog.groups;
+    }
+
+    public Branding branding() {
+        return catalog.branding;
     }
 
     /// Returns the portal's public URL, which is derived from the settings and never from a request. Behind a proxy
     /// that terminates TLS, the URL uses HTTPS on the default port.
     public URI portal() {
-        return portal(listen.getFirst().port());
+        return portal(http.listen.getFirst().port());
     }
 
     /// @param port the port on which Carrel listens
     public URI portal(int port) {
-        if (publicUrl.isPresent()) return publicUrl.get();
-        String host = hosts.isEmpty() ? "localhost" : hosts.getFirst();
-        if (tls.isEmpty() && !hosts.isEmpty() && !trustedProxies.isEmpty()) return URI.create("https://" + host);
-        boolean isDefaultPort = port == (tls.isPresent() ? 443 : 80);
-        return URI.create((tls.isPresent() ? "https://" : "http://") + host + (isDefaultPort ? "" : ":" + port));
+        if (http.publicUrl.isPresent()) return http.publicUrl.get();
+        String host = http.hosts.isEmpty() ? "localhost" : http.hosts.getFirst();
+        if (http.tls.isEmpty() && !http.hosts.isEmpty() && !http.trustedProxies.isEmpty())
+            return URI.create("https://" + host);
+        boolean isDefaultPort = port == (http.tls.isPresent() ? 443 : 80);
+        return URI.create((http.tls.isPresent() ? "https://" : "http://") + host + (isDefaultPort ? "" : ":" + port));
     }
 
     /// Returns a copy with a different maximum number of sessions.
@@ -140,71 +177,105 @@ public record Settings(
                 node.labels(),
                 node.roles(),
                 node.docker());
-        return with(capped, cluster, apps, machines, groups);
+        return with(capped, cluster, catalog, sections);
     }
 
     public Settings withCluster(ClusterSettings other) {
-        return with(node, other, apps, machines, groups);
+        return with(node, other, catalog, sections);
     }
 
-    public Settings withApps(List<App> others) {
-        return with(node, cluster, others, machines, groups);
+    public Settings withApps(List<App> apps) {
+        return with(node, cluster, new Catalog(apps, catalog.machines, catalog.groups, catalog.branding), sections);
+    }
+
+    public Settings withMachines(List<MachineApp> machines) {
+        return with(node, cluster, new Catalog(catalog.apps, machines, catalog.groups, catalog.branding), sections);
+    }
+
+    public <T> Settings with(SettingsSection<T> section, T value) {
+        Map<SettingsSection<?>, Object> all = new HashMap<>(sections);
+        all.put(section, value);
+        return with(node, cluster, catalog, all);
     }
 
     /// Returns a copy that contains only the settings that require a restart to change.
     Settings withoutReloadable() {
-        return with(node, cluster, List.of(), List.of(), GroupRules.NONE, Branding.DEFAULT, List.of());
+        Map<SettingsSection<?>, Object> fixed = new HashMap<>(sections);
+        fixed.keySet().removeIf(SettingsSection::isReloadable);
+        return with(node, cluster, new Catalog(List.of(), List.of(), GroupRules.NONE, Branding.DEFAULT), fixed);
     }
 
     private Settings with(
-            Node node, ClusterSettings cluster, List<App> apps, List<MachineApp> machines, GroupRules groups) {
-        return with(node, cluster, apps, machines, groups, branding, notices);
+            Node node, ClusterSettings cluster, Catalog catalog, Map<SettingsSection<?>, Object> sections) {
+        return new Settings(http, signIn, node, cluster, storage, sessions, operations, catalog, sections);
     }
 
-    private Settings with(
-            Node node,
-            ClusterSettings cluster,
-            List<App> apps,
-            List<MachineApp> machines,
-            GroupRules groups,
-            Branding branding,
-            List<Notice> notices) {
-        return new Settings(
-                listen,
-                hosts,
-                publicUrl,
-                contentDomain,
-                usersFile,
-                providers,
-                node,
-                cluster,
-                compatibility,
-                pools,
-                limits,
-                drain,
-                upgradeDrain,
-                log,
-                insecure,
-                tls,
-                trustedProxies,
-                appsDirectory,
-                stateDirectory,
-                runDirectory,
-                sharedHomes,
-                accounts,
-                pamService,
-                replicas,
-                apps,
-                machines,
-                groups,
-                ledger,
-                notification,
-                mail,
-                backup,
-                publishing,
-                sessionLogs,
-                branding,
-                notices);
+    /// How clients reach this node.
+    /// @param listen the addresses on which the gateway listens, at least one
+    /// @param hosts the portal's host names in lower case, in addition to localhost and the machine's own addresses
+    /// @param publicUrl the portal's public URL, if it cannot be derived; see [#portal()]
+    /// @param contentDomain the wildcard domain for session origins, without `*.`, or empty for path mode
+    /// @param insecure whether the administrator allows plain HTTP from other machines
+    /// @param tls the listener's certificate and key, or empty for plain HTTP
+    /// @param trustedProxies the proxies whose `X-Forwarded-…` headers are trusted
+    public record Http(
+            List<Listen> listen,
+            List<String> hosts,
+            Optional<URI> publicUrl,
+            Optional<String> contentDomain,
+            boolean insecure,
+            Optional<Tls> tls,
+            List<AddressRange> trustedProxies,
+            Limits limits) {
+        public Http {
+            require(!listen.isEmpty(), "at least one listen address is required");
+            listen = List.copyOf(listen);
+            hosts = List.copyOf(hosts);
+            trustedProxies = List.copyOf(trustedProxies);
+        }
+    }
+
+    /// How users sign in.
+    /// @param usersFile the file of user names, password hashes and groups
+    /// @param providers the identity providers, at most 16
+    public record SignIn(Path usersFile, List<ProviderSettings> providers) {
+        public SignIn {
+            providers = List.copyOf(providers);
+        }
+    }
+
+    /// Where this node stores its files.
+    /// @param appsDirectory the directory in which each subdirectory becomes an app
+    /// @param stateDirectory the directory for data that must survive a restart
+    /// @param runDirectory the directory for sockets, whose path must be short because Unix socket paths are
+    ///     limited to 100 bytes
+    /// @param sharedHomes the location of home directories on a shared file system, or empty if each node stores
+    ///     its own
+    public record Storage(Path appsDirectory, Path stateDirectory, Path runDirectory, Optional<Path> sharedHomes) {}
+
+    /// The system accounts and the logs of sessions.
+    /// @param accounts the mapping from users to the system accounts under which their sessions run
+    /// @param sessionLogs the settings for the logs of ended sessions
+    public record Sessions(
+            SystemAccountMapping accounts, Optional<String> pamService, SessionLogSettings sessionLogs) {}
+
+    /// How the server process stops, logs and sends email.
+    /// @param drain how long a shutdown waits for requests in flight
+    /// @param upgradeDrain how long the old process waits for requests in flight after a hot restart, at most one
+    ///     day
+    /// @param mail the server for outgoing email
+    public record Operations(Duration drain, Duration upgradeDrain, LogFormat log, Optional<MailSettings> mail) {}
+
+    /// What the portal offers to users. Changes apply without a restart.
+    /// @param apps the apps defined in the settings file, at most 500 together with `machines`
+    /// @param machines the apps in the settings file that give each user a machine from a pool
+    /// @param groups the limits for the members of each group
+    /// @param branding the organization's branding of the portal
+    public record Catalog(List<App> apps, List<MachineApp> machines, GroupRules groups, Branding branding) {
+        public Catalog {
+            apps = List.copyOf(apps);
+            machines = List.copyOf(machines);
+        }
     }
 
     /// The PEM files for TLS.

@@ -31,7 +31,6 @@ import org.carrel.domain.quota.GroupRule;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.pools.service.PoolSettings;
 
 /// Implements `carrel check [FILE]`, which validates and summarizes the settings without starting anything.
 public final class SettingsCheck {
@@ -93,60 +92,44 @@ public final class SettingsCheck {
         Loaded loaded = configuration.load();
         SettingsReport report = loaded.report();
         String summary = "";
-        if (loaded instanceof Loaded.Usable usable) {
+        if (loaded instanceof Loaded.Usable(var settings, var _)) {
+            SourcePosition where = SourcePosition.of(configuration.name());
             SettingsReport.Collector more = new SettingsReport.Collector();
-            List<App> apps = apps(usable.settings(), configuration, more);
+            List<App> apps = apps(settings, configuration, more);
             if (Files.exists(configuration.path()))
                 checks.readProblem(configuration.path())
                         .ifPresent(readProblem -> more.warning(
-                                SourcePosition.of(configuration.name()),
+                                where,
                                 readProblem.message()
                                         + "; until this is fixed, changes to apps take effect only after a restart"));
-            users(usable.settings(), apps, checks, more);
-            for (ProviderSettings provider : usable.settings().providers())
-                checkProvider(provider, SourcePosition.of(configuration.name()), checks, more);
-            usable.settings().cluster().peersFile().ifPresent(file -> peers(file, checks, more));
-            usable.settings().tls().ifPresent(tls -> checkCertificate(tls, checks, more));
-            if (usable.settings().tls().isEmpty())
+            users(settings, apps, checks, more);
+            for (ProviderSettings provider : settings.providers()) checkProvider(provider, where, checks, more);
+            settings.cluster().peersFile().ifPresent(file -> peers(file, checks, more));
+            settings.tls().ifPresent(tls -> checkCertificate(tls, checks, more));
+            if (settings.tls().isEmpty())
                 for (App app : apps)
                     if (app.service()
                             .flatMap(Service::front)
                             .flatMap(FrontRules::encrypted)
                             .isPresent())
                         more.error(
-                                SourcePosition.of(configuration.name()),
+                                where,
                                 "apps." + app.id()
                                         + ".tls-port requires a certificate; add `tls: {certificate: …, key: …}`");
             for (App app : apps)
                 checks.startProblem(app)
                         .filter(reason -> app.source().isEmpty()) // The app's source has not been fetched yet.
-                        .ifPresent(reason -> more.warning(
-                                SourcePosition.of(configuration.name()),
-                                "apps." + app.id() + " cannot be started on this node: " + reason));
-            if (!usable.settings().compatibility().piCluster().from().isEmpty())
-                more.warning(
-                        SourcePosition.of(configuration.name()),
-                        "faces.picluster.from allows every program on those networks to list the nodes and change their"
-                                + " service records without a token. This includes users' sessions that run on those networks");
+                        .ifPresent(reason ->
+                                more.warning(where, "apps." + app.id() + " cannot be started on this node: " + reason));
             checks.memoryLimitProblem()
                     .ifPresent(reason -> more.warning(
-                            SourcePosition.of(configuration.name()),
-                            "memory limits for sessions cannot be enforced on this node: " + reason));
-            for (String reason : checks.accountProblems(usable.settings().accounts()))
-                more.warning(SourcePosition.of(configuration.name()), reason);
-            usable.settings()
-                    .pamService()
-                    .flatMap(checks::pamProblem)
-                    .ifPresent(reason -> more.warning(SourcePosition.of(configuration.name()), reason));
-            if (usable.settings().sharedHomes().isEmpty()
-                    && usable.settings().replicas().isPresent()
-                    && Files.exists(usable.settings().cluster().key()))
-                checks.replicationProblem()
-                        .ifPresent(reason -> more.warning(
-                                SourcePosition.of(configuration.name()),
-                                "home directories are not replicated to a second node: " + reason));
+                            where, "memory limits for sessions cannot be enforced on this node: " + reason));
+            for (String reason : checks.accountProblems(settings.accounts())) more.warning(where, reason);
+            settings.pamService().flatMap(checks::pamProblem).ifPresent(reason -> more.warning(where, reason));
+            for (SettingsSection<?> section : configuration.schema().sections())
+                section.warnings(settings, checks).forEach(warning -> more.warning(where, warning));
             report = report.plus(more.report());
-            summary = summary(usable.settings(), apps);
+            summary = summary(settings, configuration.schema(), apps);
         }
         StringBuilder text = new StringBuilder(report.pretty());
         text.append(configuration.name()).append(": ");
@@ -302,13 +285,13 @@ public final class SettingsCheck {
         Set<AppId> taken = new HashSet<>();
         apps.forEach(app -> taken.add(app.id()));
         settings.machines().forEach(app -> taken.add(app.id()));
-        new AppsDirectory(settings, configuration.kinds())
+        new AppsDirectory(settings, configuration.schema().kinds())
                 .scan(taken, findings)
                 .forEach(found -> found.app().ifPresent(apps::add));
         return apps;
     }
 
-    private static String summary(Settings settings, List<App> apps) {
+    private static String summary(Settings settings, SettingsSchema schema, List<App> apps) {
         String origins = settings.contentDomain()
                 .map(domain -> "each session has its own host name under *." + domain)
                 .orElse("path mode: all sessions use the portal's host name, which is safe only for trusted apps");
@@ -327,13 +310,10 @@ public final class SettingsCheck {
                 + proxies(settings)
                 + groups(settings)
                 + providers(settings)
-                + pools(settings)
-                + settings.compatibility()
-                        .maat()
-                        .map(maat -> "\n  serves Maât load balancers on " + maat.listen()
-                                + ", counting processes named " + maat.process())
-                        .orElse("")
-                + (settings.compatibility().shinyProxy() ? "\n  ShinyProxy compatibility is enabled" : "")
+                + schema.sections().stream()
+                        .flatMap(section -> section.summary(settings).stream())
+                        .map(line -> "\n  " + line)
+                        .collect(Collectors.joining())
                 + "\n  audit log: " + settings.stateDirectory().resolve("audit/audit.jsonl") + "\n";
     }
 
@@ -391,26 +371,7 @@ public final class SettingsCheck {
         return QuotaReader.format(rule);
     }
 
-    private static String pools(Settings settings) {
-        StringBuilder text = new StringBuilder();
-        for (PoolSettings pool : settings.pools())
-            text.append("\n  pool ")
-                    .append(pool.name())
-                    .append(": up to ")
-                    .append(pluralize(pool.rules().max(), "machine"))
-                    .append(" on EC2 (")
-                    .append(pool.rental().type())
-                    .append(", ")
-                    .append(pool.rental().image())
-                    .append("), ")
-                    .append(
-                            pool.rental().agent().isPresent()
-                                    ? "at least " + pool.rules().minFree() + " kept ready for new users"
-                                    : "launched on demand");
-        return text.toString();
-    }
-
-    private static String pluralize(long count, String word) {
+    public static String pluralize(long count, String word) {
         return count + " " + word + (count == 1 ? "" : "s");
     }
 }

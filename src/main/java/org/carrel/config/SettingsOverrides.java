@@ -27,8 +27,8 @@ final class SettingsOverrides {
 
     private static final Pattern KIND_OF_APP = Pattern.compile("CARREL_APPS_([A-Z0-9][A-Z0-9_]*)_KIND");
 
-    /// The paths of all settings except those of apps, which depend on the settings file.
-    static final List<String> PATHS = List.of(
+    /// The paths of the core's settings except those of apps, which depend on the settings file.
+    private static final List<String> CORE_PATHS = List.of(
             "listen",
             "hosts",
             "public-url",
@@ -62,15 +62,6 @@ final class SettingsOverrides {
             "cluster.elsewhere-after",
             "cluster.web.door",
             "cluster.web.doors",
-            "compat",
-            "faces.default-url",
-            "faces.maat.listen",
-            "faces.maat.process",
-            "faces.maat.processes-per-user",
-            "faces.maat.request-life",
-            "faces.maat.from",
-            "faces.picluster.original-format",
-            "faces.picluster.from",
             "limits.head-bytes",
             "limits.headers",
             "limits.connections",
@@ -96,15 +87,6 @@ final class SettingsOverrides {
             "apps-directory",
             "state-directory",
             "run-directory",
-            "ledger.keep",
-            "ledger.database",
-            "ledger.user",
-            "ledger.password-file",
-            "ledger.prices.core-hour",
-            "ledger.prices.gib-hour",
-            "notify.webhook",
-            "notify.webhook-format",
-            "notify.mail",
             "mail.server",
             "mail.require-tls",
             "mail.from",
@@ -114,31 +96,12 @@ final class SettingsOverrides {
             "mail.oauth.token-url",
             "mail.oauth.client-id",
             "mail.oauth.scope",
-            "backup.to",
-            "backup.recipient",
-            "backup.at",
-            "backup.every",
-            "backup.keep",
-            "publishing.users",
-            "publishing.groups",
-            "publishing.memory",
-            "publishing.memory-limit",
-            "publishing.start-timeout",
-            "publishing.size",
-            "publishing.build-timeout",
-            "publishing.build-memory",
-            "publishing.cran",
-            "publishing.pypi",
             "homes.shared",
-            "homes.replicas.every",
-            "homes.replicas.bandwidth",
-            "homes.replicas.free-percent",
             "portal.name",
             "portal.logo",
             "portal.color",
             "portal.languages",
             "portal.contact",
-            "notices",
             "groups");
 
     /// Carrel's environment variables that are not settings. They are used by the launcher script, the command line
@@ -161,8 +124,17 @@ final class SettingsOverrides {
 
     private final SettingsReport.Collector findings;
 
-    SettingsOverrides(SettingsReport.Collector findings) {
+    private final List<String> globalPaths;
+
+    SettingsOverrides(SettingsSchema schema, SettingsReport.Collector findings) {
+        this.globalPaths = paths(schema);
         this.findings = findings;
+    }
+
+    static List<String> paths(SettingsSchema schema) {
+        List<String> all = new ArrayList<>(CORE_PATHS);
+        schema.sections().forEach(section -> all.addAll(section.paths()));
+        return all;
     }
 
     Fields applyEnvironment(Fields file, Map<String, String> environment) {
@@ -203,9 +175,9 @@ final class SettingsOverrides {
         return paths.stream().map(path -> String.join(".", path)).toList();
     }
 
-    /// @param applyFlags the values, keyed by the dotted path of the setting; messages refer to a flag as `--path`
+    /// @param flags the values, keyed by the dotted path of the setting; messages refer to a flag as `--path`
     Fields applyFlags(Fields tree, Map<String, String> flags) {
-        Set<String> known = new java.util.LinkedHashSet<>(PATHS);
+        Set<String> known = new java.util.LinkedHashSet<>(globalPaths);
         variables(tree).values().forEach(paths -> known.addAll(dotted(paths)));
         Fields result = tree;
         for (Map.Entry<String, String> flag : flags.entrySet()) {
@@ -225,7 +197,7 @@ final class SettingsOverrides {
 
     /// Maps each variable name to the settings that it can refer to. A variable is ambiguous only if two app names
     /// differ solely in `-` and `_`.
-    private static Map<String, List<List<String>>> variables(Fields tree) {
+    private Map<String, List<List<String>>> variables(Fields tree) {
         Map<String, List<List<String>>> variables = new LinkedHashMap<>();
         if (tree.get("apps").orElse(tree) instanceof Fields apps && apps != tree)
             for (String app : apps.values().keySet())
@@ -236,7 +208,7 @@ final class SettingsOverrides {
                             .add(path);
                 }
         // Add the global settings last, so that an app cannot shadow one of them.
-        for (String path : PATHS) {
+        for (String path : globalPaths) {
             List<String> keys = List.of(path.split("\\."));
             variables.put(variableOf(keys), List.of(keys));
         }

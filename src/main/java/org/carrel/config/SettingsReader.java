@@ -30,7 +30,6 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.app.Visitors;
-import org.carrel.domain.kind.AppKinds;
 import org.carrel.domain.machine.AddressRange;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeName;
@@ -39,15 +38,6 @@ import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.placement.PlacementStrategy;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.visitor.VisitorLimits;
-import org.carrel.feature.alerts.NotifySettings;
-import org.carrel.feature.backup.service.BackupSettings;
-import org.carrel.feature.compat.CompatibilitySettings;
-import org.carrel.feature.homes.model.ReplicaLimits;
-import org.carrel.feature.notices.NoticeReader;
-import org.carrel.feature.pools.service.PoolReader;
-import org.carrel.feature.pools.service.PoolSettings;
-import org.carrel.feature.publishing.service.PublishingReader;
-import org.carrel.feature.usage.LedgerSettings;
 
 /// Converts a parsed settings tree to validated [Settings]. Defaults are defined in this class and in `Limits.DEFAULT`.
 public final class SettingsReader {
@@ -65,7 +55,7 @@ public final class SettingsReader {
 
     private final DefaultPaths defaultPaths;
     private final MachineSize machine;
-    private final AppKinds kinds;
+    private final SettingsSchema schema;
     private final boolean allowsMissingKey;
     private final SettingsReport.Collector findings;
 
@@ -73,13 +63,13 @@ public final class SettingsReader {
     public SettingsReader(
             DefaultPaths defaultPaths,
             MachineSize machine,
-            AppKinds kinds,
+            SettingsSchema schema,
             boolean allowsMissingKey,
             SettingsReport.Collector findings) {
         this.allowsMissingKey = allowsMissingKey;
         this.defaultPaths = defaultPaths;
         this.machine = machine;
-        this.kinds = kinds;
+        this.schema = schema;
         this.findings = findings;
     }
 
@@ -118,45 +108,38 @@ public final class SettingsReader {
                 top.list("trusted-proxies", Settings::network).orElse(List.of());
         Optional<Settings.Tls> tls = tls(top, base);
         if (!loopback && !insecure && !top.has("tls")) refusePlainHttp(top, listen, proxies);
-        List<PoolSettings> pools = PoolReader.read(top, base);
-        ConfiguredApps configured = apps(top, base, new HostClaims(hosts, domain), pools, node.capacity(), providers);
+
+        Settings.Catalog catalog = catalog(top, base, new HostClaims(hosts, domain), node.capacity(), providers);
         SectionReader homes = top.sectionOrEmpty("homes");
         Settings settings = new Settings(
-                listen,
-                hosts,
-                publicUrl(top, hosts),
-                domain,
-                users,
-                providers,
+                new Settings.Http(
+                        listen,
+                        hosts,
+                        publicUrl(top, hosts),
+                        domain,
+                        insecure,
+                        tls,
+                        proxies,
+                        limits(top.sectionOrEmpty("limits"))),
+                new Settings.SignIn(users, providers),
                 node,
                 cluster(top.sectionOrEmpty("cluster"), base),
-                CompatibilitySettings.read(top),
-                pools,
-                limits(top.sectionOrEmpty("limits")),
-                top.duration("drain", Duration.ZERO, Duration.ofHours(1), Duration.ofSeconds(30)),
-                top.duration("upgrade-drain", Duration.ZERO, Duration.ofDays(1), Settings.DEFAULT_UPGRADE_DRAIN),
-                top.value("log", SettingsReader::logFormat).orElse(LogFormat.PLAIN),
-                insecure,
-                tls,
-                proxies,
-                top.file("apps-directory", base, Path.of("apps")),
-                top.location("state-directory", base).orElse(defaultPaths.state()),
-                runDirectory(top, base),
-                sharedHomes(homes, base),
-                accounts,
-                pamService,
-                replicas(homes),
-                configured.apps(),
-                configured.machines(),
-                QuotaReader.groups(top),
-                LedgerSettings.read(top.sectionOrEmpty("ledger"), base),
-                NotifySettings.read(top.sectionOrEmpty("notify"), top.has("mail")),
-                top.section("mail").flatMap(section -> MailSettings.read(section, base)),
-                top.section("backup").flatMap(section -> BackupSettings.read(section, base)),
-                PublishingReader.read(top.sectionOrEmpty("publishing")),
-                sessionLogs,
-                PortalReader.read(top, base),
-                NoticeReader.read(top));
+                new Settings.Storage(
+                        top.file("apps-directory", base, Path.of("apps")),
+                        top.location("state-directory", base).orElse(defaultPaths.state()),
+                        runDirectory(top, base),
+                        sharedHomes(homes, base)),
+                new Settings.Sessions(accounts, pamService, sessionLogs),
+                new Settings.Operations(
+                        top.duration("drain", Duration.ZERO, Duration.ofHours(1), Duration.ofSeconds(30)),
+                        top.duration(
+                                "upgrade-drain", Duration.ZERO, Duration.ofDays(1), Settings.DEFAULT_UPGRADE_DRAIN),
+                        top.value("log", SettingsReader::logFormat).orElse(LogFormat.PLAIN),
+                        top.section("mail").flatMap(section -> MailSettings.read(section, base))),
+                catalog,
+                Map.of());
+        for (SettingsSection<?> section : schema.sections()) settings = section.addTo(settings, top, base);
+        homes.rejectUnknownKeys();
         top.rejectUnknownKeys();
         return settings;
     }
@@ -220,17 +203,6 @@ public final class SettingsReader {
                             + "; mount the network file system first. To store home"
                             + " directories on each node instead, remove this setting");
         return shared;
-    }
-
-    private static Optional<ReplicaLimits> replicas(SectionReader homes) {
-        SectionReader replicas = homes.sectionOrEmpty("replicas");
-        ReplicaLimits defaults = ReplicaLimits.DEFAULT;
-        Optional<Duration> every = replicas.durationOrNever("every", Optional.of(defaults.interval()));
-        long bytesPerSecond = replicas.bytes("bandwidth", 64 << 10, 1L << 40, defaults.bytesPerSecond());
-        int freePercent = replicas.number("free-percent", 0, 100, defaults.freePercent());
-        replicas.rejectUnknownKeys();
-        homes.rejectUnknownKeys();
-        return every.map(it -> new ReplicaLimits(it, bytesPerSecond, freePercent));
     }
 
     private Settings.Node node(SectionReader node, Path base) {
@@ -377,18 +349,12 @@ public final class SettingsReader {
         return limits;
     }
 
-    private record ConfiguredApps(List<App> apps, List<MachineApp> machines) {}
+    private Settings.Catalog catalog(
+            SectionReader top, Path base, HostClaims hosts, Capacity capacity, List<ProviderSettings> providers) {
 
-    private ConfiguredApps apps(
-            SectionReader top,
-            Path base,
-            HostClaims hosts,
-            List<PoolSettings> pools,
-            Capacity capacity,
-            List<ProviderSettings> providers) {
         List<MachineApp> machines = new ArrayList<>();
         List<App> apps = new ArrayList<>();
-        AppReader reader = new AppReader(kinds, hosts, ContainerReader.ofAnyImage(), providers);
+        AppReader reader = new AppReader(schema.kinds(), hosts, ContainerReader.ofAnyImage(), providers);
         SectionReader section = top.sectionOrEmpty("apps");
         if (section.keys().size() > MAX_APPS) top.error("apps", "can have at most " + MAX_APPS + " apps");
         else
@@ -397,7 +363,7 @@ public final class SettingsReader {
                 Optional<SectionReader> app = id.flatMap(_ -> section.section(key));
                 if (app.isEmpty()) continue;
                 if (app.get().has("pool"))
-                    AppReader.readMachineApp(id.get(), app.get(), pools).ifPresent(machines::add);
+                    AppReader.readMachineApp(id.get(), app.get()).ifPresent(machines::add);
                 else
                     reader.read(id.get(), app.get(), base, InferredSettings.NONE)
                             .ifPresent(read -> {
@@ -405,7 +371,7 @@ public final class SettingsReader {
                                 apps.add(read);
                             });
             }
-        return new ConfiguredApps(apps, machines);
+        return new Settings.Catalog(apps, machines, QuotaReader.groups(top), PortalReader.read(top, base));
     }
 
     private static void warnIfOverCapacity(SectionReader app, Resources demand, Capacity capacity) {

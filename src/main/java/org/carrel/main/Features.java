@@ -1,12 +1,11 @@
 package org.carrel.main;
 
-import java.util.List;
-import org.carrel.server.Feature;
+import org.carrel.server.FeatureSet;
 
 /// The list of Carrel's optional features. To build Carrel without a feature, delete its folder and its line here.
 public final class Features {
     /// Features open in this order, and each one can use what the features above it provide.
-    public static final List<Feature> ALL = List.of(
+    public static final FeatureSet ALL = new FeatureSet(
             new org.carrel.feature.usage.UsageFeature(),
             new org.carrel.feature.users.UsersFeature(),
             new org.carrel.feature.publishing.PublishingFeature(),

@@ -1,14 +1,14 @@
 package org.carrel.main;
 
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.carrel.cli.CarrelCommand;
 import org.carrel.cli.CommandEnvironment;
-import org.carrel.feature.backup.cli.RestoreCommand;
-import org.carrel.feature.pools.cli.InsideCommand;
+import org.carrel.cli.CommandGroup;
+import org.carrel.cli.Subcommand;
+import org.carrel.server.FeatureSet;
 import org.carrel.server.RootPreloader;
 import org.carrel.server.command.AccountsCommand;
 import org.carrel.server.command.CheckCommand;
@@ -35,25 +35,29 @@ public final class Main {
         Optional<RootPreloader> ahead =
                 args.length > 0 && args[0].equals("up") ? RootPreloader.start() : Optional.empty();
         System.exit(CarrelCommand.execute(
-                CommandEnvironment.ofThisProcess(UpgradeCommand::localSockets), localCommands(ahead), args));
+                CommandEnvironment.ofThisProcess(() -> new UpgradeCommand(Features.ALL).localSockets()),
+                commands(ahead),
+                args));
     }
 
+    /// Returns the commands of the server, the tools and the features.
     /// @param ahead the early startup work for the `up` command, if it was started
-    static Map<String, Supplier<Object>> localCommands(Optional<RootPreloader> ahead) {
-        Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
-        commands.put("up", () -> new UpCommand(ahead));
-        commands.put("demo", DemoCommand::new);
-        commands.put("upgrade", UpgradeCommand::new);
-        commands.put("restore", RestoreCommand::new);
-        commands.put("check", CheckCommand::new);
-        commands.put("accounts", AccountsCommand::new);
-        commands.put("import", ImportCommand::new);
-        commands.put("init", InitCommand::new);
-        commands.put("join", JoinCommand::new);
-        commands.put("service", ServiceCommand::new);
-        commands.put("inside", InsideCommand::new);
-        commands.put("simulate", SimulateCommand::new);
-        commands.put("warm", () -> new WarmCommand(() -> localCommands(Optional.empty())));
+    public static List<Subcommand> commands(Optional<RootPreloader> ahead) {
+        FeatureSet features = Features.ALL;
+        Runnable warmUp = () -> WarmCommand.warmUp(features);
+        List<Subcommand> commands = new ArrayList<>(List.of(
+                new Subcommand("demo", CommandGroup.SERVER, 10, _ -> new DemoCommand(features, warmUp)),
+                new Subcommand("check", CommandGroup.SERVER, 20, _ -> new CheckCommand(features)),
+                new Subcommand("up", CommandGroup.SERVER, 30, _ -> new UpCommand(features, ahead, warmUp)),
+                new Subcommand("service", CommandGroup.SERVER, 40, _ -> new ServiceCommand()),
+                new Subcommand("upgrade", CommandGroup.SERVER, 50, _ -> new UpgradeCommand(features)),
+                new Subcommand("init", CommandGroup.SERVER, 80, _ -> new InitCommand()),
+                new Subcommand("join", CommandGroup.SERVER, 100, _ -> new JoinCommand(features)),
+                new Subcommand("accounts", CommandGroup.SERVER, 110, _ -> new AccountsCommand(features)),
+                new Subcommand("import", CommandGroup.SERVER, 120, _ -> new ImportCommand()),
+                Subcommand.unlisted("simulate", _ -> new SimulateCommand()),
+                Subcommand.unlisted("warm", _ -> new WarmCommand(features, commands(Optional.empty())))));
+        commands.addAll(features.commands());
         return commands;
     }
 }

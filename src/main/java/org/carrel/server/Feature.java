@@ -1,13 +1,39 @@
 package org.carrel.server;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.carrel.cli.Subcommand;
 import org.carrel.cluster.rpc.NodeProtocol;
+import org.carrel.config.Settings;
+import org.carrel.config.SettingsSection;
+import org.carrel.config.catalog.FrameworkLauncher;
 
 /// An optional part of Carrel, such as courses or pools. Each feature is one folder in `org.carrel.feature` and one
 /// line in `main.Features`. The core never imports a feature.
 ///
 /// A feature object has no state, because one process can open several servers.
 public interface Feature {
+    /// Declares the feature's sections of the settings file.
+    default List<SettingsSection<?>> settings() {
+        return List.of();
+    }
+
+    /// Declares the feature's commands. This runs for every command line, so it must not do any other work.
+    /// @param features all features, which a command needs in order to read the settings file
+    default List<Subcommand> commands(FeatureSet features) {
+        return List.of();
+    }
+
+    /// Provides the launcher for web apps that have a directory but no command. `carrel check` also needs it.
+    default Optional<FrameworkLauncher> frameworkLauncher() {
+        return Optional.empty();
+    }
+
+    /// Creates directories, makes secrets readable and opens optional libraries before root privileges are dropped.
+    /// This does not run if Carrel was started without root.
+    default void prepareAsRoot(Settings settings, ServiceAccount account) throws IOException {}
+
     /// Declares the feature's calls between nodes.
     default void addCalls(NodeProtocol protocol) {}
 

@@ -1,12 +1,12 @@
 package org.carrel.server;
 
-import java.io.IOException;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.carrel.config.catalog.FrameworkLauncher;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Container;
 import org.carrel.domain.app.Service;
@@ -14,7 +14,6 @@ import org.carrel.domain.kind.AppKinds;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.kind.ProxyRules;
-import org.carrel.feature.publishing.build.DirectoryLauncher;
 import org.carrel.launch.Launcher;
 import org.carrel.session.kind.JupyterDriver;
 import org.carrel.session.kind.KindDriver;
@@ -33,20 +32,14 @@ public final class KindRegistry {
 
     /// @param isolatesUsers whether each user's sessions run under a separate uid, which is the case if Carrel was
     ///     started as root
-    public KindRegistry(boolean isolatesUsers) {
+    KindRegistry(FrameworkLauncher frameworks, boolean isolatesUsers) {
         for (KindDriver kind : List.of(
                 new ShinyDriver(isolatesUsers),
                 new JupyterDriver(),
                 new RStudioDriver(keys, isolatesUsers),
                 new RserveDriver(),
-                new WebDriver(new DirectoryLauncher(), isolatesUsers))) kinds.put(kind.id(), kind);
+                new WebDriver(frameworks, isolatesUsers))) kinds.put(kind.id(), kind);
         traits = new AppKinds(kinds.values().stream().collect(Collectors.toMap(KindDriver::id, KindDriver::traits)));
-    }
-
-    /// Creates the registry for this machine. This method must be called before root privileges are dropped,
-    /// because it checks whether the process runs as root.
-    public static KindRegistry ofThisMachine() throws IOException {
-        return new KindRegistry(Privileges.isRoot());
     }
 
     /// Reads the root-owned files that the drivers need. This method must be called before root privileges are

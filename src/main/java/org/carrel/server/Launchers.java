@@ -2,17 +2,11 @@ package org.carrel.server;
 
 import java.io.IOException;
 import java.net.URL;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.carrel.auth.OidcProviders;
 import org.carrel.base.file.FileAccessProbe;
@@ -22,8 +16,6 @@ import org.carrel.config.OidcSettings;
 import org.carrel.config.Settings;
 import org.carrel.domain.app.Attachment;
 import org.carrel.domain.machine.Endpoint;
-import org.carrel.feature.pools.engine.MachineEngines;
-import org.carrel.feature.usage.LedgerSettings;
 import org.carrel.launch.process.Directories;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.process.StarterProcess;
@@ -40,16 +32,8 @@ import org.slf4j.LoggerFactory;
 /// Without root, everything runs under one uid. Closing this object stops the starter, but sessions keep running.
 public final class Launchers implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Launchers.class);
-    private static final String USER = "carrel";
 
-    /// The file in which the `carrel` user is looked up. If that user does not exist, Carrel uses
-    /// `FALLBACK_ACCOUNT`, whose uid is below the range for sessions and outside the ranges for other users.
-    private static final Path PASSWD = Path.of("/etc/passwd");
-    private static final Account FALLBACK_ACCOUNT = new Account(69_999, 69_999);
-
-    record Account(int uid, int gid) {}
-
-    private record Root(StarterProcess starter, Account account, RootPreloader ahead) {}
+    private record Root(StarterProcess starter, ServiceAccount account, RootPreloader ahead) {}
 
     private final Directories directories;
     private final Optional<Root> root;
@@ -69,7 +53,7 @@ public final class Launchers implements AutoCloseable {
         Optional<RootPreloader> rootSetup = ahead.isPresent() ? ahead : RootPreloader.start();
         if (rootSetup.isEmpty()) return ofOneUid(settings);
         Directories directories = directories(settings);
-        Account account = account(PASSWD);
+        ServiceAccount account = ServiceAccount.ofThisMachine();
         StarterProcess starter = rootSetup.get().starter();
         starter.configure(directories, uids, account.uid(), account.gid());
         return new Launchers(
@@ -100,12 +84,11 @@ public final class Launchers implements AutoCloseable {
                 .withPamService(settings.pamService());
     }
 
-    public void dropRootPrivileges(Settings settings) throws IOException, InterruptedException {
+    public void dropRootPrivileges(Settings settings, FeatureSet features) throws IOException, InterruptedException {
         if (root.isEmpty() || !Privileges.isRoot()) return;
-        Account account = root.get().account();
-        transferOwnership(settings, account);
+        ServiceAccount account = root.get().account();
+        transferOwnership(settings, features);
         openEveryJar();
-        if (settings.pools().stream().anyMatch(pool -> !pool.demo())) MachineEngines.openEc2();
         if (settings.mail().isPresent()) Mailer.openLibrary();
         if (OidcSettings.of(settings.providers()).findAny().isPresent()) OidcProviders.openLibrary();
         root.get().ahead().await();
@@ -115,57 +98,26 @@ public final class Launchers implements AutoCloseable {
 
     /// Gives Carrel's own user ownership of the files that it writes after dropping privileges. This method must be
     /// called as root.
-    void transferOwnership(Settings settings) throws IOException {
-        transferOwnership(settings, root.orElseThrow().account());
-    }
-
-    private static void transferOwnership(Settings settings, Account account) throws IOException {
+    void transferOwnership(Settings settings, FeatureSet features) throws IOException {
+        ServiceAccount account = root.orElseThrow().account();
         for (StateDirectory directory : StateDirectory.values()) {
             Path path = directory.in(settings);
             // Published apps may have a million files, and only Carrel's own user ever writes them.
             boolean isDone = directory == StateDirectory.PUBLISHED
                     && Files.exists(path)
                     && Files.getAttribute(path, "unix:uid").equals(account.uid());
-            if (!isDone) chownRecursively(account, path);
+            if (!isDone) account.chownRecursively(path);
         }
-        // An existing backup directory keeps its owner, because it may belong to another user.
-        if (settings.backup().isPresent()
-                && Files.notExists(settings.backup().get().to()))
-            chownRecursively(account, settings.backup().get().to());
-        if (Files.exists(settings.usersFile())) grantReadAccess(account, settings.usersFile());
+        if (Files.exists(settings.usersFile())) account.grantReadAccess(settings.usersFile());
         Optional<Path> login = settings.node().docker().login().filter(Files::exists);
-        if (login.isPresent()) grantReadAccess(account, login.get());
+        if (login.isPresent()) account.grantReadAccess(login.get());
         for (OidcSettings provider : OidcSettings.of(settings.providers()).toList()) {
             Optional<Path> secret = provider.secretFile().filter(Files::exists);
-            if (secret.isPresent()) grantReadAccess(account, secret.get());
+            if (secret.isPresent()) account.grantReadAccess(secret.get());
         }
-        Optional<Path> password = settings.ledger().database().flatMap(LedgerSettings.Database::passwordFile);
-        if (password.isPresent()) grantReadAccess(account, password.get());
+        for (Feature feature : features) feature.prepareAsRoot(settings, account);
         Optional<Path> mail = settings.mail().flatMap(MailSettings::passwordFile);
-        if (mail.isPresent()) grantReadAccess(account, mail.get());
-    }
-
-    /// Makes the file readable by Carrel's group. A file on a read-only mount, such as a container secret, is
-    /// accepted unchanged if it is already readable.
-    private static void grantReadAccess(Account account, Path file) throws IOException {
-        try {
-            Files.setAttribute(file, "unix:gid", account.gid());
-            // Tools that write secrets, such as `docker login`, make the file readable only by its owner.
-            Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
-            if (permissions.add(PosixFilePermission.GROUP_READ)) Files.setPosixFilePermissions(file, permissions);
-        } catch (FileSystemException readOnly) {
-            Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
-            if (permissions.contains(PosixFilePermission.OTHERS_READ)) return;
-            if (permissions.contains(PosixFilePermission.GROUP_READ)
-                    && Files.getAttribute(file, "unix:gid").equals(account.gid())) return;
-            throw new IOException(
-                    file + " must be readable by Carrel's group " + account.gid()
-                            + ", but the file's permissions could not be changed (" + readOnly.getReason()
-                            + "). If the file is mounted read-only, change the"
-                            + " permissions of the original file. Either run `chgrp " + account.gid()
-                            + "` and `chmod g+r` on it, or run `chmod o+r` on it",
-                    readOnly);
-        }
+        if (mail.isPresent()) account.grantReadAccess(mail.get());
     }
 
     /// Returns the process launcher, which the caller must close.
@@ -258,35 +210,8 @@ public final class Launchers implements AutoCloseable {
     /// Returns the identity with which Carrel would read files at runtime if the current user started it now.
     public static FileAccessProbe reader() throws IOException {
         if (!Privileges.isRoot()) return FileAccessProbe.currentUser();
-        Account account = account(PASSWD);
+        ServiceAccount account = ServiceAccount.ofThisMachine();
         return new FileAccessProbe(account.uid(), account.gid());
-    }
-
-    /// Looks up Carrel's system account. The file is read as ISO 8859-1, because the full names in it may use any
-    /// encoding.
-    static Account account(Path passwd) throws IOException {
-        for (String line : Files.readAllLines(passwd, StandardCharsets.ISO_8859_1)) {
-            String[] fields = line.split(":");
-            if (fields.length > 3 && fields[0].equals(USER))
-                return new Account(Integer.parseInt(fields[2]), Integer.parseInt(fields[3]));
-        }
-        return FALLBACK_ACCOUNT;
-    }
-
-    /// Changes the owner of a directory tree. No other user can write to the parent directories, and symbolic links
-    /// are not followed, so root cannot be tricked into changing the owner of other files.
-    private static void chownRecursively(Account account, Path directory) throws IOException {
-        Files.createDirectories(directory);
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path path : (Iterable<Path>) all::iterator) {
-                Map<String, Object> present = Files.readAttributes(path, "unix:uid,gid", LinkOption.NOFOLLOW_LINKS);
-                // Skip files that already have the right owner, because a read-only file system rejects even a change
-                // that has no effect.
-                if (present.equals(Map.of("uid", account.uid(), "gid", account.gid()))) continue;
-                Files.setAttribute(path, "unix:uid", account.uid(), LinkOption.NOFOLLOW_LINKS);
-                Files.setAttribute(path, "unix:gid", account.gid(), LinkOption.NOFOLLOW_LINKS);
-            }
-        }
     }
 
     /// Opens all JAR files in advance, because the installation directory may be unreadable after root privileges

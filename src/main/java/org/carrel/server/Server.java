@@ -20,7 +20,6 @@ import org.carrel.gateway.CountingMetrics;
 import org.carrel.gateway.Gateway;
 import org.carrel.gateway.restart.ListeningSocket;
 import org.carrel.gateway.tls.ListenerCertificate;
-import org.carrel.main.Features;
 import org.carrel.server.metrics.TrafficGauges;
 import org.carrel.session.UsedTime;
 import org.carrel.session.access.Admission;
@@ -52,21 +51,11 @@ public final class Server implements AutoCloseable {
     /// @param launchers the session launchers, which are not closed with the server
     /// @param clusterKey the cluster key, if this node belongs to a cluster
     /// @param listening existing sockets, of which the server takes ownership
-    public static Server open(
+    public Server(
+            FeatureSet features,
             Settings settings,
             Configuration configuration,
-            KindRegistry plugIns,
-            Launchers launchers,
-            Optional<ClusterKey> clusterKey,
-            List<ListeningSocket> listening)
-            throws IOException {
-        return new Server(settings, configuration, plugIns, launchers, clusterKey, listening);
-    }
-
-    private Server(
-            Settings settings,
-            Configuration configuration,
-            KindRegistry plugIns,
+            KindRegistry kinds,
             Launchers launchers,
             Optional<ClusterKey> clusterKey,
             List<ListeningSocket> listening)
@@ -75,10 +64,10 @@ public final class Server implements AutoCloseable {
         this.settingsMapping = new SettingsMapping(settings);
         Thread.ofPlatform().daemon().name("gateway-ahead").start(Gateway::preload);
         try {
-            node = new NodeContext(settings, configuration, plugIns, launchers, clusterKey, closer);
+            node = new NodeContext(settings, configuration, kinds, launchers, clusterKey, closer);
             NodeProtocol protocol = new NodeProtocol();
             List<Feature.Startup> startups = new ArrayList<>();
-            for (Feature feature : Features.ALL) {
+            for (Feature feature : features) {
                 feature.addCalls(protocol);
                 startups.add(feature.open(node));
             }

@@ -84,10 +84,11 @@ public final class ServerProcess {
         };
     }
 
+    private final FeatureSet features;
     private final Optional<RootPreloader> preloader;
     private final Settings settings;
     private final Configuration configuration;
-    private final KindRegistry plugIns;
+    private final KindRegistry kinds;
     private final Lifecycle lifecycle;
     /// The requests to stop. Each is either a process that wants to take over, or empty for a shutdown signal.
     private final BlockingQueue<Optional<Successor>> stopRequests = new LinkedBlockingQueue<>();
@@ -96,15 +97,17 @@ public final class ServerProcess {
 
     /// @param preloader the preloader that this process started; empty if it is not running as root
     public ServerProcess(
+            FeatureSet features,
             Optional<RootPreloader> preloader,
             Settings settings,
             Configuration configuration,
-            KindRegistry plugIns,
+            KindRegistry kinds,
             Lifecycle lifecycle) {
+        this.features = features;
         this.preloader = preloader;
         this.settings = settings;
         this.configuration = configuration;
-        this.plugIns = plugIns;
+        this.kinds = kinds;
         this.lifecycle = lifecycle;
     }
 
@@ -127,14 +130,14 @@ public final class ServerProcess {
                 HeapTrimmer _ = HeapTrimmer.start()) {
             lifecycle.opening();
             Optional<ClusterKey> clusterKey = ClusterServices.loadKey(settings);
-            plugIns.readAsRoot(settings.apps());
-            launchers.dropRootPrivileges(settings);
+            kinds.readAsRoot(settings.apps());
+            launchers.dropRootPrivileges(settings, features);
             if (from.hasPredecessor()) {
                 StartupChecks.checkUsersFile(settings.usersFile());
                 warmUp(launchers, warmUpTask);
             }
             from.receive();
-            Server server = Server.open(settings, configuration, plugIns, launchers, clusterKey, listening);
+            Server server = new Server(features, settings, configuration, kinds, launchers, clusterKey, listening);
             current = server;
             Runtime.getRuntime().addShutdownHook(hook);
             if (from.hasPredecessor()) from.complete(server);
@@ -250,7 +253,7 @@ public final class ServerProcess {
             List<ListeningSocket> listening = new ArrayList<>();
             for (ListeningSocket kept : hotRestart.listeners()) listening.add(kept.duplicate());
             try {
-                return Server.open(settings, configuration, plugIns, launchers, clusterKey, listening);
+                return new Server(features, settings, configuration, kinds, launchers, clusterKey, listening);
             } catch (IOException failed) {
                 if (tries == MAX_REOPEN_ATTEMPTS) throw failed;
                 log.error(

@@ -265,8 +265,8 @@ public final class WebServices {
                         node.extensions.require(Notices.class),
                         settingsMapping.portalHost(),
                         settings.limits().visitors(),
-                        settings.compatibility().defaultUrl(),
-                        settings.compatibility().shinyProxy(),
+                        PortalCompatibility.of(node).defaultUrl(),
+                        PortalCompatibility.of(node).shinyProxy(),
                         new SessionFailoverRule(settings.cluster().failoverDelay(), node.apps.kinds::keepsFiles))));
     }
 }

@@ -21,6 +21,7 @@ import org.carrel.feature.backup.age.AgeKey;
 import org.carrel.feature.backup.age.AgeOutputStream;
 import org.carrel.feature.backup.age.AgeRecipient;
 import org.carrel.feature.backup.service.ClusterBackup;
+import org.carrel.main.Features;
 import org.carrel.support.FakeNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,7 +101,7 @@ class BackupVerifyTest {
                         List::of,
                         _ -> Optional.empty(),
                         _ -> Optional.of("a throwaway test passphrase")),
-                Map.of(),
+                Features.ALL.commands(),
                 arguments);
     }
 }

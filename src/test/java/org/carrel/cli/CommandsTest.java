@@ -47,6 +47,7 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.notices.Notice;
+import org.carrel.main.Features;
 import org.carrel.session.Progress.Stage;
 import org.carrel.session.SessionRequest;
 import org.carrel.session.StartResult;
@@ -903,7 +904,7 @@ class CommandsTest {
                 () -> localSockets,
                 question -> typed,
                 question -> typed);
-        return CarrelCommand.execute(commandEnvironment, Map.of(), arguments);
+        return CarrelCommand.execute(commandEnvironment, Features.ALL.commands(), arguments);
     }
 
     private String output() {

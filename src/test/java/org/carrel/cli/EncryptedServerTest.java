@@ -21,6 +21,7 @@ import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.carrel.cluster.trust.ServerKey;
+import org.carrel.main.Features;
 import org.carrel.support.PemFiles;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -92,7 +93,7 @@ class EncryptedServerTest {
         String[] arguments = new String[more.length + 1];
         arguments[0] = "apps";
         System.arraycopy(more, 0, arguments, 1, more.length);
-        return CarrelCommand.execute(commandEnvironment, Map.of(), arguments);
+        return CarrelCommand.execute(commandEnvironment, Features.ALL.commands(), arguments);
     }
 
     private String errors() {

@@ -26,6 +26,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.carrel.base.json.Json;
 import org.carrel.feature.backup.web.BackupInfo;
 import org.carrel.feature.backup.web.BackupPiece;
+import org.carrel.main.Features;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.InvitationAnswer;
 import org.carrel.web.rest.ApiServer;
@@ -112,7 +113,7 @@ class LocalOnlyCommandsTest {
                         () -> List.of(socket()),
                         _ -> Optional.empty(),
                         _ -> Optional.of("a long passphrase")),
-                Map.of(),
+                Features.ALL.commands(),
                 arguments);
     }
 

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -21,10 +20,10 @@ import java.util.function.Supplier;
 import org.carrel.base.json.Json;
 import org.carrel.cli.CarrelCommand;
 import org.carrel.cli.CommandEnvironment;
+import org.carrel.cli.Subcommand;
 import org.carrel.cluster.rpc.NodeCall;
-import org.carrel.config.Configuration;
+import org.carrel.main.Features;
 import org.carrel.main.Main;
-import org.carrel.server.KindRegistry;
 import org.carrel.support.FullProtocol;
 import org.carrel.web.rest.ApiServer;
 
@@ -51,7 +50,7 @@ final class EntryPoints {
     /// Runs a command in this process. It sees no settings file, no saved token and no local server.
     /// @param extra additional top-level commands, by name
     /// @return the exit code
-    @SuppressWarnings("unchecked")
+
     static int run(
             Map<String, String> variables,
             Path home,
@@ -59,10 +58,8 @@ final class EntryPoints {
             Map<String, Supplier<Object>> extra,
             String... arguments)
             throws ReflectiveOperationException {
-        Method starting = Main.class.getDeclaredMethod("localCommands", Optional.class);
-        starting.setAccessible(true);
-        Map<String, Supplier<Object>> commands = new HashMap<>(extra);
-        commands.putAll((Map<String, Supplier<Object>>) starting.invoke(null, Optional.empty()));
+        List<Subcommand> commands = new ArrayList<>(Main.commands(Optional.empty()));
+        extra.forEach((name, command) -> commands.add(Subcommand.unlisted(name, _ -> command.get())));
         CommandEnvironment environment = new CommandEnvironment(
                 output,
                 output,
@@ -87,11 +84,7 @@ final class EntryPoints {
 
     /// Returns the errors and warnings from reading a settings file.
     static List<String> settingsProblems(Path file) {
-        return Configuration.forThisProcess(Optional.of(file), Map.of(), new KindRegistry(false).traits())
-                .load()
-                .report()
-                .findings()
-                .stream()
+        return Features.ALL.configuration(Optional.of(file)).load().report().findings().stream()
                 .map(finding -> finding.message())
                 .toList();
     }

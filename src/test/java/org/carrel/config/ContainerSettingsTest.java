@@ -14,7 +14,7 @@ import org.carrel.domain.app.Container;
 import org.carrel.domain.app.Container.Pull;
 import org.carrel.domain.app.Container.Volume;
 import org.carrel.domain.user.UserId;
-import org.carrel.server.KindRegistry;
+import org.carrel.main.Features;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -121,7 +121,7 @@ class ContainerSettingsTest {
                 .settings();
         SettingsReport.Collector findings = new SettingsReport.Collector();
         List<AppsDirectory.FoundApp> found =
-                new AppsDirectory(settings, new KindRegistry(false).traits()).scan(Set.of(), findings);
+                new AppsDirectory(settings, Features.ALL.schema().kinds()).scan(Set.of(), findings);
         assertThat(found.stream().flatMap(one -> one.app().stream()))
                 .extracting(App::title)
                 .containsExactly("Good");
@@ -137,7 +137,7 @@ class ContainerSettingsTest {
         Settings settings = new SettingsFixture(directory)
                 .file("node: {docker: {images: [\"rocker/*\"]}}\n")
                 .settings();
-        assertThat(new AppsDirectory(settings, new KindRegistry(false).traits())
+        assertThat(new AppsDirectory(settings, Features.ALL.schema().kinds())
                         .scan(Set.of(), new SettingsReport.Collector()))
                 .extracting(found -> found.app().orElseThrow().kind().value())
                 .as("and notes alone are no app")

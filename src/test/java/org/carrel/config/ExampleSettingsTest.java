@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.domain.app.FrontRules;
 import org.carrel.domain.app.Service;
-import org.carrel.server.KindRegistry;
+import org.carrel.main.Features;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,7 +23,7 @@ class ExampleSettingsTest {
                 Optional.of(Path.of("examples/carrel.yaml")),
                 Map.of(),
                 Map.of(),
-                new KindRegistry(false).traits(),
+                Features.ALL.schema(),
                 DefaultPaths.forCurrentUser(),
                 MachineSize.detect(),
                 Optional.empty());
@@ -47,7 +47,7 @@ class ExampleSettingsTest {
                 Optional.empty(),
                 variables,
                 Map.of(),
-                new KindRegistry(false).traits(),
+                Features.ALL.schema(),
                 new DefaultPaths(keys, keys, keys),
                 MachineSize.detect(),
                 Optional.empty());

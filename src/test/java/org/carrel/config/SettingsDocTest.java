@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.base.yaml.SourcePosition;
-import org.carrel.server.KindRegistry;
+import org.carrel.main.Features;
 import org.junit.jupiter.api.Test;
 
 /// Compares the guide's tables of settings keys with the keys that the readers accept. A table is included if the
@@ -63,7 +63,7 @@ class SettingsDocTest {
         assertThat(known.stream()
                         .filter(key -> !sections.contains(key))
                         .filter(key -> !key.matches("(apps|groups|pools|notices)\\..*")))
-                .containsExactlyInAnyOrderElementsOf(SettingsOverrides.PATHS.stream()
+                .containsExactlyInAnyOrderElementsOf(SettingsOverrides.paths(Features.ALL.schema()).stream()
                         .filter(path -> !path.equals("groups") && !path.equals("notices"))
                         .toList());
         assertThat(known.stream()
@@ -98,7 +98,7 @@ class SettingsDocTest {
                 tree = tree.with(beside.getKey(), beside.getValue());
         SettingsReport.Collector findings = new SettingsReport.Collector();
         DefaultPaths defaultPaths = new DefaultPaths(Path.of("/x"), Path.of("/x"), Path.of("/x"));
-        new SettingsReader(defaultPaths, SettingsFixture.MACHINE, new KindRegistry(false).traits(), true, findings)
+        new SettingsReader(defaultPaths, SettingsFixture.MACHINE, Features.ALL.schema(), true, findings)
                 .read(tree.with(path, value), Path.of("/x"));
         return findings.report().findings().stream()
                 .map(SettingsReport.Finding::message)
@@ -110,11 +110,12 @@ class SettingsDocTest {
     /// Returns every string literal in the readers' source code that could be a key.
     private static Set<String> candidateKeys() throws IOException {
         Set<String> candidates = new TreeSet<>();
-        for (String source : texts("src/main/java/org/carrel/config", ".java"))
-            Pattern.compile("\"([a-z][a-z0-9-]*)\"")
-                    .matcher(source)
-                    .results()
-                    .forEach(word -> candidates.add(word.group(1)));
+        for (String source : texts("src/main/java", ".java"))
+            if (source.contains("SectionReader"))
+                Pattern.compile("\"([a-z][a-z0-9-]*)\"")
+                        .matcher(source)
+                        .results()
+                        .forEach(word -> candidates.add(word.group(1)));
         return candidates;
     }
 
@@ -138,7 +139,7 @@ class SettingsDocTest {
 
     private static List<String> texts(String directory, String ending) throws IOException {
         List<String> texts = new ArrayList<>();
-        try (Stream<Path> files = Files.list(Path.of(directory))) {
+        try (Stream<Path> files = Files.walk(Path.of(directory))) {
             for (Path file : files.filter(it -> it.toString().endsWith(ending)).toList())
                 texts.add(Files.readString(file));
         }

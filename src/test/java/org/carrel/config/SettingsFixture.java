@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.config.Configuration.Loaded;
-import org.carrel.server.KindRegistry;
+import org.carrel.main.Features;
 
 /// Writes settings files to a test directory and loads them for a simulated machine named Lab-1, with 8 GiB of memory
 /// and 4 cores.
@@ -58,7 +58,7 @@ public final class SettingsFixture {
                 Files.exists(file()) ? Optional.of(file()) : Optional.empty(),
                 environment,
                 flags,
-                new KindRegistry(false).traits(),
+                Features.ALL.schema(),
                 defaultPaths,
                 MACHINE,
                 Optional.empty());

@@ -501,7 +501,7 @@ class SettingsProblemsTest {
                 Optional.of(directory.resolve("x.yaml")),
                 named.environment(),
                 named.flags(),
-                named.kinds(),
+                named.schema(),
                 named.defaultPaths(),
                 named.machine(),
                 Optional.empty());

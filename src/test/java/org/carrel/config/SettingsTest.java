@@ -62,10 +62,15 @@ import org.carrel.feature.alerts.WebhookFormat;
 import org.carrel.feature.backup.service.BackupSettings;
 import org.carrel.feature.compat.CompatibilitySettings;
 import org.carrel.feature.compat.maat.MaatSettings;
+import org.carrel.feature.homes.ReplicaSettings;
 import org.carrel.feature.homes.model.ReplicaLimits;
 import org.carrel.feature.notices.Notice;
+import org.carrel.feature.notices.NoticeReader;
+import org.carrel.feature.pools.service.PoolSettings;
 import org.carrel.feature.publishing.model.PublishingRules;
+import org.carrel.feature.publishing.service.PublishingReader;
 import org.carrel.feature.usage.LedgerSettings;
+import org.carrel.main.Features;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,51 +91,48 @@ class SettingsTest {
     void without_a_file_everything_has_a_default() {
         assertThat(fixture().settings())
                 .isEqualTo(new Settings(
-                        List.of(new Listen("127.0.0.1", 8080)),
-                        List.of(),
-                        Optional.empty(),
-                        Optional.of("localhost"),
-                        directory.resolve("users"),
-                        List.of(),
-                        new Settings.Node(
-                                new NodeName("lab-1"), new Capacity(new Resources(4000, (8L << 30) / 10 * 9), 100, 4)),
-                        new ClusterSettings(
-                                "carrel",
-                                directory.resolve("key"),
-                                Optional.empty(),
-                                7443,
-                                7444,
-                                List.of(),
-                                Optional.empty(),
-                                ClusterSettings.Mdns.AUTO,
-                                PlacementStrategy.SPREAD),
-                        CompatibilitySettings.NONE,
-                        List.of(),
-                        Limits.DEFAULT,
-                        Duration.ofSeconds(30),
-                        Duration.ofHours(1),
-                        LogFormat.PLAIN,
-                        false,
-                        Optional.empty(),
-                        List.of(),
-                        directory.resolve("apps"),
-                        directory.resolve("state"),
-                        Path.of("/run/test"),
-                        Optional.empty(),
-                        SystemAccountMapping.NONE,
-                        Optional.empty(),
-                        Optional.of(ReplicaLimits.DEFAULT),
-                        List.of(),
-                        List.of(),
-                        GroupRules.NONE,
-                        LedgerSettings.DEFAULT,
-                        NotifySettings.NONE,
-                        Optional.empty(),
-                        Optional.empty(),
-                        PublishingRules.DEFAULT,
-                        SessionLogSettings.DEFAULT,
-                        Branding.DEFAULT,
-                        List.of()));
+                                new Settings.Http(
+                                        List.of(new Listen("127.0.0.1", 8080)),
+                                        List.of(),
+                                        Optional.empty(),
+                                        Optional.of("localhost"),
+                                        false,
+                                        Optional.empty(),
+                                        List.of(),
+                                        Limits.DEFAULT),
+                                new Settings.SignIn(directory.resolve("users"), List.of()),
+                                new Settings.Node(
+                                        new NodeName("lab-1"),
+                                        new Capacity(new Resources(4000, (8L << 30) / 10 * 9), 100, 4)),
+                                new ClusterSettings(
+                                        "carrel",
+                                        directory.resolve("key"),
+                                        Optional.empty(),
+                                        7443,
+                                        7444,
+                                        List.of(),
+                                        Optional.empty(),
+                                        ClusterSettings.Mdns.AUTO,
+                                        PlacementStrategy.SPREAD),
+                                new Settings.Storage(
+                                        directory.resolve("apps"),
+                                        directory.resolve("state"),
+                                        Path.of("/run/test"),
+                                        Optional.empty()),
+                                new Settings.Sessions(
+                                        SystemAccountMapping.NONE, Optional.empty(), SessionLogSettings.DEFAULT),
+                                new Settings.Operations(
+                                        Duration.ofSeconds(30), Duration.ofHours(1), LogFormat.PLAIN, Optional.empty()),
+                                new Settings.Catalog(List.of(), List.of(), GroupRules.NONE, Branding.DEFAULT),
+                                Map.of())
+                        .with(CompatibilitySettings.SECTION, CompatibilitySettings.NONE)
+                        .with(PoolSettings.SECTION, List.of())
+                        .with(ReplicaSettings.SECTION, Optional.of(ReplicaLimits.DEFAULT))
+                        .with(LedgerSettings.SECTION, LedgerSettings.DEFAULT)
+                        .with(NotifySettings.SECTION, NotifySettings.NONE)
+                        .with(BackupSettings.SECTION, Optional.empty())
+                        .with(PublishingReader.SECTION, PublishingRules.DEFAULT)
+                        .with(NoticeReader.SECTION, List.of()));
     }
 
     @Test
@@ -304,285 +306,329 @@ class SettingsTest {
                 """.formatted(COMMIT, RECIPIENT)).settings();
         assertThat(settings)
                 .isEqualTo(new Settings(
-                        List.of(new Listen("0.0.0.0", 80), new Listen("::1", 8081)),
-                        List.of("r.lab.example", "r2"),
-                        Optional.of(URI.create("https://r.lab.example:8443")),
-                        Optional.of("r-content.test"),
-                        directory.resolve("people"),
-                        List.of(
-                                new ProviderSettings(
-                                        new ProviderId("uni"),
-                                        "University",
-                                        new GroupMapping(Map.of("stats", Set.of("staff", "cn=x,dc=y"))),
-                                        new OidcSettings(
-                                                URI.create("https://login.lab.example/realms/lab"),
-                                                "carrel",
-                                                Optional.of(directory.resolve("secret")),
-                                                List.of("openid", "profile", "email"),
-                                                "preferred_username",
-                                                "groups",
-                                                Optional.empty(),
-                                                true,
-                                                Optional.empty(),
-                                                AllowRule.EVERYBODY,
-                                                Map.of(),
-                                                false)),
-                                new ProviderSettings(
-                                        new ProviderId("lab"),
-                                        "lab",
-                                        new GroupMapping(Map.of("stats", Set.of("stats"))),
-                                        new LdapSettings(
-                                                List.of("ldaps://ldap.lab.example"),
-                                                true,
-                                                Optional.of(directory.resolve("ca.pem")),
-                                                Optional.of("cn=carrel,dc=lab"),
-                                                Optional.of(directory.resolve("keys")),
-                                                "dc=lab",
-                                                "ou=groups,dc=lab",
-                                                Optional.of("(l=Bern)"),
-                                                Optional.of("cn"),
-                                                Optional.of("nsUniqueId"))),
-                                new ProviderSettings(
-                                        new ProviderId("here"), "here", GroupMapping.NONE, new PamSettings("login")),
-                                new ProviderSettings(
-                                        new ProviderId("proxy"),
-                                        "proxy",
-                                        GroupMapping.NONE,
-                                        new HeaderSettings(
-                                                "X-Remote-User",
-                                                "X-Remote-Groups",
-                                                List.of(AddressRange.of(new byte[] {127, 0, 0, 1}, 32)),
-                                                Optional.of(URI.create("/mellon/logout?ReturnTo=%2F"))))),
-                        new Settings.Node(
-                                new NodeName("n3"),
-                                new Capacity(new Resources(1500, 4L << 30, 2), 40, 2),
-                                Map.of("gpu", "a100", "zone", "2"),
-                                Settings.Node.ALL_ROLES),
-                        new ClusterSettings(
-                                "lab",
-                                directory.resolve("keys"),
-                                Optional.of(InetAddress.ofLiteral("192.168.1.7")),
-                                7002,
-                                7000,
-                                List.of(
-                                        new Candidate("n2", 7443),
-                                        new Candidate("10.0.0.3", 7001),
-                                        new Candidate("fe80::1", 9),
-                                        new Candidate("fe80::2", 7443)),
-                                Optional.of(directory.resolve("others")),
-                                ClusterSettings.Mdns.OFF,
-                                PlacementStrategy.PACK,
-                                new ClusterSettings.Web(true, List.of(PeerUrl.of("wss://proxy.example/n3"))),
-                                Optional.of(Duration.ofMinutes(10))),
-                        new CompatibilitySettings(
-                                Optional.of(new MaatSettings(
-                                        new Listen("0.0.0.0", 8786),
-                                        "rsession2",
-                                        2,
-                                        Duration.ofSeconds(20),
-                                        List.of(Settings.network("10.0.0.0/8")))),
-                                true,
-                                Optional.of("https://arena.example/app"),
-                                new CompatibilitySettings.PiCluster(
-                                        true, List.of(Settings.network("192.168.86.0/24")))),
-                        List.of(),
-                        new Limits(
-                                8 << 10,
-                                50,
-                                500,
-                                20,
-                                Duration.ofSeconds(5),
-                                Duration.ofSeconds(30),
-                                Duration.ofSeconds(20),
-                                Duration.ofSeconds(2),
-                                Duration.ofMinutes(10),
-                                2 << 20,
-                                1 << 20,
-                                1L << 20,
-                                1L << 30,
-                                new VisitorLimits(30, 4)),
-                        Duration.ofMinutes(1),
-                        Duration.ofHours(2),
-                        LogFormat.JSON,
-                        true,
-                        Optional.of(new Settings.Tls(directory.resolve("tls.crt"), Path.of("/etc/tls.key"))),
-                        List.of(Settings.network("10.0.0.0/8"), Settings.network("::1")),
-                        Path.of("/srv/apps"),
-                        Path.of("/srv/state"),
-                        Path.of("/run/here"),
-                        Optional.of(directory.resolve("users-files")),
-                        new SystemAccountMapping(Map.of("ada", "alovelace", "*", "*")),
-                        Optional.of("login"),
-                        Optional.of(new ReplicaLimits(Duration.ofMinutes(10), 5 << 20, 30)),
-                        List.of(
-                                new App(
-                                        new AppId("faithful"),
-                                        new KindId("shiny"),
-                                        "Old Faithful",
-                                        "A geyser",
-                                        Optional.of(directory.toString()),
-                                        List.of(),
-                                        Map.of("LANG", "C.UTF-8", "N", "5"),
-                                        new Resources(200, 300L << 20),
-                                        new Audience(Set.of(new UserId("ada")), Set.of("stats", "no"))
-                                                .managedBy(Set.of("ben", "lecturers")),
-                                        new IdlePolicy(
-                                                Optional.of(Duration.ofHours(1)),
+                                new Settings.Http(
+                                        List.of(new Listen("0.0.0.0", 80), new Listen("::1", 8081)),
+                                        List.of("r.lab.example", "r2"),
+                                        Optional.of(URI.create("https://r.lab.example:8443")),
+                                        Optional.of("r-content.test"),
+                                        true,
+                                        Optional.of(new Settings.Tls(
+                                                directory.resolve("tls.crt"), Path.of("/etc/tls.key"))),
+                                        List.of(Settings.network("10.0.0.0/8"), Settings.network("::1")),
+                                        new Limits(
+                                                8 << 10,
+                                                50,
+                                                500,
+                                                20,
+                                                Duration.ofSeconds(5),
+                                                Duration.ofSeconds(30),
+                                                Duration.ofSeconds(20),
+                                                Duration.ofSeconds(2),
                                                 Duration.ofMinutes(10),
-                                                Optional.of(Duration.ofDays(2))),
-                                        Duration.ofSeconds(90),
-                                        Optional.of(Duration.ofSeconds(90)),
-                                        new App.Where(Map.of("gpu", "a100"), Optional.of(true)),
-                                        Optional.empty(),
-                                        Optional.empty(),
-                                        Launching.ORDINARY,
-                                        Quota.NONE,
-                                        Optional.empty(),
-                                        Optional.of("Statistics"),
-                                        Choices.NONE),
-                                new App(
-                                        new AppId("tool"),
-                                        new KindId("web"),
-                                        "Tool",
-                                        "",
-                                        Optional.empty(),
-                                        List.of("python3", "-m", "http.server", "{port}"),
-                                        Map.of(),
-                                        AppReader.DEFAULT_DEMAND,
-                                        Audience.EVERYBODY,
-                                        new IdlePolicy(
+                                                2 << 20,
+                                                1 << 20,
+                                                1L << 20,
+                                                1L << 30,
+                                                new VisitorLimits(30, 4))),
+                                new Settings.SignIn(
+                                        directory.resolve("people"),
+                                        List.of(
+                                                new ProviderSettings(
+                                                        new ProviderId("uni"),
+                                                        "University",
+                                                        new GroupMapping(Map.of("stats", Set.of("staff", "cn=x,dc=y"))),
+                                                        new OidcSettings(
+                                                                URI.create("https://login.lab.example/realms/lab"),
+                                                                "carrel",
+                                                                Optional.of(directory.resolve("secret")),
+                                                                List.of("openid", "profile", "email"),
+                                                                "preferred_username",
+                                                                "groups",
+                                                                Optional.empty(),
+                                                                true,
+                                                                Optional.empty(),
+                                                                AllowRule.EVERYBODY,
+                                                                Map.of(),
+                                                                false)),
+                                                new ProviderSettings(
+                                                        new ProviderId("lab"),
+                                                        "lab",
+                                                        new GroupMapping(Map.of("stats", Set.of("stats"))),
+                                                        new LdapSettings(
+                                                                List.of("ldaps://ldap.lab.example"),
+                                                                true,
+                                                                Optional.of(directory.resolve("ca.pem")),
+                                                                Optional.of("cn=carrel,dc=lab"),
+                                                                Optional.of(directory.resolve("keys")),
+                                                                "dc=lab",
+                                                                "ou=groups,dc=lab",
+                                                                Optional.of("(l=Bern)"),
+                                                                Optional.of("cn"),
+                                                                Optional.of("nsUniqueId"))),
+                                                new ProviderSettings(
+                                                        new ProviderId("here"),
+                                                        "here",
+                                                        GroupMapping.NONE,
+                                                        new PamSettings("login")),
+                                                new ProviderSettings(
+                                                        new ProviderId("proxy"),
+                                                        "proxy",
+                                                        GroupMapping.NONE,
+                                                        new HeaderSettings(
+                                                                "X-Remote-User",
+                                                                "X-Remote-Groups",
+                                                                List.of(AddressRange.of(new byte[] {127, 0, 0, 1}, 32)),
+                                                                Optional.of(
+                                                                        URI.create("/mellon/logout?ReturnTo=%2F")))))),
+                                new Settings.Node(
+                                        new NodeName("n3"),
+                                        new Capacity(new Resources(1500, 4L << 30, 2), 40, 2),
+                                        Map.of("gpu", "a100", "zone", "2"),
+                                        Settings.Node.ALL_ROLES),
+                                new ClusterSettings(
+                                        "lab",
+                                        directory.resolve("keys"),
+                                        Optional.of(InetAddress.ofLiteral("192.168.1.7")),
+                                        7002,
+                                        7000,
+                                        List.of(
+                                                new Candidate("n2", 7443),
+                                                new Candidate("10.0.0.3", 7001),
+                                                new Candidate("fe80::1", 9),
+                                                new Candidate("fe80::2", 7443)),
+                                        Optional.of(directory.resolve("others")),
+                                        ClusterSettings.Mdns.OFF,
+                                        PlacementStrategy.PACK,
+                                        new ClusterSettings.Web(true, List.of(PeerUrl.of("wss://proxy.example/n3"))),
+                                        Optional.of(Duration.ofMinutes(10))),
+                                new Settings.Storage(
+                                        Path.of("/srv/apps"),
+                                        Path.of("/srv/state"),
+                                        Path.of("/run/here"),
+                                        Optional.of(directory.resolve("users-files"))),
+                                new Settings.Sessions(
+                                        new SystemAccountMapping(Map.of("ada", "alovelace", "*", "*")),
+                                        Optional.of("login"),
+                                        new SessionLogSettings(Duration.ofDays(30), true)),
+                                new Settings.Operations(
+                                        Duration.ofMinutes(1),
+                                        Duration.ofHours(2),
+                                        LogFormat.JSON,
+                                        Optional.of(new MailSettings(
+                                                java.net.URI.create("smtp://mail.lab.example:587"),
+                                                true,
+                                                new MailAddress("carrel@lab.example"),
+                                                Optional.of("carrel"),
+                                                Optional.of(directory.resolve("keys")),
                                                 Optional.empty(),
-                                                Duration.ofMinutes(2).plusSeconds(30),
-                                                Optional.empty()),
-                                        App.DEFAULT_START_TIMEOUT),
-                                new App(
-                                                new AppId("quick"),
-                                                new KindId("shiny"),
-                                                "Quick",
+                                                Optional.empty()))),
+                                new Settings.Catalog(
+                                        List.of(
+                                                new App(
+                                                        new AppId("faithful"),
+                                                        new KindId("shiny"),
+                                                        "Old Faithful",
+                                                        "A geyser",
+                                                        Optional.of(directory.toString()),
+                                                        List.of(),
+                                                        Map.of("LANG", "C.UTF-8", "N", "5"),
+                                                        new Resources(200, 300L << 20),
+                                                        new Audience(Set.of(new UserId("ada")), Set.of("stats", "no"))
+                                                                .managedBy(Set.of("ben", "lecturers")),
+                                                        new IdlePolicy(
+                                                                Optional.of(Duration.ofHours(1)),
+                                                                Duration.ofMinutes(10),
+                                                                Optional.of(Duration.ofDays(2))),
+                                                        Duration.ofSeconds(90),
+                                                        Optional.of(Duration.ofSeconds(90)),
+                                                        new App.Where(Map.of("gpu", "a100"), Optional.of(true)),
+                                                        Optional.empty(),
+                                                        Optional.empty(),
+                                                        Launching.ORDINARY,
+                                                        Quota.NONE,
+                                                        Optional.empty(),
+                                                        Optional.of("Statistics"),
+                                                        Choices.NONE),
+                                                new App(
+                                                        new AppId("tool"),
+                                                        new KindId("web"),
+                                                        "Tool",
+                                                        "",
+                                                        Optional.empty(),
+                                                        List.of("python3", "-m", "http.server", "{port}"),
+                                                        Map.of(),
+                                                        AppReader.DEFAULT_DEMAND,
+                                                        Audience.EVERYBODY,
+                                                        new IdlePolicy(
+                                                                Optional.empty(),
+                                                                Duration.ofMinutes(2)
+                                                                        .plusSeconds(30),
+                                                                Optional.empty()),
+                                                        App.DEFAULT_START_TIMEOUT),
+                                                new App(
+                                                                new AppId("quick"),
+                                                                new KindId("shiny"),
+                                                                "Quick",
+                                                                "",
+                                                                Optional.empty(),
+                                                                List.of(),
+                                                                Map.of(),
+                                                                AppReader.DEFAULT_DEMAND,
+                                                                Audience.EVERYBODY,
+                                                                IdlePolicy.DEFAULT,
+                                                                App.DEFAULT_START_TIMEOUT)
+                                                        .withLaunching(Launching.ORDINARY
+                                                                .withStartMode(StartMode.FORK)
+                                                                .withSeats(4)
+                                                                .with(new Warm(
+                                                                        3,
+                                                                        20,
+                                                                        Duration.ofHours(2),
+                                                                        List.of(new ExpectedUsers(
+                                                                                "Class",
+                                                                                LocalDateTime.parse("2026-10-05T09:00")
+                                                                                        .atZone(ZoneId.systemDefault())
+                                                                                        .toInstant(),
+                                                                                LocalDateTime.parse("2026-10-05T12:00")
+                                                                                        .atZone(ZoneId.systemDefault())
+                                                                                        .toInstant(),
+                                                                                9)))))
+                                                        .withQuota(new Quota(
+                                                                Optional.of(2),
+                                                                Optional.of(30),
+                                                                Optional.of(Duration.ofHours(20)))),
+                                                new App(
+                                                        new AppId("open"),
+                                                        new KindId("web"),
+                                                        "Open",
+                                                        "",
+                                                        Optional.empty(),
+                                                        List.of(),
+                                                        Map.of(),
+                                                        AppReader.DEFAULT_DEMAND,
+                                                        new Audience(Set.of(), Set.of(), Optional.of(new Visitors(20)))
+                                                                .embeddedIn(List.of("https://www.example.org")),
+                                                        new IdlePolicy(
+                                                                Optional.of(Duration.ofMinutes(15)),
+                                                                Duration.ofMinutes(5),
+                                                                Optional.empty(),
+                                                                true),
+                                                        App.DEFAULT_START_TIMEOUT),
+                                                new App(
+                                                                new AppId("there"),
+                                                                new KindId("web"),
+                                                                "There",
+                                                                "",
+                                                                Optional.empty(),
+                                                                List.of(),
+                                                                Map.of(),
+                                                                AppReader.DEFAULT_DEMAND,
+                                                                Audience.EVERYBODY,
+                                                                IdlePolicy.DEFAULT,
+                                                                App.DEFAULT_START_TIMEOUT)
+                                                        .withSource(new Source(
+                                                                "https://git.example.org/a.git",
+                                                                COMMIT,
+                                                                List.of("make")))),
+                                        List.of(new MachineApp(
+                                                new AppId("desk"),
+                                                "rstudio",
+                                                "Desk",
                                                 "",
-                                                Optional.empty(),
-                                                List.of(),
+                                                new Audience(Set.of(), Set.of("staff")))),
+                                        new GroupRules(Map.of(
+                                                "students",
+                                                new GroupRule(
+                                                        Optional.of(Duration.ofMinutes(30)),
+                                                        Optional.of(Duration.ofHours(4)),
+                                                        new Quota(
+                                                                Optional.of(1),
+                                                                Optional.of(60),
+                                                                Optional.of(Duration.ofHours(10)))),
+                                                "staff",
+                                                new GroupRule(
+                                                        Optional.of(Quota.UNLIMITED_TIME),
+                                                        Optional.empty(),
+                                                        new Quota(
+                                                                Optional.of(Quota.UNLIMITED_SESSIONS),
+                                                                Optional.empty(),
+                                                                Optional.of(Quota.UNLIMITED_TIME))))),
+                                        new Branding(
+                                                "Statistics Lab",
+                                                Optional.of(directory
+                                                        .resolve("house.svg")
+                                                        .toString()),
+                                                AccentColor.of("#7a1f3d"),
+                                                List.of("fr", "en"),
+                                                "Help desk, help@lab.example")),
+                                Map.of())
+                        .with(
+                                CompatibilitySettings.SECTION,
+                                new CompatibilitySettings(
+                                        Optional.of(new MaatSettings(
+                                                new Listen("0.0.0.0", 8786),
+                                                "rsession2",
+                                                2,
+                                                Duration.ofSeconds(20),
+                                                List.of(Settings.network("10.0.0.0/8")))),
+                                        true,
+                                        Optional.of("https://arena.example/app"),
+                                        new CompatibilitySettings.PiCluster(
+                                                true, List.of(Settings.network("192.168.86.0/24")))))
+                        .with(PoolSettings.SECTION, List.of())
+                        .with(
+                                ReplicaSettings.SECTION,
+                                Optional.of(new ReplicaLimits(Duration.ofMinutes(10), 5 << 20, 30)))
+                        .with(
+                                LedgerSettings.SECTION,
+                                new LedgerSettings(
+                                        Duration.ofDays(90),
+                                        Optional.of(new LedgerSettings.Database(
+                                                "jdbc:postgresql://db.lab.example/carrel",
+                                                Optional.of("carrel"),
+                                                Optional.of(directory.resolve("keys")))),
+                                        new Prices(40_000, 1_000_000)))
+                        .with(
+                                NotifySettings.SECTION,
+                                new NotifySettings(
+                                        Optional.of(java.net.URI.create("https://chat.lab.example/hooks/abc")),
+                                        WebhookFormat.JSON,
+                                        List.of(new MailAddress("ada@lab.example"))))
+                        .with(
+                                BackupSettings.SECTION,
+                                Optional.of(new BackupSettings(
+                                        directory.resolve("backups"),
+                                        RECIPIENT,
+                                        LocalTime.of(4, 30),
+                                        Duration.ofHours(12),
+                                        3)))
+                        .with(
+                                PublishingReader.SECTION,
+                                new PublishingRules(
+                                        new Audience(Set.of(new UserId("ben")), Set.of("staff")),
+                                        new Resources(50, 512L << 20),
+                                        Optional.of(2L << 30),
+                                        Duration.ofMinutes(2),
+                                        1L << 30,
+                                        Duration.ofHours(2),
+                                        8L << 30,
+                                        Optional.of("file:///srv/cran"),
+                                        Optional.of("https://pypi.lab.example/simple")))
+                        .with(
+                                NoticeReader.SECTION,
+                                List.of(
+                                        new Notice(
+                                                "Maintenance at 18:00",
+                                                Map.of("en", "Maintenance at 18:00", "fr", "Entretien à 18 h"),
+                                                Notice.Kind.WARNING,
+                                                Optional.of(CalendarReader.instant("2026-10-05T09:00")),
+                                                Optional.of(CalendarReader.instant("2026-10-05T19:00"))),
+                                        new Notice(
+                                                "New: R 4.5",
                                                 Map.of(),
-                                                AppReader.DEFAULT_DEMAND,
-                                                Audience.EVERYBODY,
-                                                IdlePolicy.DEFAULT,
-                                                App.DEFAULT_START_TIMEOUT)
-                                        .withLaunching(Launching.ORDINARY
-                                                .withStartMode(StartMode.FORK)
-                                                .withSeats(4)
-                                                .with(new Warm(
-                                                        3,
-                                                        20,
-                                                        Duration.ofHours(2),
-                                                        List.of(new ExpectedUsers(
-                                                                "Class",
-                                                                LocalDateTime.parse("2026-10-05T09:00")
-                                                                        .atZone(ZoneId.systemDefault())
-                                                                        .toInstant(),
-                                                                LocalDateTime.parse("2026-10-05T12:00")
-                                                                        .atZone(ZoneId.systemDefault())
-                                                                        .toInstant(),
-                                                                9)))))
-                                        .withQuota(new Quota(
-                                                Optional.of(2), Optional.of(30), Optional.of(Duration.ofHours(20)))),
-                                new App(
-                                        new AppId("open"),
-                                        new KindId("web"),
-                                        "Open",
-                                        "",
-                                        Optional.empty(),
-                                        List.of(),
-                                        Map.of(),
-                                        AppReader.DEFAULT_DEMAND,
-                                        new Audience(Set.of(), Set.of(), Optional.of(new Visitors(20)))
-                                                .embeddedIn(List.of("https://www.example.org")),
-                                        new IdlePolicy(
-                                                Optional.of(Duration.ofMinutes(15)),
-                                                Duration.ofMinutes(5),
+                                                Notice.Kind.INFO,
                                                 Optional.empty(),
-                                                true),
-                                        App.DEFAULT_START_TIMEOUT),
-                                new App(
-                                                new AppId("there"),
-                                                new KindId("web"),
-                                                "There",
-                                                "",
-                                                Optional.empty(),
-                                                List.of(),
-                                                Map.of(),
-                                                AppReader.DEFAULT_DEMAND,
-                                                Audience.EVERYBODY,
-                                                IdlePolicy.DEFAULT,
-                                                App.DEFAULT_START_TIMEOUT)
-                                        .withSource(
-                                                new Source("https://git.example.org/a.git", COMMIT, List.of("make")))),
-                        List.of(new MachineApp(
-                                new AppId("desk"), "rstudio", "Desk", "", new Audience(Set.of(), Set.of("staff")))),
-                        new GroupRules(Map.of(
-                                "students",
-                                new GroupRule(
-                                        Optional.of(Duration.ofMinutes(30)),
-                                        Optional.of(Duration.ofHours(4)),
-                                        new Quota(Optional.of(1), Optional.of(60), Optional.of(Duration.ofHours(10)))),
-                                "staff",
-                                new GroupRule(
-                                        Optional.of(Quota.UNLIMITED_TIME),
-                                        Optional.empty(),
-                                        new Quota(
-                                                Optional.of(Quota.UNLIMITED_SESSIONS),
-                                                Optional.empty(),
-                                                Optional.of(Quota.UNLIMITED_TIME))))),
-                        new LedgerSettings(
-                                Duration.ofDays(90),
-                                Optional.of(new LedgerSettings.Database(
-                                        "jdbc:postgresql://db.lab.example/carrel",
-                                        Optional.of("carrel"),
-                                        Optional.of(directory.resolve("keys")))),
-                                new Prices(40_000, 1_000_000)),
-                        new NotifySettings(
-                                Optional.of(java.net.URI.create("https://chat.lab.example/hooks/abc")),
-                                WebhookFormat.JSON,
-                                List.of(new MailAddress("ada@lab.example"))),
-                        Optional.of(new MailSettings(
-                                java.net.URI.create("smtp://mail.lab.example:587"),
-                                true,
-                                new MailAddress("carrel@lab.example"),
-                                Optional.of("carrel"),
-                                Optional.of(directory.resolve("keys")),
-                                Optional.empty(),
-                                Optional.empty())),
-                        Optional.of(new BackupSettings(
-                                directory.resolve("backups"), RECIPIENT, LocalTime.of(4, 30), Duration.ofHours(12), 3)),
-                        new PublishingRules(
-                                new Audience(Set.of(new UserId("ben")), Set.of("staff")),
-                                new Resources(50, 512L << 20),
-                                Optional.of(2L << 30),
-                                Duration.ofMinutes(2),
-                                1L << 30,
-                                Duration.ofHours(2),
-                                8L << 30,
-                                Optional.of("file:///srv/cran"),
-                                Optional.of("https://pypi.lab.example/simple")),
-                        new SessionLogSettings(Duration.ofDays(30), true),
-                        new Branding(
-                                "Statistics Lab",
-                                Optional.of(directory.resolve("house.svg").toString()),
-                                AccentColor.of("#7a1f3d"),
-                                List.of("fr", "en"),
-                                "Help desk, help@lab.example"),
-                        List.of(
-                                new Notice(
-                                        "Maintenance at 18:00",
-                                        Map.of("en", "Maintenance at 18:00", "fr", "Entretien à 18 h"),
-                                        Notice.Kind.WARNING,
-                                        Optional.of(CalendarReader.instant("2026-10-05T09:00")),
-                                        Optional.of(CalendarReader.instant("2026-10-05T19:00"))),
-                                new Notice(
-                                        "New: R 4.5",
-                                        Map.of(),
-                                        Notice.Kind.INFO,
-                                        Optional.empty(),
-                                        Optional.empty()))));
+                                                Optional.empty()))));
     }
 
     @Test
@@ -618,10 +664,10 @@ class SettingsTest {
     void every_key_of_the_reader_can_be_given_by_variable() {
         SectionReader sectionReader = new SectionReader(
                 SettingsTree.Fields.empty(SourcePosition.of("x")), "", new SettingsReport.Collector());
-        for (String path : SettingsOverrides.PATHS)
+        for (String path : SettingsOverrides.paths(Features.ALL.schema()))
             assertThat(SettingsOverrides.variableOf(List.of(path.split("\\.")))).matches("CARREL_[A-Z_]+");
         // Check the keys one at a time, because there are more keys than a report can hold findings.
-        for (String path : SettingsOverrides.PATHS)
+        for (String path : SettingsOverrides.paths(Features.ALL.schema()))
             assertThat(fixture().flag(path, "[").findings())
                     .noneMatch(line -> line.contains("unknown key"))
                     .anyMatch(line -> line.startsWith("--" + path + ":"));

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.carrel.cli.CarrelCommand;
 import org.carrel.cli.CommandEnvironment;
+import org.carrel.main.Features;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,7 +67,7 @@ class PublishCommandTest {
                 List::of,
                 _ -> typed,
                 _ -> Optional.empty());
-        return CarrelCommand.execute(environment, Map.of(), arguments);
+        return CarrelCommand.execute(environment, Features.ALL.commands(), arguments);
     }
 
     private String runSuccessfully(String... arguments) {

@@ -36,7 +36,7 @@ class MainTest {
                         here.localSockets(),
                         here.prompt(),
                         here.promptSecret()),
-                Main.localCommands(Optional.empty()),
+                Main.commands(Optional.empty()),
                 arguments);
         return output.toString(StandardCharsets.UTF_8);
     }

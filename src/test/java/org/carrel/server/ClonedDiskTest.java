@@ -6,14 +6,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.carrel.cluster.trust.NodeIdentity;
-import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.config.Settings;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.feature.usage.UsageLedger;
+import org.carrel.main.Features;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,8 +69,7 @@ class ClonedDiskTest {
 
     private Settings settings() throws Exception {
         Path file = Files.writeString(temp.resolve("carrel.yaml"), "state-directory: state\nrun-directory: /tmp/r\n");
-        return switch (Configuration.forThisProcess(Optional.of(file), Map.of(), new KindRegistry(false).traits())
-                .load()) {
+        return switch (Features.ALL.configuration(Optional.of(file)).load()) {
             case Loaded.Usable(var settings, var report) -> settings;
             case Loaded.Unusable(var report) -> throw new AssertionError(report.pretty());
         };

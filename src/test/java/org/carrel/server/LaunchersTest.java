@@ -7,11 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Map;
 import java.util.Optional;
-import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.config.Settings;
+import org.carrel.main.Features;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +36,7 @@ class LaunchersTest {
         Files.setAttribute(login, "unix:mode", 0600);
         Settings settings = settings();
         try (Launchers launchers = Launchers.start(Optional.empty(), settings, temp.resolve("uids"))) {
-            launchers.transferOwnership(settings);
+            launchers.transferOwnership(settings, Features.ALL);
         }
         Object carrels = Files.getAttribute(Launchers.agentDirectory(settings), "unix:gid");
         assertThat(Files.getAttribute(login, "unix:gid")).isEqualTo(carrels);
@@ -51,7 +50,7 @@ class LaunchersTest {
                 temp.resolve("passwd"),
                 "jm:x:1000:1000:J\u00fcrgen M:/home/jm:/bin/sh\ncarrel:x:990:991::/:/bin/false\n"
                         .getBytes(StandardCharsets.ISO_8859_1));
-        assertThat(Launchers.account(passwd)).isEqualTo(new Launchers.Account(990, 991));
+        assertThat(ServiceAccount.find(passwd)).isEqualTo(new ServiceAccount(990, 991));
     }
 
     private Settings settings() throws Exception {
@@ -60,8 +59,7 @@ class LaunchersTest {
                 run-directory: r
                 node: {docker: {login: docker.json}}
                 """);
-        return switch (Configuration.forThisProcess(Optional.of(file), Map.of(), new KindRegistry(false).traits())
-                .load()) {
+        return switch (Features.ALL.configuration(Optional.of(file)).load()) {
             case Loaded.Usable(var settings, var _) -> settings;
             case Loaded.Unusable(var report) -> throw new AssertionError(report.pretty());
         };

@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
-import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.config.Settings;
+import org.carrel.main.Features;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,8 +33,7 @@ class SettingsMappingTest {
 
     private Settings settings(String text) throws Exception {
         Path file = Files.writeString(directory.resolve("carrel.yaml"), text);
-        return switch (Configuration.forThisProcess(Optional.of(file), Map.of(), new KindRegistry(false).traits())
-                .load()) {
+        return switch (Features.ALL.configuration(Optional.of(file)).load()) {
             case Loaded.Usable(var settings, var _) -> settings;
             case Loaded.Unusable(var report) -> throw new AssertionError(report.pretty());
         };

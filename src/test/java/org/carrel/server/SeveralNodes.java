@@ -3,12 +3,12 @@ package org.carrel.server;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.config.Configuration;
 import org.carrel.config.Settings;
+import org.carrel.main.Features;
 
 /// Runs several nodes in one JVM. Each node has the same components, sockets, files and starter as with `carrel up
 /// --config FILE`, but does not support hot restarts.
@@ -24,25 +24,32 @@ public final class SeveralNodes {
     /// Runs until the process receives a signal. Sessions keep running afterward.
     /// @param files the settings file of each node
     public static void main(String[] files) throws Exception {
-        KindRegistry plugIns = KindRegistry.ofThisMachine();
+        KindRegistry plugIns = Features.ALL.kinds(Privileges.isRoot());
         List<Node> nodes = new ArrayList<>();
-        for (String file : files) nodes.add(asRoot(Path.of(file), plugIns));
+        for (String file : files) nodes.add(asRoot(Path.of(file)));
         // Dropping root privileges affects the whole process.
-        nodes.getLast().launchers().dropRootPrivileges(nodes.getLast().settings());
+        nodes.getLast().launchers().dropRootPrivileges(nodes.getLast().settings(), Features.ALL);
         for (Node node : nodes)
-            Server.open(node.settings(), node.configuration(), plugIns, node.launchers(), node.clusterKey(), List.of())
+            new Server(
+                            Features.ALL,
+                            node.settings(),
+                            node.configuration(),
+                            plugIns,
+                            node.launchers(),
+                            node.clusterKey(),
+                            List.of())
                     .gateway()
                     .accept();
         new CountDownLatch(1).await();
     }
 
-    private static Node asRoot(Path file, KindRegistry plugIns) throws Exception {
-        Configuration configuration = Configuration.forThisProcess(Optional.of(file), Map.of(), plugIns.traits());
+    private static Node asRoot(Path file) throws Exception {
+        Configuration configuration = Features.ALL.configuration(Optional.of(file));
         if (!(configuration.load() instanceof Configuration.Loaded.Usable(var settings, var _)))
             throw new StartException("not usable: " + file);
         Launchers launchers =
                 Launchers.start(RootPreloader.start(), settings, Launchers.uids(settings.stateDirectory()));
-        launchers.transferOwnership(settings);
+        launchers.transferOwnership(settings, Features.ALL);
         return new Node(settings, configuration, launchers, ClusterServices.loadKey(settings));
     }
 }

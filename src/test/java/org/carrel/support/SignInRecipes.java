@@ -5,14 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.carrel.config.Configuration;
 import org.carrel.config.ProviderSettings;
-import org.carrel.server.KindRegistry;
+import org.carrel.main.Features;
 
 /// Reads a provider's settings from its recipe in the guide, so that tests run what administrators copy.
 public final class SignInRecipes {
@@ -27,8 +26,7 @@ public final class SignInRecipes {
         Files.writeString(directory.resolve(name + ".secret"), "secret");
         Path file = Files.writeString(
                 directory.resolve("carrel.yaml"), "sign-in:\n  providers:\n" + changes.apply(recipe.group()));
-        return switch (Configuration.forThisProcess(Optional.of(file), Map.of(), new KindRegistry(false).traits())
-                .load()) {
+        return switch (Features.ALL.configuration(Optional.of(file)).load()) {
             case Configuration.Loaded.Usable usable ->
                 usable.settings().providers().getFirst();
             case Configuration.Loaded.Unusable(var report) -> throw new AssertionError(report.pretty());

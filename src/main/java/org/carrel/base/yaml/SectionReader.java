@@ -25,6 +25,9 @@ public final class SectionReader {
     private final SettingsReport.Collector findings;
     private final Set<String> known = new LinkedHashSet<>();
 
+    /// The core and a feature may read the same subsection, and must then share its known keys.
+    private final Map<String, Optional<SectionReader>> subsections = new LinkedHashMap<>();
+
     /// @param path the dotted path of the section, or an empty string for the top level
     public SectionReader(Fields fields, String path, SettingsReport.Collector findings) {
         this.fields = fields;
@@ -230,6 +233,10 @@ public final class SectionReader {
     /// Returns a reader for a subsection, or empty if the key is absent. A value that is not a section is reported
     /// and treated as absent.
     public Optional<SectionReader> section(String key) {
+        return subsections.computeIfAbsent(key, this::openSection);
+    }
+
+    private Optional<SectionReader> openSection(String key) {
         return tree(key).flatMap(tree -> {
             if (tree instanceof Fields inner) return Optional.of(new SectionReader(inner, nameOf(key), findings));
             if (tree instanceof Text text && text.isNull())

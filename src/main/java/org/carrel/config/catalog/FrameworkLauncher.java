@@ -7,6 +7,9 @@ import org.carrel.domain.app.App;
 
 /// Starts an app from its directory in the same way as a published app (ADR 63).
 public interface FrameworkLauncher {
+    FrameworkLauncher NONE =
+            (_, _, _) -> new Unavailable("this build of Carrel cannot detect frameworks; set `command`");
+
     /// Reads the app's directory, and may block for a moment.
     /// @param sessionDirectory where the scripts will be stored
     Result prepare(App app, Path directory, Path sessionDirectory);

@@ -6,12 +6,18 @@ import java.util.List;
 import org.carrel.base.mail.Mail;
 import org.carrel.base.mail.Mailer;
 import org.carrel.config.Settings;
+import org.carrel.config.SettingsSection;
 import org.carrel.domain.user.MailAddress;
 import org.carrel.server.Feature;
 import org.carrel.server.NodeContext;
 
 /// Notifies administrators by webhook or email when a node stops responding.
 public final class AlertsFeature implements Feature {
+    @Override
+    public List<SettingsSection<?>> settings() {
+        return List.of(NotifySettings.SECTION);
+    }
+
     @Override
     public Startup open(NodeContext node) {
         return running -> {
@@ -24,14 +30,14 @@ public final class AlertsFeature implements Feature {
 
     private static List<Notifier.Channel> channels(Settings settings) throws IOException {
         List<Notifier.Channel> channels = new ArrayList<>();
-        settings.notification()
+        settings.of(NotifySettings.SECTION)
                 .webhook()
                 .ifPresent(address -> channels.add(
-                        new Webhook(address, settings.notification().format())));
+                        new Webhook(address, settings.of(NotifySettings.SECTION).format())));
         if (settings.mail().isEmpty()) return channels;
         Mailer mailer = Mailer.create(settings.mail().get());
         // Use one channel per recipient, so that an invalid address does not block the others.
-        for (MailAddress to : settings.notification().mail())
+        for (MailAddress to : settings.of(NotifySettings.SECTION).mail())
             channels.add(notification -> mailer.send(new Mail(to, notification.subject(), notification.text())));
         return channels;
     }

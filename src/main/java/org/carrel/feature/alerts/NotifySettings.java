@@ -1,12 +1,15 @@
 package org.carrel.feature.alerts;
 
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.carrel.base.mail.MailSettings;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.config.Settings;
+import org.carrel.config.SettingsSection;
 import org.carrel.domain.user.MailAddress;
 
 /// The settings for notifying administrators when a node stops responding.
@@ -15,13 +18,21 @@ import org.carrel.domain.user.MailAddress;
 /// @param mail the recipients of notification emails
 public record NotifySettings(Optional<URI> webhook, WebhookFormat format, List<MailAddress> mail) {
     public static final NotifySettings NONE = new NotifySettings(Optional.empty(), WebhookFormat.JSON, List.of());
+    public static final SettingsSection<NotifySettings> SECTION =
+            new SettingsSection<>("notify.webhook", "notify.webhook-format", "notify.mail") {
+                @Override
+                protected NotifySettings read(SectionReader top, Path base, Settings core) {
+                    return NotifySettings.read(top.sectionOrEmpty("notify"), top.has("mail"));
+                }
+            };
+
     private static final Pattern WEBHOOK = Pattern.compile("https?://[^\\s/@]+(/\\S*)?");
 
     public NotifySettings {
         mail = List.copyOf(mail);
     }
 
-    public static NotifySettings read(SectionReader section, boolean canSendMail) {
+    private static NotifySettings read(SectionReader section, boolean canSendMail) {
         Optional<URI> webhook = section.value("webhook", NotifySettings::webhook);
         WebhookFormat format = section.value("webhook-format", WebhookFormat::parse)
                 .or(() -> webhook.map(WebhookFormat::of))

@@ -1,11 +1,20 @@
 package org.carrel.feature.backup;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Optional;
 import org.carrel.base.AlertSource;
+import org.carrel.cli.CommandGroup;
+import org.carrel.cli.Subcommand;
 import org.carrel.cluster.rpc.NodeProtocol;
+import org.carrel.config.Settings;
+import org.carrel.config.SettingsSection;
 import org.carrel.feature.backup.age.AgeRecipient;
+import org.carrel.feature.backup.cli.BackupCommand;
+import org.carrel.feature.backup.cli.RestoreCommand;
 import org.carrel.feature.backup.service.BackupCalls;
 import org.carrel.feature.backup.service.BackupSchedule;
 import org.carrel.feature.backup.service.BackupScheduler;
@@ -19,11 +28,33 @@ import org.carrel.feature.backup.web.BackupResources;
 import org.carrel.feature.homes.api.HomeLocator;
 import org.carrel.feature.usage.api.LedgerSnapshots;
 import org.carrel.server.Feature;
+import org.carrel.server.FeatureSet;
 import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
+import org.carrel.server.ServiceAccount;
 
 /// Backs up a whole cluster into one encrypted archive, on request or on a schedule, and restores such an archive.
 public final class BackupFeature implements Feature {
+    @Override
+    public List<SettingsSection<?>> settings() {
+        return List.of(BackupSettings.SECTION);
+    }
+
+    @Override
+    public List<Subcommand> commands(FeatureSet features) {
+        return List.of(
+                new Subcommand("backup", CommandGroup.SERVER, 60, BackupCommand::new),
+                new Subcommand("restore", CommandGroup.SERVER, 70, _ -> new RestoreCommand(features)));
+    }
+
+    @Override
+    public void prepareAsRoot(Settings settings, ServiceAccount account) throws IOException {
+        // An existing backup directory keeps its owner, because it may belong to another user.
+        Optional<Path> missing =
+                settings.of(BackupSettings.SECTION).map(BackupSettings::to).filter(Files::notExists);
+        if (missing.isPresent()) account.chownRecursively(missing.get());
+    }
+
     @Override
     public void addCalls(NodeProtocol protocol) {
         BackupCalls.addTo(protocol);
@@ -54,7 +85,7 @@ public final class BackupFeature implements Feature {
                 NodeBackup.singlePartSource(output -> cluster.write(output).missing())));
         running.web().addRoutes(new BackupResources(archive, node.audit).routes());
 
-        node.settings.backup().ifPresent(settings -> {
+        node.settings.of(BackupSettings.SECTION).ifPresent(settings -> {
             BackupScheduler schedule = node.closer.add(BackupScheduler.open(plan(settings), cluster, node.time));
             node.extensions.provide(AlertSource.class, schedule::activeAlerts);
         });

@@ -1,9 +1,11 @@
 package org.carrel.feature.compat;
 
 import java.io.IOException;
+import java.util.List;
 import org.carrel.cluster.membership.Membership;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.Settings;
+import org.carrel.config.SettingsSection;
 import org.carrel.domain.route.Addresses;
 import org.carrel.feature.compat.maat.MaatPort;
 import org.carrel.feature.compat.picluster.PiClusterApi;
@@ -13,14 +15,22 @@ import org.carrel.feature.compat.shinyproxy.ShinyProxyApi;
 import org.carrel.feature.compat.shinyproxy.ShinyProxySessionExtras;
 import org.carrel.server.Feature;
 import org.carrel.server.NodeContext;
+import org.carrel.server.PortalCompatibility;
 import org.carrel.server.SettingsMapping;
 import org.carrel.session.SessionExtras;
 
 /// Serves the APIs of ShinyProxy, Maât and the Raspberry Pi cluster, so that their clients keep working.
 public final class CompatibilityFeature implements Feature {
     @Override
+    public List<SettingsSection<?>> settings() {
+        return List.of(CompatibilitySettings.SECTION);
+    }
+
+    @Override
     public Startup open(NodeContext node) {
-        CompatibilitySettings settings = node.settings.compatibility();
+        CompatibilitySettings settings = node.settings.of(CompatibilitySettings.SECTION);
+        node.extensions.provide(
+                PortalCompatibility.class, new PortalCompatibility(settings.defaultUrl(), settings.shinyProxy()));
         if (settings.shinyProxy())
             node.extensions.provide(SessionExtras.class, new ShinyProxySessionExtras(node.users.directory::groupsOf));
         return running -> {

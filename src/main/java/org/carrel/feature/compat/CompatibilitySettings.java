@@ -1,11 +1,15 @@
 package org.carrel.feature.compat;
 
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.config.Settings;
+import org.carrel.config.SettingsCheck;
+import org.carrel.config.SettingsSection;
 import org.carrel.domain.machine.AddressRange;
 import org.carrel.feature.compat.maat.MaatSettings;
 
@@ -17,6 +21,43 @@ public record CompatibilitySettings(
         Optional<MaatSettings> maat, boolean shinyProxy, Optional<String> defaultUrl, PiCluster piCluster) {
     public static final CompatibilitySettings NONE =
             new CompatibilitySettings(Optional.empty(), false, Optional.empty(), new PiCluster(false, List.of()));
+    public static final SettingsSection<CompatibilitySettings> SECTION =
+            new SettingsSection<>(
+                    "compat",
+                    "faces.default-url",
+                    "faces.maat.listen",
+                    "faces.maat.process",
+                    "faces.maat.processes-per-user",
+                    "faces.maat.request-life",
+                    "faces.maat.from",
+                    "faces.picluster.original-format",
+                    "faces.picluster.from") {
+                @Override
+                protected CompatibilitySettings read(SectionReader top, Path base, Settings core) {
+                    return CompatibilitySettings.read(top);
+                }
+
+                @Override
+                protected List<String> warnings(Settings settings, SettingsCheck.MachineChecks checks) {
+                    if (settings.of(this).piCluster().from().isEmpty()) return List.of();
+                    return List.of(
+                            "faces.picluster.from allows every program on those networks to list the nodes and change"
+                                    + " their service records without a token. This includes users'"
+                                    + " sessions that run on those networks");
+                }
+
+                @Override
+                protected List<String> summary(Settings settings) {
+                    List<String> lines = new ArrayList<>();
+                    settings.of(this)
+                            .maat()
+                            .ifPresent(maat -> lines.add("serves Maât load balancers on " + maat.listen()
+                                    + ", counting processes named " + maat.process()));
+                    if (settings.of(this).shinyProxy()) lines.add("ShinyProxy compatibility is enabled");
+                    return lines;
+                }
+            };
+
     private static final Pattern URL = Pattern.compile("https?://[A-Za-z0-9.\\[\\]:-]{1,255}(/[!-~&&[^?#]]{0,500})?");
     private static final String SHINY_PROXY = "shinyproxy";
 
@@ -29,7 +70,7 @@ public record CompatibilitySettings(
         }
     }
 
-    public static CompatibilitySettings read(SectionReader top) {
+    private static CompatibilitySettings read(SectionReader top) {
         SectionReader section = top.sectionOrEmpty("faces");
         CompatibilitySettings read = new CompatibilitySettings(
                 section.section("maat").map(MaatSettings::read),

@@ -1,8 +1,13 @@
 package org.carrel.feature.fronts;
 
 import java.io.IOException;
+import java.util.List;
+import org.carrel.cli.CommandGroup;
+import org.carrel.cli.Subcommand;
 import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.cluster.transport.FrontTunnels;
+import org.carrel.feature.fronts.cli.RserveCommand;
+import org.carrel.feature.fronts.cli.TunnelCommand;
 import org.carrel.feature.fronts.service.ConnectionCalls;
 import org.carrel.feature.fronts.service.FrontMetrics;
 import org.carrel.feature.fronts.service.Fronts;
@@ -10,6 +15,7 @@ import org.carrel.feature.fronts.service.NodeConnections;
 import org.carrel.feature.fronts.web.ConnectionResources;
 import org.carrel.server.ClusterServices;
 import org.carrel.server.Feature;
+import org.carrel.server.FeatureSet;
 import org.carrel.server.NodeContext;
 import org.carrel.server.OpenConnections;
 import org.carrel.server.RunningNode;
@@ -20,6 +26,13 @@ import org.carrel.session.agent.FrontConnectionList;
 
 /// Opens TCP ports for services that do not use HTTP, such as Rserve, and balances connections across their replicas.
 public final class FrontsFeature implements Feature {
+    @Override
+    public List<Subcommand> commands(FeatureSet features) {
+        return List.of(
+                new Subcommand("tunnel", CommandGroup.USERS, 110, TunnelCommand::new),
+                new Subcommand("rserve", CommandGroup.ADMINISTRATORS, 100, RserveCommand::new));
+    }
+
     @Override
     public void addCalls(NodeProtocol protocol) {
         ConnectionCalls.addTo(protocol);

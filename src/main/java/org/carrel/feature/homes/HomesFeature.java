@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.base.AlertSource;
+import org.carrel.cli.CommandGroup;
+import org.carrel.cli.Subcommand;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.legacy.LegacyHomeDigest;
 import org.carrel.cluster.rpc.NodeProtocol;
@@ -16,6 +19,7 @@ import org.carrel.cluster.trust.NodeIdentity;
 import org.carrel.cluster.trust.Role;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.Settings;
+import org.carrel.config.SettingsSection;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.placement.HomeLocations;
@@ -23,6 +27,7 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.api.HomeLocator;
+import org.carrel.feature.homes.cli.HomeCommand;
 import org.carrel.feature.homes.legacy.LegacyHomes;
 import org.carrel.feature.homes.model.ReplicaLimits;
 import org.carrel.feature.homes.service.ClusterReplicas;
@@ -45,6 +50,7 @@ import org.carrel.launch.storage.StoredCopies;
 import org.carrel.server.AppServices;
 import org.carrel.server.ClusterServices;
 import org.carrel.server.Feature;
+import org.carrel.server.FeatureSet;
 import org.carrel.server.Launchers;
 import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
@@ -55,6 +61,16 @@ import org.carrel.session.Homes;
 public final class HomesFeature implements Feature {
     /// How often homes are checked on a node without replicas. A change to an account triggers a check at once.
     private static final Duration CARETAKER_INTERVAL = Duration.ofMinutes(5);
+
+    @Override
+    public List<SettingsSection<?>> settings() {
+        return List.of(ReplicaSettings.SECTION);
+    }
+
+    @Override
+    public List<Subcommand> commands(FeatureSet features) {
+        return List.of(new Subcommand("home", CommandGroup.ADMINISTRATORS, 80, HomeCommand::new));
+    }
 
     @Override
     public void addCalls(NodeProtocol protocol) {
@@ -106,7 +122,7 @@ public final class HomesFeature implements Feature {
             if (session.state().isLive()) homes.recordStart(session.key());
         HomeService service = node.closer.add(new LocalHomeService(
                 homes, launcher.homes().orElseThrow(), launcher.copies(), cluster.views, cluster.nodes, node.time));
-        Optional<ReplicaLimits> limits = node.settings.replicas();
+        Optional<ReplicaLimits> limits = node.settings.of(ReplicaSettings.SECTION);
         Optional<ReplicaService> replicas = Optional.empty();
         if (limits.isPresent() && cluster.trust().isPresent() && cluster.roles().contains(Role.AGENT))
             replicas = Optional.of(startReplication(node, cluster, homes, limits.get()));
@@ -152,7 +168,7 @@ public final class HomesFeature implements Feature {
                         views,
                         node.time),
                 replicator
-                        .flatMap(_ -> node.settings.replicas())
+                        .flatMap(_ -> node.settings.of(ReplicaSettings.SECTION))
                         .map(Replicator::interval)
                         .orElse(CARETAKER_INTERVAL)));
         node.extensions.provide(AlertSource.class, caretaker);

@@ -1,5 +1,6 @@
 package org.carrel.feature.notices;
 
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,18 +12,32 @@ import org.carrel.base.yaml.SectionReader;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.config.CalendarReader;
 import org.carrel.config.PortalReader;
+import org.carrel.config.Settings;
+import org.carrel.config.SettingsSection;
 import org.carrel.feature.notices.Notice.Kind;
 
 /// Reads the `notices` section, which contains messages for all users. A notice's name is used only within the settings
 /// file.
 public final class NoticeReader {
+    public static final SettingsSection<List<Notice>> SECTION = new SettingsSection<>("notices") {
+        @Override
+        protected List<Notice> read(SectionReader top, Path base, Settings core) {
+            return List.copyOf(NoticeReader.read(top));
+        }
+
+        @Override
+        protected boolean isReloadable() {
+            return true;
+        }
+    };
+
     private static final int MAX_NOTICES = 20;
 
     private NoticeReader() {}
 
     /// Reads entries such as `friday: {text: "Maintenance on Friday at 18:00", until: 2026-10-09T20:00, kind:
     /// warning}`.
-    public static List<Notice> read(SectionReader top) {
+    private static List<Notice> read(SectionReader top) {
         SectionReader section = top.sectionOrEmpty("notices");
         if (section.keys().size() > MAX_NOTICES) {
             top.error("notices", "can have at most " + MAX_NOTICES + " notices");

@@ -5,8 +5,17 @@ import java.nio.file.Path;
 import java.util.List;
 import org.carrel.auth.identity.RightsByName;
 import org.carrel.base.AlertSource;
+import org.carrel.cli.CommandGroup;
+import org.carrel.cli.Subcommand;
 import org.carrel.cluster.rpc.NodeProtocol;
+import org.carrel.config.Settings;
+import org.carrel.config.SettingsSection;
 import org.carrel.feature.pools.arena.ArenaPoolApi;
+import org.carrel.feature.pools.cli.ImportPoolEnvCommand;
+import org.carrel.feature.pools.cli.InsideCommand;
+import org.carrel.feature.pools.cli.PoolCommand;
+import org.carrel.feature.pools.cli.PoolsCommand;
+import org.carrel.feature.pools.engine.MachineEngines;
 import org.carrel.feature.pools.legacy.LegacyPoolOverrides;
 import org.carrel.feature.pools.service.ClusterPools;
 import org.carrel.feature.pools.service.OrderKey;
@@ -20,9 +29,11 @@ import org.carrel.feature.pools.web.PoolResources;
 import org.carrel.feature.usage.api.MachineRuns;
 import org.carrel.server.ClusterServices;
 import org.carrel.server.Feature;
+import org.carrel.server.FeatureSet;
 import org.carrel.server.Launchers;
 import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
+import org.carrel.server.ServiceAccount;
 import org.carrel.server.WebServices;
 import org.carrel.session.access.Admission;
 import org.carrel.session.access.Machines;
@@ -32,6 +43,25 @@ import org.carrel.session.kind.RStudioDriver;
 /// Rents cloud machines, keeps some of them ready, and gives each user a machine of their own.
 public final class PoolsFeature implements Feature {
     @Override
+    public List<SettingsSection<?>> settings() {
+        return List.of(PoolSettings.SECTION);
+    }
+
+    @Override
+    public List<Subcommand> commands(FeatureSet features) {
+        return List.of(
+                new Subcommand("pools", CommandGroup.ADMINISTRATORS, 110, PoolsCommand::new),
+                new Subcommand("pool", CommandGroup.ADMINISTRATORS, 120, PoolCommand::buildCommandLine),
+                Subcommand.unlisted("inside", _ -> new InsideCommand()),
+                Subcommand.unlisted("import pool-env", _ -> new ImportPoolEnvCommand()));
+    }
+
+    @Override
+    public void prepareAsRoot(Settings settings, ServiceAccount account) throws IOException {
+        if (settings.of(PoolSettings.SECTION).stream().anyMatch(pool -> !pool.demo())) MachineEngines.openEc2();
+    }
+
+    @Override
     public void addCalls(NodeProtocol protocol) {
         PoolCalls.addTo(protocol);
     }
@@ -40,7 +70,8 @@ public final class PoolsFeature implements Feature {
     public Startup open(NodeContext node) throws IOException {
         PoolOverrides overrides = new PoolOverrides(node.store.map(PoolOverrides.TYPE));
         // A machine belongs to a user name, and any name may have one.
-        node.extensions.provide(RightsByName.class, _ -> !node.settings.pools().isEmpty());
+        node.extensions.provide(
+                RightsByName.class, _ -> !node.settings.of(PoolSettings.SECTION).isEmpty());
         return running -> {
             manageOwnPools(node, running, overrides);
             serveUsers(node, running);
@@ -50,8 +81,8 @@ public final class PoolsFeature implements Feature {
     private static void manageOwnPools(NodeContext node, RunningNode running, PoolOverrides overrides)
             throws IOException {
         Agent agent = running.sessions().agent;
-        List<PoolSettings> managed =
-                LocalPools.managed(node.settings.pools(), node.clusterKey, running.cluster()::isGateway);
+        List<PoolSettings> managed = LocalPools.managed(
+                node.settings.of(PoolSettings.SECTION), node.clusterKey, running.cluster()::isGateway);
         if (!managed.isEmpty()) {
             Path directory = Launchers.nodeDirectory(node.settings);
             OrderKey key = LocalPools.orderKey(node.clusterKey, directory);
@@ -67,7 +98,7 @@ public final class PoolsFeature implements Feature {
                     Pools.class, node.closer.add(new LocalPools(managed, directory, key, overrides, runs, node.time)));
         }
         ClusterPools.announce(managed, agent);
-        List<AlertSource.Alert> alerts = LocalPools.alerts(node.settings.pools(), managed);
+        List<AlertSource.Alert> alerts = LocalPools.alerts(node.settings.of(PoolSettings.SECTION), managed);
         node.extensions.provide(AlertSource.class, () -> alerts);
     }
 

@@ -1,19 +1,47 @@
 package org.carrel.feature.publishing;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
 import org.carrel.auth.identity.RightsByName;
+import org.carrel.cli.CommandGroup;
+import org.carrel.cli.Subcommand;
 import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.cluster.store.ReplicatedMap;
+import org.carrel.config.SettingsSection;
+import org.carrel.config.catalog.FrameworkLauncher;
+import org.carrel.feature.publishing.build.DirectoryLauncher;
+import org.carrel.feature.publishing.cli.PublishCommand;
+import org.carrel.feature.publishing.cli.PublishedCommand;
 import org.carrel.feature.publishing.legacy.LegacyApps;
 import org.carrel.feature.publishing.model.AppRecord;
 import org.carrel.feature.publishing.service.PublishedAppStore;
 import org.carrel.feature.publishing.service.PublishingCalls;
+import org.carrel.feature.publishing.service.PublishingReader;
 import org.carrel.server.Feature;
+import org.carrel.server.FeatureSet;
 import org.carrel.server.NodeContext;
 
 /// Lets users upload their own apps, with `carrel publish` or Posit Connect's clients. Carrel builds each version and
 /// distributes it to all nodes.
 public final class PublishingFeature implements Feature {
+    @Override
+    public List<SettingsSection<?>> settings() {
+        return List.of(PublishingReader.SECTION);
+    }
+
+    @Override
+    public List<Subcommand> commands(FeatureSet features) {
+        return List.of(
+                new Subcommand("publish", CommandGroup.PUBLISHERS, 10, PublishCommand::new),
+                new Subcommand("published", CommandGroup.PUBLISHERS, 20, PublishedCommand::commandLine));
+    }
+
+    @Override
+    public Optional<FrameworkLauncher> frameworkLauncher() {
+        return Optional.of(new DirectoryLauncher());
+    }
+
     @Override
     public void addCalls(NodeProtocol protocol) {
         PublishingCalls.addTo(protocol);
@@ -26,7 +54,8 @@ public final class PublishingFeature implements Feature {
         LegacyApps legacyApps = new LegacyApps(node.store, records, node.users.registry);
         node.legacy.add(legacyApps);
         legacyApps.eraseRetiredFilesOfDeletedApps(node.settings.stateDirectory());
-        node.extensions.provide(RightsByName.class, node.settings.publishing().publishers()::lists);
+        node.extensions.provide(
+                RightsByName.class, node.settings.of(PublishingReader.SECTION).publishers()::lists);
         return new PublishingStartup(node, new PublishedAppStore(records, node.users.registry));
     }
 }

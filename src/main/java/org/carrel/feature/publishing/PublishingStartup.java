@@ -20,6 +20,7 @@ import org.carrel.feature.publishing.service.PublishedAppStore;
 import org.carrel.feature.publishing.service.PublishedApps;
 import org.carrel.feature.publishing.service.PublishedCatalog;
 import org.carrel.feature.publishing.service.Publishing;
+import org.carrel.feature.publishing.service.PublishingReader;
 import org.carrel.feature.publishing.service.ReleaseCleanup;
 import org.carrel.feature.publishing.service.ReleaseFetcher;
 import org.carrel.feature.publishing.service.ReleaseFiles;
@@ -58,7 +59,7 @@ final class PublishingStartup implements Feature.Startup {
         this.node = node;
         settings = node.settings;
         time = node.time;
-        PublishingRules rules = settings.publishing();
+        PublishingRules rules = settings.of(PublishingReader.SECTION);
         Path kept = Launchers.publishingDirectory(settings);
         Path unpacked = Launchers.publishedDirectory(settings);
         this.store = store;
@@ -94,7 +95,14 @@ final class PublishingStartup implements Feature.Startup {
         TrialStart trial = new TrialStart(catalog, agent::start, agent, time);
         trial.stopLeftoverTrials(agent.current());
         BuildRunner builds = new BuildRunner(new BuildRunner.Parts(
-                settings.node().name(), archives, files, toolchain, trial, others, settings.publishing(), time));
+                settings.node().name(),
+                archives,
+                files,
+                toolchain,
+                trial,
+                others,
+                settings.of(PublishingReader.SECTION),
+                time));
         node.extensions.provide(
                 PublishService.class, new LocalPublishService(archives, keeper, node.closer.add(builds)));
     }
@@ -120,7 +128,12 @@ final class PublishingStartup implements Feature.Startup {
         });
         SynchronousAppStore shared = new SynchronousAppStore(store, others);
         Deployments deployments = node.closer.add(new Deployments(new Deployments.Parts(
-                settings.node().name(), runsSessions(), shared, archives, settings.publishing(), time)));
+                settings.node().name(),
+                runsSessions(),
+                shared,
+                archives,
+                settings.of(PublishingReader.SECTION),
+                time)));
         if (cluster.isGateway()) deployments.resume();
         return new PublishedApps(new PublishedApps.Parts(
                 shared,
@@ -129,7 +142,7 @@ final class PublishingStartup implements Feature.Startup {
                 toolchain,
                 deployments,
                 cluster.sessions,
-                new PublishedApps.Policy(settings.publishing(), cluster::isGateway, isPathMode()),
+                new PublishedApps.Policy(settings.of(PublishingReader.SECTION), cluster::isGateway, isPathMode()),
                 node.audit,
                 time));
     }

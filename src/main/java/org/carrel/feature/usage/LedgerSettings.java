@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.config.Settings;
+import org.carrel.config.SettingsSection;
 import org.carrel.domain.quota.Prices;
 
 /// The settings of the usage ledger.
@@ -17,6 +19,20 @@ import org.carrel.domain.quota.Prices;
 public record LedgerSettings(Duration keep, Optional<Database> database, Prices prices) {
     public static final LedgerSettings DEFAULT =
             new LedgerSettings(Duration.ofDays(400), Optional.empty(), Prices.NONE);
+    public static final SettingsSection<LedgerSettings> SECTION =
+            new SettingsSection<>(
+                    "ledger.keep",
+                    "ledger.database",
+                    "ledger.user",
+                    "ledger.password-file",
+                    "ledger.prices.core-hour",
+                    "ledger.prices.gib-hour") {
+                @Override
+                protected LedgerSettings read(SectionReader top, Path base, Settings core) {
+                    return LedgerSettings.read(top.sectionOrEmpty("ledger"), base);
+                }
+            };
+
     private static final Pattern URL = Pattern.compile("jdbc:postgresql://[^\\s]{1,500}");
     private static final Pattern PRICE = Pattern.compile("\\d{1,6}(\\.\\d{1,6})?");
 
@@ -24,7 +40,7 @@ public record LedgerSettings(Duration keep, Optional<Database> database, Prices 
     /// @param passwordFile a file with the password on one line, or empty to use `~/.pgpass` or no password
     public record Database(String url, Optional<String> user, Optional<Path> passwordFile) {}
 
-    public static LedgerSettings read(SectionReader section, Path base) {
+    private static LedgerSettings read(SectionReader section, Path base) {
         Duration keep = section.duration("keep", Duration.ofDays(32), Duration.ofDays(3660), DEFAULT.keep());
         Optional<String> url = section.value("database", LedgerSettings::url);
         Optional<String> user = section.string("user");

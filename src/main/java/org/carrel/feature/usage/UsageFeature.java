@@ -1,22 +1,48 @@
 package org.carrel.feature.usage;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
 import org.carrel.base.AlertSource;
+import org.carrel.cli.CommandGroup;
+import org.carrel.cli.Subcommand;
 import org.carrel.cluster.rpc.NodeProtocol;
+import org.carrel.config.Settings;
+import org.carrel.config.SettingsSection;
 import org.carrel.domain.quota.Prices;
 import org.carrel.feature.usage.api.LedgerSnapshots;
 import org.carrel.feature.usage.api.MachineRuns;
 import org.carrel.feature.usage.api.UsageReports;
 import org.carrel.server.Extensions;
 import org.carrel.server.Feature;
+import org.carrel.server.FeatureSet;
 import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
+import org.carrel.server.ServiceAccount;
 import org.carrel.server.SessionServices;
 import org.carrel.session.UsedTime;
 
 /// Records who used which app and for how long, and reports that usage.
 public final class UsageFeature implements Feature {
+    @Override
+    public List<SettingsSection<?>> settings() {
+        return List.of(LedgerSettings.SECTION);
+    }
+
+    @Override
+    public List<Subcommand> commands(FeatureSet features) {
+        return List.of(new Subcommand("ledger", CommandGroup.USERS, 90, LedgerCommand::new));
+    }
+
+    @Override
+    public void prepareAsRoot(Settings settings, ServiceAccount account) throws IOException {
+        Optional<Path> password =
+                settings.of(LedgerSettings.SECTION).database().flatMap(LedgerSettings.Database::passwordFile);
+        if (password.isPresent()) account.grantReadAccess(password.get());
+    }
+
     @Override
     public void addCalls(NodeProtocol protocol) {
         UsageCalls.addTo(protocol);
@@ -26,7 +52,8 @@ public final class UsageFeature implements Feature {
     public Startup open(NodeContext node) throws IOException {
         if (node.identity.isPresent()) UsageLedger.moveCopyAside(node.settings, node.identity.get());
         Extensions extensions = node.extensions;
-        extensions.provide(Prices.class, node.settings.ledger().prices());
+        extensions.provide(
+                Prices.class, node.settings.of(LedgerSettings.SECTION).prices());
         return new Startup() {
             @Override
             public void attach(SessionServices sessions) throws IOException {

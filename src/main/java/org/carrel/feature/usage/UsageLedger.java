@@ -51,7 +51,7 @@ public final class UsageLedger implements AutoCloseable {
         this.node = settings.node().name();
         this.userDirectory = userDirectory;
         this.time = time;
-        LedgerSettings wanted = settings.ledger();
+        LedgerSettings wanted = settings.of(LedgerSettings.SECTION);
         Optional<LedgerStore> server = wanted.database().isPresent()
                 ? Optional.of(server(wanted.database().get()))
                 : Optional.empty();

@@ -1,15 +1,24 @@
 package org.carrel.feature.users;
 
+import java.util.List;
 import org.carrel.auth.Auth;
 import org.carrel.auth.identity.RightsByName;
+import org.carrel.cli.CommandGroup;
+import org.carrel.cli.Subcommand;
 import org.carrel.domain.user.UserId;
 import org.carrel.server.Feature;
+import org.carrel.server.FeatureSet;
 import org.carrel.server.NodeContext;
 import org.carrel.server.UserServices;
 import org.carrel.server.WebServices;
 
 /// Lets administrators add and invite users, and import class lists.
 public final class UsersFeature implements Feature {
+    @Override
+    public List<Subcommand> commands(FeatureSet features) {
+        return List.of(new Subcommand("user", CommandGroup.ADMINISTRATORS, 10, UserCommand::commandLine));
+    }
+
     @Override
     public Startup open(NodeContext node) {
         UserServices core = node.users;

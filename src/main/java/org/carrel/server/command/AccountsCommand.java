@@ -3,16 +3,14 @@ package org.carrel.server.command;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.carrel.cli.CommandEnvironment;
-import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.config.Settings;
 import org.carrel.launch.process.HomeOwnershipTransfer;
 import org.carrel.launch.process.HomeOwnershipTransfer.Change;
-import org.carrel.server.KindRegistry;
+import org.carrel.server.FeatureSet;
 import org.carrel.server.Launchers;
 import org.carrel.server.Privileges;
 import picocli.CommandLine.Command;
@@ -43,14 +41,17 @@ public final class AccountsCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
 
+    private final FeatureSet features;
+
+    public AccountsCommand(FeatureSet features) {
+        this.features = features;
+    }
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (!Privileges.isRoot())
             throw new IOException("only root can change the owner of files; run: sudo carrel accounts");
-        if (!(Configuration.forThisProcess(
-                                file, Map.of(), KindRegistry.ofThisMachine().traits())
-                        .load()
-                instanceof Loaded.Usable usable))
+        if (!(features.configuration(file).load() instanceof Loaded.Usable usable))
             throw new IOException("the settings file has errors; run `carrel check` to list them");
         Settings settings = usable.settings();
         HomeOwnershipTransfer handover =

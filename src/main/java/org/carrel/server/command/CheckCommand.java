@@ -28,8 +28,10 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.launch.ContainerEngineProxy;
 import org.carrel.launch.process.ProcessLauncher;
+import org.carrel.server.FeatureSet;
 import org.carrel.server.KindRegistry;
 import org.carrel.server.Launchers;
+import org.carrel.server.Privileges;
 import org.carrel.server.health.UsersFileMismatchAlerts;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
@@ -62,10 +64,16 @@ public final class CheckCommand implements Callable<Integer> {
                     + " of this user. The exit status is 1 if the user is not found.")
     private @Nullable String user;
 
+    private final FeatureSet features;
+
+    public CheckCommand(FeatureSet features) {
+        this.features = features;
+    }
+
     @Override
     public Integer call() throws IOException, InterruptedException {
-        KindRegistry kinds = KindRegistry.ofThisMachine();
-        Configuration configuration = Configuration.forThisProcess(Optional.ofNullable(file), Map.of(), kinds.traits());
+        KindRegistry kinds = features.kinds(Privileges.isRoot());
+        Configuration configuration = features.configuration(Optional.ofNullable(file));
         Optional<Settings> settings = configuration.load() instanceof Configuration.Loaded.Usable usable
                 ? Optional.of(usable.settings())
                 : Optional.empty();

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -20,7 +19,7 @@ import org.carrel.cluster.trust.Role;
 import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.config.Settings;
-import org.carrel.server.KindRegistry;
+import org.carrel.server.FeatureSet;
 import org.carrel.server.Launchers;
 import org.carrel.server.Privileges;
 import org.jspecify.annotations.Nullable;
@@ -52,14 +51,19 @@ public final class JoinCommand implements Callable<Integer> {
             description = "Settings file (default: the path that `carrel check` shows).")
     private @Nullable Path config;
 
+    private final FeatureSet features;
+
+    public JoinCommand(FeatureSet features) {
+        this.features = features;
+    }
+
     @Override
     public Integer call() throws IOException {
         if (!Privileges.isRoot())
             throw new IOException("a cluster node must be started as root. Otherwise, sessions would run under"
                     + " Carrel's own account and could read the node's keys. Run: sudo carrel join");
-        KindRegistry kinds = KindRegistry.ofThisMachine();
-        Configuration configuration =
-                Configuration.forThisProcess(Optional.ofNullable(config), Map.of(), kinds.traits());
+
+        Configuration configuration = features.configuration(Optional.ofNullable(config));
         return switch (configuration.loadToJoin()) {
             case Loaded.Unusable(var report) -> {
                 System.err.print(report.pretty());

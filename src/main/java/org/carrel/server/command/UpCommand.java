@@ -11,13 +11,14 @@ import org.carrel.base.yaml.SettingsReport;
 import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.config.Settings.LogFormat;
+import org.carrel.server.FeatureSet;
 import org.carrel.server.KindRegistry;
+import org.carrel.server.Privileges;
 import org.carrel.server.RootPreloader;
 import org.carrel.server.ServerProcess;
 import org.carrel.server.StartException;
 import org.carrel.server.StartupChecks;
 import org.carrel.server.TakeOver;
-import org.carrel.tools.startupcache.WarmCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,11 +63,16 @@ public final class UpCommand implements Callable<Integer> {
     @Mixin
     private TakeOver.Options takeOverOptions = new TakeOver.Options();
 
+    private final FeatureSet features;
+    private final Runnable warmUp;
     private final Optional<RootPreloader> ahead;
 
     /// @param ahead the startup work that was launched before the arguments were parsed; empty if Carrel is not
     ///     running as root
-    public UpCommand(Optional<RootPreloader> ahead) {
+    /// @param warmUp warms up the JVM before this process takes over from another one
+    public UpCommand(FeatureSet features, Optional<RootPreloader> ahead, Runnable warmUp) {
+        this.features = features;
+        this.warmUp = warmUp;
         this.ahead = ahead;
     }
 
@@ -93,8 +99,9 @@ public final class UpCommand implements Callable<Integer> {
         if (name != null) flags.put("node.name", name);
         if (roles != null) flags.put("node.roles", roles);
         if (listen != null) flags.put("listen", listen);
-        KindRegistry kinds = KindRegistry.ofThisMachine();
-        Configuration configuration = Configuration.forThisProcess(Optional.ofNullable(config), flags, kinds.traits());
+        KindRegistry kinds = features.kinds(Privileges.isRoot());
+        Configuration configuration =
+                Configuration.forThisProcess(Optional.ofNullable(config), flags, features.schema());
         return switch (configuration.load()) {
             case Loaded.Unusable(var settingsReport) -> {
                 System.err.print(settingsReport.pretty());
@@ -116,8 +123,8 @@ public final class UpCommand implements Callable<Integer> {
                 StartupChecks.checkUsersFile(settings.usersFile());
                 ServerProcess.Lifecycle lifecycle =
                         endSessions ? ServerProcess.endingSessions(settings.drain()) : ServerProcess.KEEPING_SESSIONS;
-                yield new ServerProcess(ahead, settings, configuration, kinds, lifecycle)
-                        .run(takeOverOptions.describeProcess(), takeOver, WarmCommand::warmUp);
+                yield new ServerProcess(features, ahead, settings, configuration, kinds, lifecycle)
+                        .run(takeOverOptions.describeProcess(), takeOver, warmUp);
             }
         };
     }

@@ -10,7 +10,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.carrel.base.ProgramVersion;
@@ -20,7 +19,7 @@ import org.carrel.config.DefaultPaths;
 import org.carrel.gateway.restart.HandoverMessage.Me;
 import org.carrel.gateway.restart.Predecessor;
 import org.carrel.server.CarrelInstallation;
-import org.carrel.server.KindRegistry;
+import org.carrel.server.FeatureSet;
 import org.carrel.server.Privileges;
 import org.carrel.server.StartException;
 import org.carrel.server.TakeOver;
@@ -48,6 +47,12 @@ public final class UpgradeCommand implements Callable<Integer> {
             paramLabel = "DIR",
             description = "State directory of the running Carrel server or demo. Use this option instead of --config.")
     private @Nullable Path state;
+
+    private final FeatureSet features;
+
+    public UpgradeCommand(FeatureSet features) {
+        this.features = features;
+    }
 
     @Override
     public Integer call() throws StartException, InterruptedException {
@@ -85,11 +90,10 @@ public final class UpgradeCommand implements Callable<Integer> {
 
     /// Returns the local sockets on which a running Carrel may accept requests without a token: the configured
     /// server's socket and the demo's socket.
-    public static List<Path> localSockets() {
-        return new UpgradeCommand()
-                .stateDirectories().stream()
-                        .map(one -> one.resolve("agent").resolve("local.sock"))
-                        .toList();
+    public List<Path> localSockets() {
+        return stateDirectories().stream()
+                .map(one -> one.resolve("agent").resolve("local.sock"))
+                .toList();
     }
 
     private String describeSockets() {
@@ -97,9 +101,8 @@ public final class UpgradeCommand implements Callable<Integer> {
     }
 
     private Path configuredStateDirectory() {
-        KindRegistry kinds = new KindRegistry(false);
-        Configuration configuration =
-                Configuration.forThisProcess(Optional.ofNullable(config), Map.of(), kinds.traits());
+
+        Configuration configuration = features.configuration(Optional.ofNullable(config));
         return configuration.load() instanceof Loaded.Usable(var settings, var _)
                 ? settings.stateDirectory()
                 : DefaultPaths.forCurrentUser().state();

@@ -26,6 +26,7 @@ import org.carrel.config.Settings;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.End;
 import org.carrel.server.CarrelInstallation;
+import org.carrel.server.FeatureSet;
 import org.carrel.server.KindRegistry;
 import org.carrel.server.Launchers;
 import org.carrel.server.Privileges;
@@ -35,7 +36,6 @@ import org.carrel.server.ServerProcess;
 import org.carrel.server.StartException;
 import org.carrel.server.StartupChecks;
 import org.carrel.server.TakeOver;
-import org.carrel.tools.startupcache.WarmCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -130,6 +130,15 @@ public final class DemoCommand implements Callable<Integer> {
     /// The log file, or empty while the log is written to the terminal.
     private Optional<Path> log = Optional.empty();
 
+    private final FeatureSet features;
+    private final Runnable warmUp;
+
+    /// @param warmUp warms up the JVM before this process takes over from another one
+    public DemoCommand(FeatureSet features, Runnable warmUp) {
+        this.features = features;
+        this.warmUp = warmUp;
+    }
+
     @Override
     public Integer call() throws StartException, InterruptedException {
         try {
@@ -158,11 +167,12 @@ public final class DemoCommand implements Callable<Integer> {
                 new RInstaller(RInstaller.machine(DemoCommand::print), DemoCommand::print).ensureInstalled(!noInstall);
         if (r instanceof RInstaller.Outcome.Missing(var sentence)) print(sentence);
         Optional<RootPreloader> ahead = RootPreloader.start();
-        KindRegistry kinds = KindRegistry.ofThisMachine();
+        KindRegistry kinds = features.kinds(Privileges.isRoot());
         MachineSize machine = MachineSize.detect();
         DemoSettings demo;
         try {
-            demo = DemoSettings.of(me, port, Optional.of(secret), paths(), machine, true);
+            demo = DemoSettings.of(me, port, Optional.of(secret), paths(), machine, true)
+                    .withFeatures(features.schema(), me);
         } catch (IllegalArgumentException invalid) {
             return usageError(String.valueOf(invalid.getMessage()));
         }
@@ -189,9 +199,10 @@ public final class DemoCommand implements Callable<Integer> {
                 secret,
                 this::stateOf);
         return new ServerProcess(
+                        features,
                         ahead,
                         demo.settings(),
-                        demo.configuration(kinds.traits(), machine),
+                        demo.configuration(features.schema(), machine),
                         kinds,
                         new Demo(
                                 demo,
@@ -202,7 +213,7 @@ public final class DemoCommand implements Callable<Integer> {
                                 others,
                                 Launchers.uids(stateOf(DemoNode.STANDALONE)),
                                 log))
-                .run(takeOverOptions.describeProcess(), from, WarmCommand::warmUp);
+                .run(takeOverOptions.describeProcess(), from, warmUp);
     }
 
     /// Runs the demo in `--kill-us` mode.

@@ -22,14 +22,14 @@ import org.carrel.config.Settings;
 import org.carrel.config.Settings.Limits;
 import org.carrel.config.Settings.Listen;
 import org.carrel.config.Settings.LogFormat;
+import org.carrel.config.SettingsSchema;
+import org.carrel.config.SettingsSection;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.FrontRules;
-import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.app.Service;
 import org.carrel.domain.idle.IdlePolicy;
-import org.carrel.domain.kind.AppKinds;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeName;
@@ -38,15 +38,6 @@ import org.carrel.domain.portal.Branding;
 import org.carrel.domain.quota.GroupRules;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.alerts.NotifySettings;
-import org.carrel.feature.compat.CompatibilitySettings;
-import org.carrel.feature.homes.model.ReplicaLimits;
-import org.carrel.feature.pools.model.EngineGuarantees;
-import org.carrel.feature.pools.model.MachineTemplate;
-import org.carrel.feature.pools.model.PoolRules;
-import org.carrel.feature.pools.service.PoolSettings;
-import org.carrel.feature.publishing.model.PublishingRules;
-import org.carrel.feature.usage.LedgerSettings;
 
 /// The settings of one node of `carrel demo`. The node listens on loopback. All nodes have the same apps and the same
 /// three accounts, which share one password.
@@ -59,7 +50,6 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
     private static final String FIRST_NODE = "n1";
 
     private static final String RSERVE = "rserve";
-    private static final String POOL = "rstudio";
 
     static final int MIN_PASSWORD_LENGTH = 1;
     private static final int MAX_PASSWORD_LENGTH = 200;
@@ -101,6 +91,13 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
         return new DemoSettings(settings.withApps(apps), accounts, password);
     }
 
+    /// Returns a copy with the demo settings of all features.
+    public DemoSettings withFeatures(SettingsSchema schema, DemoNode node) {
+        Settings all = settings;
+        for (SettingsSection<?> section : schema.sections()) all = section.addToDemo(all, node.isFirst());
+        return new DemoSettings(all, accounts, password);
+    }
+
     /// Returns the app that `withRserve` added, if any.
     public Optional<App> rserve() {
         return settings.apps().stream()
@@ -133,12 +130,16 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
         if (jupyter) apps.add(notebook());
         apps.add(hello());
         Settings settings = new Settings(
-                List.of(new Listen("127.0.0.1", port)),
-                List.of(),
-                Optional.empty(),
-                Optional.of("localhost"),
-                usersFile(defaultPaths),
-                List.of(),
+                new Settings.Http(
+                        List.of(new Listen("127.0.0.1", port)),
+                        List.of(),
+                        Optional.empty(),
+                        Optional.of("localhost"),
+                        false,
+                        Optional.empty(),
+                        List.of(),
+                        Limits.DEFAULT),
+                new Settings.SignIn(usersFile(defaultPaths), List.of()),
                 new Settings.Node(
                         new NodeName(node.name()),
                         new Capacity(
@@ -149,33 +150,12 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
                                 100,
                                 Math.max(1, machine.cores() / node.nodeCount()))),
                 node.cluster(common.settings().resolve("key"), port - node.number() + 1),
-                CompatibilitySettings.NONE,
-                node.isFirst() ? List.of(pool()) : List.of(),
-                Limits.DEFAULT,
-                Duration.ofSeconds(5),
-                Settings.DEFAULT_UPGRADE_DRAIN,
-                LogFormat.PLAIN,
-                false,
-                Optional.empty(),
-                List.of(),
-                common.state().resolve("apps"),
-                own.state(),
-                own.run(),
-                Optional.empty(),
-                SystemAccountMapping.NONE,
-                Optional.empty(),
-                Optional.of(ReplicaLimits.DEFAULT),
-                apps,
-                List.of(machine()),
-                GroupRules.NONE,
-                LedgerSettings.DEFAULT,
-                NotifySettings.NONE,
-                Optional.empty(),
-                Optional.empty(),
-                PublishingRules.DEFAULT.withPublisher(new UserId("ben")),
-                SessionLogSettings.DEFAULT,
-                Branding.DEFAULT,
-                List.of());
+                new Settings.Storage(common.state().resolve("apps"), own.state(), own.run(), Optional.empty()),
+                new Settings.Sessions(SystemAccountMapping.NONE, Optional.empty(), SessionLogSettings.DEFAULT),
+                new Settings.Operations(
+                        Duration.ofSeconds(5), Settings.DEFAULT_UPGRADE_DRAIN, LogFormat.PLAIN, Optional.empty()),
+                new Settings.Catalog(apps, List.of(), GroupRules.NONE, Branding.DEFAULT),
+                Map.of());
         return new DemoSettings(
                 settings,
                 List.of(
@@ -185,50 +165,6 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
                 secret);
     }
 
-    private static MachineApp machine() {
-        return new MachineApp(
-                new AppId("machine"),
-                POOL,
-                "A machine of your own",
-                "A cloud machine that is started for you and shut down when idle. The demo only simulates it.",
-                Audience.EVERYBODY);
-    }
-
-    /// Returns the simulated pool, which is used by the demo's machine app, the legacy pool service's commands and
-    /// the pools page.
-    private static PoolSettings pool() {
-        PoolRules rules = new PoolRules(
-                POOL,
-                4,
-                1,
-                0,
-                PoolRules.Binding.BY_CLAIM,
-                List.of(),
-                PoolRules.Pace.DEFAULT,
-                PoolRules.Cost.NONE,
-                IdlePolicy.DEFAULT,
-                EngineGuarantees.EC2.withLag(EngineGuarantees.MIN_LAG));
-        MachineTemplate rental = new MachineTemplate(
-                rules.name(),
-                "RStudio",
-                "",
-                "demo",
-                "demo",
-                "",
-                List.of(),
-                "",
-                "",
-                "",
-                "",
-                Map.of(),
-                false,
-                0,
-                Optional.empty(),
-                false,
-                Optional.empty());
-        return new PoolSettings(rules, rental, true);
-    }
-
     /// @param defaultPaths the current user's default paths
     public static Path usersFile(DefaultPaths defaultPaths) {
         return defaultPaths.demo(FIRST_NODE).settings().resolve("users");
@@ -236,9 +172,9 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
 
     /// Returns the configuration for `LiveAppCatalog`, which reads only the demo's apps directory and none of the
     /// user's files.
-    public Configuration configuration(AppKinds kinds, MachineSize machine) {
+    public Configuration configuration(SettingsSchema schema, MachineSize machine) {
         Path state = settings.stateDirectory();
-        return Configuration.fixed(settings, state.resolve("carrel.yaml"), kinds, machine);
+        return Configuration.fixed(settings, state.resolve("carrel.yaml"), schema, machine);
     }
 
     /// Copies the apps that ship with Carrel to the demo's apps directory. Apps that the user added are kept.

@@ -1,6 +1,5 @@
 package org.carrel.tools.importers;
 
-import org.carrel.feature.pools.cli.ImportPoolEnvCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -11,7 +10,7 @@ import picocli.CommandLine.Spec;
         name = "import",
         description = "Convert the configuration of another system to Carrel settings.",
         synopsisSubcommandLabel = "SYSTEM",
-        subcommands = {ImportShinyProxyCommand.class, ImportShinyServerCommand.class, ImportPoolEnvCommand.class},
+        subcommands = {ImportShinyProxyCommand.class, ImportShinyServerCommand.class},
         footer = {
             "",
             "Example:",

@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 import org.carrel.base.yaml.Quantities;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.base.yaml.SourcePosition;
+import org.carrel.base.yaml.YamlWriter;
+import org.carrel.cli.conversion.ImportResult;
+import org.carrel.cli.conversion.ImportResult.Notes;
 import org.carrel.config.AppReader;
 import org.carrel.config.ContainerReader;
 import org.carrel.config.SettingsReader;
@@ -23,7 +26,6 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.Container;
 import org.carrel.domain.user.UserId;
-import org.carrel.tools.importers.ImportResult.Notes;
 
 /// Converts the apps in ShinyProxy's `proxy.specs` to Carrel settings.
 final class ShinyProxyApps {

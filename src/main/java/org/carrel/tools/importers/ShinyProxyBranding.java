@@ -3,6 +3,7 @@ package org.carrel.tools.importers;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.base.yaml.YamlWriter;
 import org.carrel.domain.app.App;
 import org.carrel.domain.portal.Branding;
 

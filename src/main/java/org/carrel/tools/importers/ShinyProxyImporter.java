@@ -16,9 +16,11 @@ import org.carrel.base.yaml.SettingsReport;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.base.yaml.SourcePosition;
 import org.carrel.base.yaml.YamlTreeParser;
+import org.carrel.base.yaml.YamlWriter;
+import org.carrel.cli.conversion.ImportResult;
+import org.carrel.cli.conversion.ImportResult.Notes;
+import org.carrel.cli.conversion.ImportResult.Person;
 import org.carrel.domain.user.UserId;
-import org.carrel.tools.importers.ImportResult.Notes;
-import org.carrel.tools.importers.ImportResult.Person;
 
 /// Converts an `application.yml` file of ShinyProxy 1 to 3 to Carrel settings.
 ///

@@ -15,11 +15,12 @@ import org.carrel.base.yaml.Quantities;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.base.yaml.SettingsTree.Text;
 import org.carrel.base.yaml.SourcePosition;
+import org.carrel.base.yaml.YamlWriter;
+import org.carrel.cli.conversion.ImportResult.Notes;
 import org.carrel.config.AppReader;
 import org.carrel.domain.app.Choice;
 import org.carrel.domain.app.Choices;
 import org.carrel.domain.app.Container;
-import org.carrel.tools.importers.ImportResult.Notes;
 
 /// Converts the `parameters` of a ShinyProxy app to Carrel's `choices`. ShinyProxy's settings refer to parameters
 /// through expressions. These are evaluated for each value, and the results become the settings of the corresponding

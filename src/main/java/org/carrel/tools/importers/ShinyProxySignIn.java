@@ -12,7 +12,8 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.carrel.base.yaml.SourcePosition;
-import org.carrel.tools.importers.ImportResult.Notes;
+import org.carrel.base.yaml.YamlWriter;
+import org.carrel.cli.conversion.ImportResult.Notes;
 
 /// Converts ShinyProxy's OpenID Connect or LDAP settings to a Carrel identity provider. Secrets are not copied, because
 /// Carrel keeps them in separate files. Source: `OpenIDAuthenticationBackend` and `LDAPAuthenticationBackend` of

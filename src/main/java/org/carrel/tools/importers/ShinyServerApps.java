@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 import org.carrel.base.yaml.Quantities;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.base.yaml.SourcePosition;
+import org.carrel.base.yaml.YamlWriter;
+import org.carrel.cli.conversion.ImportResult;
+import org.carrel.cli.conversion.ImportResult.Notes;
 import org.carrel.config.SettingsReader;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
@@ -21,7 +24,6 @@ import org.carrel.domain.app.Embedding;
 import org.carrel.domain.app.Launching;
 import org.carrel.domain.app.Visitors;
 import org.carrel.domain.user.UserId;
-import org.carrel.tools.importers.ImportResult.Notes;
 import org.carrel.tools.importers.ShinyServerParser.Directive;
 
 /// Converts the apps of a `shiny-server.conf` file to Carrel settings. Locations are matched in order, nested locations

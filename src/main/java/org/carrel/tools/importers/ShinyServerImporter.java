@@ -12,8 +12,10 @@ import org.carrel.base.file.TextFile;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.base.yaml.SourcePosition;
 import org.carrel.base.yaml.YamlTreeParser;
+import org.carrel.base.yaml.YamlWriter;
+import org.carrel.cli.conversion.ImportResult;
+import org.carrel.cli.conversion.ImportResult.Notes;
 import org.carrel.config.HostClaims;
-import org.carrel.tools.importers.ImportResult.Notes;
 import org.carrel.tools.importers.ShinyServerParser.Directive;
 import org.carrel.tools.importers.ShinyServerParser.SyntaxException;
 

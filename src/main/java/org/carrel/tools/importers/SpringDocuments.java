@@ -13,7 +13,7 @@ import org.carrel.base.yaml.SettingsTree.Fields;
 import org.carrel.base.yaml.SettingsTree.Items;
 import org.carrel.base.yaml.SettingsTree.Text;
 import org.carrel.base.yaml.SourcePosition;
-import org.carrel.tools.importers.ImportResult.Notes;
+import org.carrel.cli.conversion.ImportResult.Notes;
 
 /// Merges the YAML documents of one configuration file as Spring Boot does. Later documents override earlier ones key
 /// by key, and lists are replaced as a whole. A document with `on-profile` applies only to the profiles that it names.

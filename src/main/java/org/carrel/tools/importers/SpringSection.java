@@ -12,7 +12,7 @@ import org.carrel.base.yaml.SettingsTree.Fields;
 import org.carrel.base.yaml.SettingsTree.Items;
 import org.carrel.base.yaml.SettingsTree.Text;
 import org.carrel.base.yaml.SourcePosition;
-import org.carrel.tools.importers.ImportResult.Notes;
+import org.carrel.cli.conversion.ImportResult.Notes;
 
 /// Reads a section of a configuration with Spring's relaxed binding: `displayName` and `display-name` are the same key,
 /// and `docker.url` is the key `url` in the section `docker`. Reading a key consumes it, so that unread keys can be

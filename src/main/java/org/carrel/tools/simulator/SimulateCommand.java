@@ -10,6 +10,7 @@ import picocli.CommandLine.Option;
 /// uses the same decision logic as the production code.
 @Command(
         name = "simulate",
+        hidden = true,
         description = "Simulate failures in clusters and machine pools, and report any"
                 + " incorrect behavior of Carrel. The failures include machine crashes,"
                 + " network outages, duplicate requests and cloud provider errors.",

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -26,6 +25,7 @@ import org.carrel.auth.file.PasswordHash;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.cli.CarrelCommand;
 import org.carrel.cli.CommandEnvironment;
+import org.carrel.cli.Subcommand;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
 import org.carrel.config.ClusterSettings;
@@ -36,6 +36,7 @@ import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.session.End;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.process.StarterTraining;
+import org.carrel.server.FeatureSet;
 import org.carrel.server.KindRegistry;
 import org.carrel.server.Launchers;
 import org.carrel.server.Server;
@@ -65,7 +66,8 @@ public final class WarmCommand implements Callable<Integer> {
     private static final List<InetAddress> TRAINING_ADDRESSES =
             List.of(InetAddress.ofLiteral("127.117.97.114"), InetAddress.ofLiteral("127.117.97.115"));
 
-    private final Supplier<Map<String, Supplier<Object>>> commands;
+    private final FeatureSet features;
+    private final List<Subcommand> commands;
 
     @Option(
             names = "--starter",
@@ -74,8 +76,9 @@ public final class WarmCommand implements Callable<Integer> {
                     + " for the server.")
     private @Nullable Path starter;
 
-    /// @param commands supplies the program's subcommands other than the client commands
-    public WarmCommand(Supplier<Map<String, Supplier<Object>>> commands) {
+    /// @param commands the program's subcommands other than the client commands
+    public WarmCommand(FeatureSet features, List<Subcommand> commands) {
+        this.features = features;
         this.commands = commands;
     }
 
@@ -113,11 +116,7 @@ public final class WarmCommand implements Callable<Integer> {
                 .getPath());
         if (!Files.isRegularFile(own)) return; // The AOT cache can contain only classes from JAR files.
         List<String> packages = List.of(
-                "org/carrel/main/",
-                "org/carrel/command/",
-                "org/carrel/server/",
-                "org/carrel/launch/process/",
-                "org/carrel/gateway/restart/");
+                "org/carrel/main/", "org/carrel/server/", "org/carrel/launch/process/", "org/carrel/gateway/restart/");
         try (ZipFile jar = new ZipFile(own.toFile())) {
             for (ZipEntry entry : Collections.list(jar.entries())) {
                 String file = entry.getName();
@@ -134,12 +133,12 @@ public final class WarmCommand implements Callable<Integer> {
 
     /// Warms up the JVM before a hot restart, so that the new process is not slow in its first minute. This starts
     /// a server in a temporary directory, requests a few pages, and stops the server. Failures are harmless.
-    public static void warmUp() {
+    public static void warmUp(FeatureSet features) {
         try {
             Path directory = Files.createTempDirectory(
                     "cw", PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             try {
-                withServer(directory, DemoNode.STANDALONE, Optional.empty(), server -> {
+                withServer(features, directory, DemoNode.STANDALONE, Optional.empty(), server -> {
                     TrainingClient trainingClient = new TrainingClient(server.port(), "none");
                     for (String page : List.of("/", "/sign-in", "/health/ready", ApiProtocol.APPS))
                         trainingClient.fetchPage(page);
@@ -161,9 +160,9 @@ public final class WarmCommand implements Callable<Integer> {
         Path keyDirectory = directory.resolve("key");
         ClusterKey.create(keyDirectory, new ClusterName("warm"), Instant.now());
         Optional<ClusterKey> key = Optional.of(ClusterKey.open(keyDirectory));
-        withServer(directory.resolve("a"), new DemoNode(1, 2), key, first -> {
+        withServer(features, directory.resolve("a"), new DemoNode(1, 2), key, first -> {
             try {
-                withServer(directory.resolve("b"), new DemoNode(2, 2), key, second -> {
+                withServer(features, directory.resolve("b"), new DemoNode(2, 2), key, second -> {
                     try {
                         awaitMember(first);
                         awaitMember(second);
@@ -182,19 +181,27 @@ public final class WarmCommand implements Callable<Integer> {
         for (int tries = 0; !server.isMember() && tries < MEMBER_TRIES; tries++) TimeUnit.MILLISECONDS.sleep(100);
     }
 
-    private static void withServer(Path directory, DemoNode node, Optional<ClusterKey> key, ServerAction action)
+    private static void withServer(
+            FeatureSet features, Path directory, DemoNode node, Optional<ClusterKey> key, ServerAction action)
             throws IOException, InterruptedException {
         Files.createDirectories(directory);
-        KindRegistry kinds = new KindRegistry(false);
+        KindRegistry kinds = features.kinds(false);
         MachineSize machineSize = MachineSize.detect();
         DefaultPaths defaultPaths = new DefaultPaths(directory, directory, directory.resolve("r"));
-        DemoSettings defaults = DemoSettings.of(node, 0, Optional.of(PASSWORD), defaultPaths, machineSize, false);
+        DemoSettings defaults = DemoSettings.of(node, 0, Optional.of(PASSWORD), defaultPaths, machineSize, false)
+                .withFeatures(features.schema(), node);
         Settings settings = withTrainingAddresses(DemoCommand.withRunnableApps(defaults.settings(), kinds), node);
         DemoSettings demo = new DemoSettings(settings, defaults.accounts(), defaults.password());
         DemoCommand.writeUsers(demo, PasswordHash.of(PASSWORD));
         try (Launchers oneUid = Launchers.ofOneUid(settings);
-                Server server = Server.open(
-                        settings, demo.configuration(kinds.traits(), machineSize), kinds, oneUid, key, List.of())) {
+                Server server = new Server(
+                        features,
+                        settings,
+                        demo.configuration(features.schema(), machineSize),
+                        kinds,
+                        oneUid,
+                        key,
+                        List.of())) {
             server.gateway().accept();
             action.run(server);
         }
@@ -251,8 +258,7 @@ public final class WarmCommand implements Callable<Integer> {
                 List.of("start", "hello"),
                 List.of("start", "hello", "--name", "far", "--on", "n2"),
                 List.of("nodes"),
-                List.of("sessions")))
-            CarrelCommand.execute(environment, commands.get(), arguments.toArray(new String[0]));
+                List.of("sessions"))) CarrelCommand.execute(environment, commands, arguments.toArray(new String[0]));
     }
 
     private static void delete(Path directory) throws IOException {

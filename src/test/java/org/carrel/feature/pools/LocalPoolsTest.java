@@ -7,15 +7,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.AlertSource.Alert;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
-import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.feature.pools.service.PoolSettings;
-import org.carrel.server.KindRegistry;
+import org.carrel.main.Features;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,9 +52,8 @@ class LocalPoolsTest {
         Path file = Files.writeString(
                 temp.resolve("carrel.yaml"),
                 "pools:\n  cold: {image: ami-1, type: t3.large}\n  warm: {image: ami-1, type: t3.large, agent: 8786}\n");
-        return switch (Configuration.forThisProcess(Optional.of(file), Map.of(), new KindRegistry(false).traits())
-                .load()) {
-            case Loaded.Usable(var settings, var _) -> settings.pools();
+        return switch (Features.ALL.configuration(Optional.of(file)).load()) {
+            case Loaded.Usable(var settings, var _) -> settings.of(PoolSettings.SECTION);
             case Loaded.Unusable(var report) -> throw new AssertionError(report.pretty());
         };
     }

@@ -22,6 +22,7 @@ import org.carrel.cli.CommandEnvironment;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
+import org.carrel.main.Features;
 import org.carrel.support.FakeAgent;
 import org.carrel.web.rest.ApiServer;
 import org.junit.jupiter.api.AfterEach;
@@ -70,7 +71,7 @@ class UserCommandTest {
         String[] all = new String[arguments.length + 1];
         all[0] = "user";
         System.arraycopy(arguments, 0, all, 1, arguments.length);
-        int exit = CarrelCommand.execute(environment, Map.of(), all);
+        int exit = CarrelCommand.execute(environment, Features.ALL.commands(), all);
         secrets.clear();
         return exit;
     }

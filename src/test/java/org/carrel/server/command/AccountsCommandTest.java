@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.carrel.main.Features;
 import org.carrel.support.Needs;
 import org.carrel.support.RStudioServerDouble;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,7 @@ class AccountsCommandTest {
     }
 
     private static int accounts(String... arguments) {
-        return new CommandLine(new AccountsCommand())
+        return new CommandLine(new AccountsCommand(Features.ALL))
                 .setExecutionExceptionHandler((_, _, _) -> 1)
                 .execute(arguments);
     }

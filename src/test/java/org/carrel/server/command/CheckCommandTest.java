@@ -25,6 +25,7 @@ import org.carrel.domain.user.GroupMapping;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.Subject;
 import org.carrel.domain.user.UserId;
+import org.carrel.main.Features;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.Test;
@@ -53,7 +54,7 @@ class CheckCommandTest {
         PrintStream before = System.out;
         System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
         try {
-            exit = new CommandLine(new CheckCommand())
+            exit = new CommandLine(new CheckCommand(Features.ALL))
                     .execute(Stream.concat(Stream.of(file.toString()), Stream.of(more))
                             .toArray(String[]::new));
         } finally {

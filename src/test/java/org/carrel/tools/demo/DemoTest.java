@@ -23,7 +23,7 @@ import org.carrel.config.SettingsFixture;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.FrontRules;
 import org.carrel.domain.app.Service;
-import org.carrel.server.KindRegistry;
+import org.carrel.main.Features;
 import org.carrel.tools.demo.RInstaller.Outcome;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -117,8 +117,9 @@ class DemoTest {
     @Test
     void copies_the_bundled_apps_and_keeps_apps_that_users_added() throws Exception {
         DefaultPaths own = new DefaultPaths(directory, directory, Path.of("/run/x"));
-        DemoSettings demo =
-                DemoSettings.of(DemoNode.STANDALONE, 8080, Optional.empty(), own, SettingsFixture.MACHINE, false);
+        DemoSettings demo = DemoSettings.of(
+                        DemoNode.STANDALONE, 8080, Optional.empty(), own, SettingsFixture.MACHINE, false)
+                .withFeatures(Features.ALL.schema(), DemoNode.STANDALONE);
         Path apps = demo.settings().appsDirectory();
         new SettingsFixture(directory)
                 .file(apps.resolve("mine/app.R"), "mine")
@@ -129,7 +130,7 @@ class DemoTest {
         assertThat(Files.getPosixFilePermissions(apps.resolve("faithful/app.R")))
                 .hasSize(4);
         try (LiveAppCatalog catalog = LiveAppCatalog.open(
-                demo.configuration(new KindRegistry(false).traits(), SettingsFixture.MACHINE),
+                demo.configuration(Features.ALL.schema(), SettingsFixture.MACHINE),
                 demo.settings(),
                 app -> Optional.empty(),
                 user -> Set.of(),

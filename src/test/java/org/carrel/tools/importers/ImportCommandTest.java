@@ -10,6 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.carrel.auth.file.PasswordHash;
 import org.carrel.auth.file.UsersFile;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.pools.cli.ImportPoolEnvCommand;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -87,7 +88,7 @@ class ImportCommandTest {
     }
 
     private static int run(String... arguments) throws Exception {
-        CommandLine line = new CommandLine(new ImportCommand());
+        CommandLine line = new CommandLine(new ImportCommand()).addSubcommand(new ImportPoolEnvCommand());
         Exception[] failed = new Exception[1];
         line.setExecutionExceptionHandler((thrown, _, _) -> {
             failed[0] = thrown;

@@ -8,8 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import org.carrel.server.command.CheckCommand;
+import java.util.Optional;
+import org.carrel.main.Features;
+import org.carrel.main.Main;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +25,7 @@ class WarmCommandTest {
         PrintStream originalErr = System.err;
         System.setErr(new PrintStream(errors, true, StandardCharsets.UTF_8));
         try {
-            assertThat(new WarmCommand(() -> Map.of("check", CheckCommand::new)).run(beside))
+            assertThat(new WarmCommand(Features.ALL, Main.commands(Optional.empty())).run(beside))
                     .isZero();
         } finally {
             System.setErr(originalErr);

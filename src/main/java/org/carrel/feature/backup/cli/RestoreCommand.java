@@ -14,7 +14,7 @@ import org.carrel.feature.backup.service.BackupArchive.Checked;
 import org.carrel.feature.backup.service.BackupArchive.NodeEntry;
 import org.carrel.feature.backup.service.HomeRestore;
 import org.carrel.feature.backup.service.NodeRestore;
-import org.carrel.server.KindRegistry;
+import org.carrel.server.FeatureSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -68,6 +68,12 @@ public final class RestoreCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
 
+    private final FeatureSet features;
+
+    public RestoreCommand(FeatureSet features) {
+        this.features = features;
+    }
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         CommandEnvironment environment = CommandEnvironment.ofThisProcess(List::of);
@@ -94,7 +100,7 @@ public final class RestoreCommand implements Callable<Integer> {
         if (!yes && !(environment.terminal() && confirm(environment, question)))
             throw new IOException("nothing was restored because the restore was not"
                     + " confirmed; use --yes to skip the confirmation");
-        try (NodeRestore restore = new NodeRestore(archive, node, also, keepSettings, KindRegistry.ofThisMachine())) {
+        try (NodeRestore restore = new NodeRestore(archive, node, also, keepSettings, features)) {
             report(restore.run(backup::fromStart), node);
         }
         archive.end().missing().forEach(what -> System.out.println("Missing from the backup: " + what));

@@ -57,7 +57,7 @@ public final class BackupScope {
         excludedDirectories.add(clusterKey);
         excludedDirectories.add(settings.runDirectory());
         settings.sharedHomes().ifPresent(excludedDirectories::add);
-        settings.backup().ifPresent(backup -> excludedDirectories.add(backup.to()));
+        settings.of(BackupSettings.SECTION).ifPresent(backup -> excludedDirectories.add(backup.to()));
     }
 
     /// @param configuredPaths the files and directories that the settings name

@@ -7,6 +7,8 @@ import java.time.format.DateTimeParseException;
 import java.util.Optional;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.config.Settings;
+import org.carrel.config.SettingsSection;
 import org.carrel.feature.backup.age.AgeRecipient;
 
 /// The settings for scheduled backups.
@@ -17,10 +19,18 @@ import org.carrel.feature.backup.age.AgeRecipient;
 /// @param every the interval between backups, from 1 hour to 31 days, counted from `at`
 /// @param keep the number of recent backups to keep
 public record BackupSettings(Path to, String recipient, LocalTime at, Duration every, int keep) {
+    public static final SettingsSection<Optional<BackupSettings>> SECTION =
+            new SettingsSection<>("backup.to", "backup.recipient", "backup.at", "backup.every", "backup.keep") {
+                @Override
+                protected Optional<BackupSettings> read(SectionReader top, Path base, Settings core) {
+                    return top.section("backup").flatMap(section -> BackupSettings.read(section, base));
+                }
+            };
+
     private static final LocalTime DEFAULT_TIME = LocalTime.of(3, 0);
     private static final int DEFAULT_KEEP = 14;
 
-    public static Optional<BackupSettings> read(SectionReader section, Path base) {
+    private static Optional<BackupSettings> read(SectionReader section, Path base) {
         Optional<Path> to = section.location("to", base);
         Optional<String> recipient = section.value("recipient", BackupSettings::recipient);
         for (String key : new String[] {"to", "recipient"})

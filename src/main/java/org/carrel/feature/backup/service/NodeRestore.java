@@ -34,7 +34,7 @@ import org.carrel.feature.homes.service.HomeRegistry;
 import org.carrel.feature.usage.LedgerStore;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.storage.HomeFiles;
-import org.carrel.server.KindRegistry;
+import org.carrel.server.FeatureSet;
 import org.carrel.server.Launchers;
 import org.carrel.server.Privileges;
 import org.carrel.server.StartupChecks;
@@ -57,7 +57,7 @@ public final class NodeRestore implements AutoCloseable {
     private final Set<NodeName> others;
     private final Map<String, CompletePart> completeParts;
     private final boolean keepSettings;
-    private final KindRegistry plugIns;
+    private final FeatureSet features;
     private final String suffix = ".before-restore-" + TIME.format(Instant.now());
     private final HomeRestore.Survey survey = new HomeRestore.Survey();
     private Optional<KeyPart> key = Optional.empty();
@@ -87,14 +87,14 @@ public final class NodeRestore implements AutoCloseable {
     /// @param others the nodes whose homes and ledgers this machine also takes
     /// @param keepSettings whether the settings file on this machine stays as it is
     public NodeRestore(
-            Checked archive, NodeEntry node, Set<NodeName> others, boolean keepSettings, KindRegistry plugIns) {
+            Checked archive, NodeEntry node, Set<NodeName> others, boolean keepSettings, FeatureSet features) {
         this.keepSettings = keepSettings;
         this.node = node;
         this.backupTime = archive.manifest().made();
         this.others = others.stream()
                 .filter(other -> !other.value().equals(node.name()))
                 .collect(Collectors.toSet());
-        this.plugIns = plugIns;
+        this.features = features;
         this.completeParts = archive.end().parts().stream().collect(Collectors.toMap(CompletePart::name, part -> part));
     }
 
@@ -206,8 +206,7 @@ public final class NodeRestore implements AutoCloseable {
 
     private Settings load() throws IOException {
         Path file = Path.of(node.settings());
-        Configuration configuration = Configuration.forThisProcess(
-                Files.exists(file) ? Optional.of(file) : Optional.empty(), Map.of(), plugIns.traits());
+        Configuration configuration = features.configuration(Files.exists(file) ? Optional.of(file) : Optional.empty());
         return switch (configuration.loadToJoin()) {
             case Loaded.Usable(var usable, var _) -> usable;
             case Loaded.Unusable(var report) ->
@@ -241,7 +240,7 @@ public final class NodeRestore implements AutoCloseable {
         HomeLocations locations = HomesFeature.storedLocations(here);
         Accounts accounts = StoredUsers.accounts(StateDirectory.STORE.in(here));
         launchers = Launchers.start(Optional.empty(), here, Launchers.uids(here));
-        launchers.dropRootPrivileges(here);
+        launchers.dropRootPrivileges(here, features);
         launcher = launchers.launcher();
         HomeFiles files = launcher.homes().orElseThrow();
         Set<Owner> inUse = new HashSet<>(hasSessions ? files.present() : List.of());

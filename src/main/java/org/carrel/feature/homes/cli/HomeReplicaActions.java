@@ -1,7 +1,6 @@
 package org.carrel.feature.homes.cli;
 
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +12,6 @@ import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.feature.homes.web.HomeInfo;
-import org.carrel.feature.homes.web.HomeReplicaInfo;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
 
@@ -23,12 +21,7 @@ public record HomeReplicaActions(CommandEnvironment environment, ApiClient clien
     public static Optional<String> describeNewest(HomeInfo home) {
         return Optional.ofNullable(home.replicas())
                 .flatMap(some -> some.stream().findFirst())
-                .map(HomeReplicaActions::describe);
-    }
-
-    private static String describe(HomeReplicaInfo replica) {
-        String missing = replica.missing() == null ? "" : ", missing " + Formatting.clean(replica.missing());
-        return Formatting.clean(replica.node()) + " (" + Formatting.ago(replica.at(), Instant.now()) + missing + ")";
+                .map(Formatting::replica);
     }
 
     List<HomeInfo> homesOn(String node) throws IOException {

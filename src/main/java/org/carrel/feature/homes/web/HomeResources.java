@@ -26,6 +26,7 @@ import org.carrel.feature.homes.service.HomeService;
 import org.carrel.feature.homes.service.HomeService.Move;
 import org.carrel.feature.homes.service.Replicas;
 import org.carrel.web.api.ApiProtocol;
+import org.carrel.web.api.HomeReplicaInfo;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.NotFoundErrors;
 import org.carrel.web.rest.Route;

@@ -25,6 +25,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "inside",
+        hidden = true,
         description = {
             "Run the Carrel agent on a pool machine. The agent reserves the"
                     + " machine for one user and reports the reservation to the pool manager.",

@@ -15,11 +15,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.carrel.base.file.TextFile;
 import org.carrel.base.yaml.Quantities;
+import org.carrel.base.yaml.YamlWriter;
+import org.carrel.cli.conversion.ImportResult;
+import org.carrel.cli.conversion.ImportResult.Note;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.feature.pools.service.PoolReader;
-import org.carrel.tools.importers.ImportResult;
-import org.carrel.tools.importers.ImportResult.Note;
-import org.carrel.tools.importers.YamlWriter;
 
 /// Converts the environment variables of the legacy RStudio pool service and its proxy to Carrel settings.
 ///

@@ -1,11 +1,16 @@
 package org.carrel.feature.pools.service;
 
+import java.util.List;
+import org.carrel.config.SettingsSection;
 import org.carrel.feature.pools.model.MachineTemplate;
 import org.carrel.feature.pools.model.PoolRules;
 
 /// The settings of a pool of cloud instances. The order key in `rental` is not set yet.
 /// @param demo whether the machines are only simulated; see `DemoMachines`
 public record PoolSettings(PoolRules rules, MachineTemplate rental, boolean demo) {
+    /// The pools that this node manages.
+    public static final SettingsSection<List<PoolSettings>> SECTION = new PoolsSection();
+
     PoolSettings(PoolRules rules, MachineTemplate rental) {
         this(rules, rental, false);
     }

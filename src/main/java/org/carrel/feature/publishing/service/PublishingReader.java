@@ -1,5 +1,6 @@
 package org.carrel.feature.publishing.service;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -8,17 +9,43 @@ import java.util.regex.Pattern;
 import org.carrel.base.yaml.Quantities;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.config.AppReader;
+import org.carrel.config.Settings;
+import org.carrel.config.SettingsSection;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.machine.Resources;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.PublishingRules;
 
 /// Reads the section `publishing`.
 public final class PublishingReader {
+    public static final SettingsSection<PublishingRules> SECTION =
+            new SettingsSection<>(
+                    "publishing.users",
+                    "publishing.groups",
+                    "publishing.memory",
+                    "publishing.memory-limit",
+                    "publishing.start-timeout",
+                    "publishing.size",
+                    "publishing.build-timeout",
+                    "publishing.build-memory",
+                    "publishing.cran",
+                    "publishing.pypi") {
+                @Override
+                protected PublishingRules read(SectionReader top, Path base, Settings core) {
+                    return PublishingReader.read(top.sectionOrEmpty("publishing"));
+                }
+
+                @Override
+                public Settings addToDemo(Settings demo, boolean isFirstNode) {
+                    return demo.with(this, PublishingRules.DEFAULT.withPublisher(new UserId("ben")));
+                }
+            };
+
     private static final Pattern REPOSITORY = Pattern.compile("(https?://[^@\\s/]+|file://)(/\\S*)?");
 
     private PublishingReader() {}
 
-    public static PublishingRules read(SectionReader section) {
+    private static PublishingRules read(SectionReader section) {
         PublishingRules defaults = PublishingRules.DEFAULT;
         Audience publishers = new Audience(
                 Set.copyOf(section.list("users", AppReader::user).orElse(List.of())),

@@ -11,7 +11,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -23,7 +22,7 @@ import org.carrel.config.Configuration.Loaded;
 import org.carrel.config.LiveAppCatalog;
 import org.carrel.config.Settings;
 import org.carrel.feature.backup.age.AgeKey;
-import org.carrel.server.KindRegistry;
+import org.carrel.main.Features;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -151,8 +150,7 @@ class BackupScopeTest {
     private void start(String yaml) throws IOException {
         Files.createDirectories(directory.resolve("state"));
         Path file = Files.writeString(directory.resolve("carrel.yaml"), "state-directory: state\n" + yaml);
-        Configuration configuration =
-                Configuration.forThisProcess(Optional.of(file), Map.of(), new KindRegistry(false).traits());
+        Configuration configuration = Features.ALL.configuration(Optional.of(file));
         Loaded loaded = configuration.load();
         assertThat(loaded).as(loaded.report().pretty()).isInstanceOf(Loaded.Usable.class);
         settings = ((Loaded.Usable) loaded).settings();

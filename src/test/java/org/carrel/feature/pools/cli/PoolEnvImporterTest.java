@@ -13,9 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.config.Configuration;
 import org.carrel.config.Settings;
+import org.carrel.feature.compat.CompatibilitySettings;
 import org.carrel.feature.pools.model.PoolRules.Binding;
 import org.carrel.feature.pools.service.PoolSettings;
-import org.carrel.server.KindRegistry;
+import org.carrel.main.Features;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,9 +57,8 @@ class PoolEnvImporterTest {
     private Settings settings(PoolEnvImporter.Pool pool, String changed) throws IOException {
         Files.writeString(directory.resolve(PoolEnvImporter.BOOT_SCRIPT), pool.boot());
         Path file = Files.writeString(directory.resolve("carrel.yaml"), changed);
-        Configuration.Loaded loaded = Configuration.forThisProcess(
-                        Optional.of(file), Map.of(), new KindRegistry(false).traits())
-                .load();
+        Configuration.Loaded loaded =
+                Features.ALL.configuration(Optional.of(file)).load();
         assertThat(loaded).as(loaded.report().lines().toString()).isInstanceOf(Configuration.Loaded.Usable.class);
         return ((Configuration.Loaded.Usable) loaded).settings();
     }
@@ -67,7 +67,7 @@ class PoolEnvImporterTest {
     void converts_supported_variables_to_valid_settings() throws Exception {
         PoolEnvImporter.Pool pool = read(SERVICE, PROXY);
         Settings settings = settings(pool, pool.imported().settings());
-        PoolSettings rstudio = settings.pools().getFirst();
+        PoolSettings rstudio = settings.of(PoolSettings.SECTION).getFirst();
         assertThat(rstudio.name()).isEqualTo("rstudio");
         assertThat(rstudio.rules().max()).isEqualTo(6);
         assertThat(rstudio.rules().binding()).isEqualTo(Binding.AT_LAUNCH);
@@ -79,7 +79,7 @@ class PoolEnvImporterTest {
         assertThat(rstudio.rental().web()).isEqualTo(8788);
         assertThat(rstudio.rental().userData())
                 .contains("docker run", "XXXXXXX.dkr.ecr.eu-central-1.amazonaws.com/rstudio");
-        assertThat(settings.compatibility().defaultUrl()).contains("http://www.example.org");
+        assertThat(settings.of(CompatibilitySettings.SECTION).defaultUrl()).contains("http://www.example.org");
         assertThat(settings.listen().getFirst().port()).isEqualTo(8081);
     }
 
@@ -87,7 +87,7 @@ class PoolEnvImporterTest {
     void uncommenting_the_suggested_settings_enables_warm_machines() throws Exception {
         PoolEnvImporter.Pool pool = read(SERVICE);
         String warm = pool.imported().settings().replace("# agent:", "agent:").replace("# min-free:", "min-free:");
-        PoolSettings rstudio = settings(pool, warm).pools().getFirst();
+        PoolSettings rstudio = settings(pool, warm).of(PoolSettings.SECTION).getFirst();
         assertThat(rstudio.rules().binding()).isEqualTo(Binding.BY_CLAIM);
         assertThat(rstudio.rules().minFree()).isEqualTo(3);
     }

@@ -25,7 +25,11 @@ class PoolSettingsTest {
     Path directory;
 
     private PoolSettings pool(String text) {
-        return new SettingsFixture(directory).file(text).settings().pools().getFirst();
+        return new SettingsFixture(directory)
+                .file(text)
+                .settings()
+                .of(PoolSettings.SECTION)
+                .getFirst();
     }
 
     @Test

@@ -9,12 +9,27 @@ import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiException;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.SessionInfo;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /// Resolves a command-line argument, which is a session ID or an app name, to a session.
-final class SessionArgumentResolver {
+final class SessionArgument {
     private static final Pattern ID = Pattern.compile("[a-z2-7]{16}");
 
-    private SessionArgumentResolver() {}
+    @Parameters(
+            paramLabel = "ID|APP",
+            description = "Session ID, or the app name if you have only one session of that app.")
+    String idOrApp = "";
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "Session name, if you have several sessions of the app.")
+    Optional<String> name = Optional.empty();
+
+    SessionInfo find(ApiClient client, boolean includeEnded) throws IOException, CommandException {
+        return find(client, idOrApp, name, includeEnded);
+    }
 
     /// Returns the session that the argument identifies.
     /// @param idOrApp a session ID or an app name

@@ -1,4 +1,4 @@
-package org.carrel.tools.importers;
+package org.carrel.base.yaml;
 
 import java.util.Collection;
 import java.util.Map;
@@ -39,7 +39,7 @@ public final class YamlWriter {
         return line(key, values.stream().map(YamlWriter::scalar).collect(Collectors.joining(", ", "[", "]")));
     }
 
-    YamlWriter map(String key, Map<String, String> values) {
+    public YamlWriter map(String key, Map<String, String> values) {
         return line(
                 key,
                 values.entrySet().stream()

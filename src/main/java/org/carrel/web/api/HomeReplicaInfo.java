@@ -1,4 +1,4 @@
-package org.carrel.feature.homes.web;
+package org.carrel.web.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;

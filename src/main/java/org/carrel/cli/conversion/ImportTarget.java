@@ -1,4 +1,4 @@
-package org.carrel.tools.importers;
+package org.carrel.cli.conversion;
 
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import org.carrel.auth.file.PasswordHash;
 import org.carrel.auth.file.UsersFileContent;
-import org.carrel.tools.importers.ImportResult.Person;
+import org.carrel.cli.conversion.ImportResult.Person;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -33,7 +33,7 @@ public final class ImportTarget {
             })
     private @Nullable Path output;
 
-    void emit(ImportResult importResult) throws IOException {
+    public void emit(ImportResult importResult) throws IOException {
         Path target = output;
         if (target == null) System.out.print(importResult.settings());
         else write(importResult, target.toAbsolutePath());

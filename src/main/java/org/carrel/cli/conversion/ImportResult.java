@@ -1,4 +1,4 @@
-package org.carrel.tools.importers;
+package org.carrel.cli.conversion;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,7 +19,7 @@ import org.carrel.domain.user.UserId;
 public record ImportResult(String settings, int apps, List<Person> people, List<Note> notes) {
     /// The memory in bytes to reserve for a session if the other system reserved none. An R process rarely uses
     /// less.
-    static final long DEFAULT_RESERVED_MEMORY = 100L << 20;
+    public static final long DEFAULT_RESERVED_MEMORY = 100L << 20;
 
     public ImportResult {
         people = List.copyOf(people);
@@ -60,20 +60,20 @@ public record ImportResult(String settings, int apps, List<Person> people, List<
     }
 
     /// Collects notes, and merges identical notes about several lines into one.
-    static final class Notes {
+    public static final class Notes {
         private final Map<String, Set<Integer>> linesOf = new LinkedHashMap<>();
         private final String source;
 
-        Notes(String source) {
+        public Notes(String source) {
             this.source = source;
         }
 
-        void add(SourcePosition sourcePosition, String message) {
+        public void add(SourcePosition sourcePosition, String message) {
             linesOf.computeIfAbsent(message, _ -> new TreeSet<>()).add(sourcePosition.line());
         }
 
         /// Returns the notes sorted by line number.
-        List<Note> all() {
+        public List<Note> all() {
             List<Note> notes = new ArrayList<>();
             linesOf.forEach((message, lines) -> notes.add(new Note(source, List.copyOf(lines), message)));
             notes.sort(Comparator.comparing(note -> note.lines().getFirst()));

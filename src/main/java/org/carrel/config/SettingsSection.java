@@ -1,0 +1,55 @@
+package org.carrel.config;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.SettingsReport;
+import org.carrel.base.yaml.SettingsTree;
+import org.carrel.base.yaml.SourcePosition;
+
+/// The part of the settings file that belongs to one feature. A feature declares its section as a constant, returns it
+/// from `Feature.settings`, and gets the value with [Settings#of].
+/// @param <T> the parsed value, which must implement `equals` so that a reload can detect changes
+public abstract class SettingsSection<T> {
+    private final List<String> paths;
+
+    /// @param paths the dotted paths of the settings that environment variables and flags may override
+    protected SettingsSection(String... paths) {
+        this.paths = List.of(paths);
+    }
+
+    List<String> paths() {
+        return paths;
+    }
+
+    /// Reads the section. Absent settings get their defaults, and errors are reported to `top`.
+    /// @param top the top level of the settings file
+    /// @param base the directory against which relative paths are resolved
+    /// @param core the settings of the core, which are read first
+    protected abstract T read(SectionReader top, Path base, Settings core);
+
+    /// Returns whether changes apply without a restart. Read such a section from `LiveAppCatalog.settings`.
+    protected boolean isReloadable() {
+        return false;
+    }
+
+    /// Returns the warnings that only `carrel check` prints.
+    protected List<String> warnings(Settings settings, SettingsCheck.MachineChecks checks) {
+        return List.of();
+    }
+
+    /// Returns the section's lines in the summary of `carrel check`.
+    protected List<String> summary(Settings settings) {
+        return List.of();
+    }
+
+    /// Adds this section to the settings of a demo node. Unless this is overridden, the demo uses the defaults.
+    public Settings addToDemo(Settings demo, boolean isFirstNode) {
+        SettingsTree.Fields empty = SettingsTree.Fields.empty(SourcePosition.of("demo"));
+        return addTo(demo, new SectionReader(empty, "", new SettingsReport.Collector()), demo.stateDirectory());
+    }
+
+    Settings addTo(Settings core, SectionReader top, Path base) {
+        return core.with(this, read(top, base, core));
+    }
+}
