@@ -2,7 +2,6 @@ package org.carrel.server;
 
 import java.io.IOException;
 import java.time.InstantSource;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -137,13 +136,7 @@ public final class UserServices {
 
     /// Returns all users who can sign in on this node, sorted by name.
     public List<Principal> all() {
-        Stream<Account> registered = administration.list().stream()
-                .filter(it -> file.find(it.user()).isEmpty())
-                .flatMap(it -> administration.account(it.user()).stream());
-        return Stream.concat(file.accounts().stream(), registered)
-                .map(Account::principal)
-                .sorted(Comparator.comparing(Principal::user))
-                .toList();
+        return administration.principals(file.accounts());
     }
 
     public boolean canSignIn(UserId name) {

@@ -1,11 +1,19 @@
 package org.carrel.e2e;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.carrel.compatibility.RecordedRelease;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.TestRequest;
 import org.carrel.support.tier.DefaultTier;
 import org.carrel.support.tier.LongScenario;
+import org.carrel.web.api.ApiProtocol;
+import org.carrel.web.rest.RestApiFixture;
 import org.junit.jupiter.api.Test;
 
 /// Compares the interfaces that only a running server shows with those of every recorded release: metrics, and the
@@ -27,6 +35,32 @@ class ServerInterfacesTest {
                     CompatibilityApiFacts.collect(server),
                     "Clients of the systems that Carrel imitates must still work.");
         }
+    }
+
+    /// The tests of access rules and of the OpenAPI document see only the routes that the fixture lists.
+    @Test
+    @DefaultTier
+    void the_api_fixture_has_the_same_operations_as_a_real_server() throws Exception {
+        try (ServerWithEveryFeature server = ServerWithEveryFeature.start(List.of())) {
+            JsonNode real = server.carrel()
+                    .json(server.portal()
+                            .send("GET", ApiProtocol.OPENAPI, Map.of(), "")
+                            .body());
+            JsonNode fixture = RestApiFixture.body(new RestApiFixture().send(TestRequest.get(ApiProtocol.OPENAPI)));
+            assertThat(operations(fixture))
+                    .as("the operations of RestApiFixture")
+                    .isNotEmpty()
+                    .containsExactlyInAnyOrderElementsOf(operations(real));
+        }
+    }
+
+    private static List<String> operations(JsonNode document) {
+        List<String> operations = new ArrayList<>();
+        for (var path : document.get("paths").properties())
+            for (var method : path.getValue().properties())
+                operations.add(method.getKey() + " " + path.getKey() + " "
+                        + method.getValue().path("operationId").asText());
+        return operations;
     }
 
     @Test

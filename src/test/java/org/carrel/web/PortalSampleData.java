@@ -20,6 +20,7 @@ import org.carrel.feature.usage.UsageInfo;
 import org.carrel.feature.users.UserInfo;
 import org.carrel.feature.users.roster.RosterInfo;
 import org.carrel.feature.users.roster.RosterLine;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.AppInfo;
 import org.carrel.web.api.AuditInfo;
 import org.carrel.web.api.AuditInfo.AuditEntryInfo;
@@ -693,7 +694,7 @@ final class PortalSampleData {
         List<UsageInfo.Line> users =
                 List.of(line("", from, until, 0), line("ada", from, until, 110), line("ben", from, until, 31));
         return new UsageInfo(
-                from, until, UsageInfo.zone(zone), byDay ? "all" : "user", byDay ? days : users, List.of());
+                from, until, ApiProtocol.zoneId(zone), byDay ? "all" : "user", byDay ? days : users, List.of());
     }
 
     private static UsageInfo.Line line(String name, Instant from, Instant until, int hours) {

@@ -25,7 +25,7 @@ import org.carrel.base.json.Items;
 import org.carrel.base.json.Json;
 import org.carrel.feature.pools.web.MachineInfo;
 import org.carrel.feature.pools.web.PoolsInfo;
-import org.carrel.feature.usage.UsageInfo;
+import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.HistoryInfo;
 import org.carrel.web.api.ProgressInfo;
 import org.carrel.web.api.SessionInfo;
@@ -110,7 +110,7 @@ final class PortalStandIn implements AutoCloseable {
                         exchange,
                         200,
                         path.substring(1),
-                        Map.of("title", "Carrel", "me", samples.me(), "zone", UsageInfo.zone(samples.zone)));
+                        Map.of("title", "Carrel", "me", samples.me(), "zone", ApiProtocol.zoneId(samples.zone)));
             case "/pools" -> page(exchange, 200, "pools", Map.of("title", "Carrel", "me", samples.me()));
             case "/people" ->
                 page(exchange, 200, "people", Map.of("title", "Carrel", "me", samples.me(), "mail", true));

@@ -63,7 +63,7 @@ class ServerSentencesTest {
                 "page/JoinPages",
                 "page/MachinePages",
                 "page/OriginHandoverPages",
-                "page/PageContext",
+                "page/PageResponses",
                 "page/SessionUnavailablePages",
                 "page/StartPages",
                 "placement/AccountStarts",

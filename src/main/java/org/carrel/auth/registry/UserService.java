@@ -1,6 +1,8 @@
 package org.carrel.auth.registry;
 
 import java.io.IOException;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,6 +15,7 @@ import org.carrel.auth.UserDirectory;
 import org.carrel.auth.file.PasswordHash;
 import org.carrel.auth.registry.RemoteUserNames.Availability;
 import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.RegisteredUser.Administered;
@@ -235,5 +238,16 @@ public final class UserService {
             RegisteredUser after = before.get().with(now);
             if (registry.replace(before, after)) return new Outcome.Done(after);
         }
+    }
+
+    /// Returns all users who can sign in on this node, sorted by name.
+    public List<Principal> principals(Collection<Account> fileAccounts) {
+        Stream<Account> registered = list().stream()
+                .filter(it -> usersFile.find(it.user()).isEmpty())
+                .flatMap(it -> account(it.user()).stream());
+        return Stream.concat(fileAccounts.stream(), registered)
+                .map(Account::principal)
+                .sorted(Comparator.comparing(Principal::user))
+                .toList();
     }
 }

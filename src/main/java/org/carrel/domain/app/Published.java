@@ -1,6 +1,7 @@
 package org.carrel.domain.app;
 
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /// Marks an app whose code comes from a user and not from an administrator. Its sessions get no access to anything that
 /// belongs to the people who use them (docs/adr/0054).
@@ -8,6 +9,8 @@ import java.util.Map;
 /// @param release identifies the files and packages with which sessions start
 /// @param secrets the environment variables that only the sessions' own system users may read
 public record Published(String guid, String release, Map<String, SecretValue> secrets) {
+    public static final Pattern GUID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+
     public Published {
         secrets = Map.copyOf(secrets);
     }

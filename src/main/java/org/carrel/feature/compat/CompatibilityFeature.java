@@ -15,9 +15,9 @@ import org.carrel.feature.compat.shinyproxy.ShinyProxyApi;
 import org.carrel.feature.compat.shinyproxy.ShinyProxySessionExtras;
 import org.carrel.server.Feature;
 import org.carrel.server.NodeContext;
-import org.carrel.server.PortalCompatibility;
 import org.carrel.server.SettingsMapping;
 import org.carrel.session.SessionExtras;
+import org.carrel.web.page.LinkCompatibility;
 
 /// Serves the APIs of ShinyProxy, Maât and the Raspberry Pi cluster, so that their clients keep working.
 public final class CompatibilityFeature implements Feature {
@@ -29,10 +29,11 @@ public final class CompatibilityFeature implements Feature {
     @Override
     public Startup open(NodeContext node) {
         CompatibilitySettings settings = node.settings.of(CompatibilitySettings.SECTION);
-        node.extensions.provide(
-                PortalCompatibility.class, new PortalCompatibility(settings.defaultUrl(), settings.shinyProxy()));
+
         if (settings.shinyProxy())
             node.extensions.provide(SessionExtras.class, new ShinyProxySessionExtras(node.users.directory::groupsOf));
+        node.extensions.provide(
+                LinkCompatibility.class, new LinkCompatibility(settings.defaultUrl(), settings.shinyProxy()));
         return running -> {
             Views views = running.cluster().views;
             if (settings.maat().isPresent()) {

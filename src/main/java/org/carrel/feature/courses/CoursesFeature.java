@@ -1,14 +1,19 @@
 package org.carrel.feature.courses;
 
 import java.io.IOException;
+import java.util.List;
+import org.carrel.base.http.Routes;
 import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.config.catalog.AppCatalog;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.feature.courses.model.CourseRecord;
 import org.carrel.feature.usage.api.UsageReports;
 import org.carrel.server.Feature;
 import org.carrel.server.NodeContext;
 import org.carrel.server.WebServices;
+import org.carrel.web.page.PageResponses;
+import org.carrel.web.page.PageRoutes;
 
 /// Schedules classes: forecasts whether a course fits on the nodes, starts warm sessions for it, and reports
 /// attendance.
@@ -39,7 +44,12 @@ public final class CoursesFeature implements Feature {
             WebServices web = running.web();
             CourseMapper mapper = new CourseMapper(
                     courses, running.cluster().views, node.extensions.require(UsageReports.class), web.sessionMapper);
+            web.addPages(pages(web.responses));
             web.addRoutes(new CourseResources(courses, web.history, mapper, node.audit).routes());
         };
+    }
+
+    public static List<Routes.Row> pages(PageResponses responses) {
+        return List.of(PageRoutes.page("/courses", AccessRule.PAGE, responses.plainPage("courses")));
     }
 }

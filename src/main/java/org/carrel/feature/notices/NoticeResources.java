@@ -33,7 +33,7 @@ public final class NoticeResources {
                                 new Shape.ListOf(NoticeInfo.class),
                                 "the response lists the current announcement first,"
                                         + " and then the notices from the settings file")
-                        .handledBy(_ -> ApiCall.json(200, new Items<>(infos(notices)))),
+                        .handledBy(_ -> ApiCall.json(200, new Items<>(notices.banners()))),
                 Route.post(
                                 ApiProtocol.NOTICES,
                                 "announce",
@@ -54,10 +54,6 @@ public final class NoticeResources {
                         .answers(204, new Shape.Nothing(), "the announcement was removed")
                         .fails(409, "this node does not have the gateway role")
                         .handledBy(this::removeAnnouncement));
-    }
-
-    public static List<NoticeInfo> infos(Notices notices) {
-        return notices.shown().stream().map(NoticeInfo::of).toList();
     }
 
     private Answer announce(ApiCall apiCall) throws IOException, InterruptedException {

@@ -3,10 +3,11 @@ package org.carrel.feature.notices;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.web.rest.Banners;
 
 /// The notices shown to all users. They consist of those in the settings and at most one that an administrator
 /// announced.
-public interface Notices {
+public interface Notices extends Banners {
     /// Returns the notices that are currently shown.
     List<Notice> shown();
 
@@ -15,4 +16,9 @@ public interface Notices {
     /// @throws IllegalStateException if this node cannot send notices to the gateways
     /// @throws IllegalArgumentException if the notice has already expired
     void announce(Optional<Notice> notice) throws IOException, InterruptedException;
+
+    @Override
+    default List<NoticeInfo> banners() {
+        return shown().stream().map(NoticeInfo::of).toList();
+    }
 }

@@ -10,6 +10,7 @@ import org.carrel.config.SettingsSection;
 import org.carrel.server.Feature;
 import org.carrel.server.FeatureSet;
 import org.carrel.server.NodeContext;
+import org.carrel.web.rest.Banners;
 
 /// Shows a banner to all users. A notice comes from the settings or from an administrator.
 public final class NoticesFeature implements Feature {
@@ -34,7 +35,7 @@ public final class NoticesFeature implements Feature {
         node.legacy.add(new LegacyNotice(node.store, records));
         NoticeBoard notices =
                 new NoticeBoard(records, () -> node.apps.configured.settings().of(NoticeReader.SECTION), node.time);
-        node.extensions.provide(Notices.class, notices);
+        node.extensions.provide(Banners.class, notices);
         return running -> running.web().addRoutes(new NoticeResources(notices, node.audit).routes());
     }
 }

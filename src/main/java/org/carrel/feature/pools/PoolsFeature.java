@@ -5,11 +5,13 @@ import java.nio.file.Path;
 import java.util.List;
 import org.carrel.auth.identity.RightsByName;
 import org.carrel.base.AlertSource;
+import org.carrel.base.http.Routes;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsSection;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.feature.pools.arena.ArenaPoolApi;
 import org.carrel.feature.pools.cli.ImportPoolEnvCommand;
 import org.carrel.feature.pools.cli.InsideCommand;
@@ -24,6 +26,7 @@ import org.carrel.feature.pools.service.PoolMachineAdmission;
 import org.carrel.feature.pools.service.PoolOverrides;
 import org.carrel.feature.pools.service.PoolSettings;
 import org.carrel.feature.pools.service.Pools;
+import org.carrel.feature.pools.web.MachinePages;
 import org.carrel.feature.pools.web.MachineResources;
 import org.carrel.feature.pools.web.PoolResources;
 import org.carrel.feature.usage.api.MachineRuns;
@@ -39,6 +42,9 @@ import org.carrel.session.access.Admission;
 import org.carrel.session.access.Machines;
 import org.carrel.session.agent.Agent;
 import org.carrel.session.kind.RStudioDriver;
+import org.carrel.web.page.MachineAppStarter;
+import org.carrel.web.page.PageResponses;
+import org.carrel.web.page.PageRoutes;
 
 /// Rents cloud machines, keeps some of them ready, and gives each user a machine of their own.
 public final class PoolsFeature implements Feature {
@@ -112,8 +118,14 @@ public final class PoolsFeature implements Feature {
         node.extensions.provide(Admission.class, gate);
         node.extensions.provide(Machines.class, gate);
         WebServices web = running.web();
+        node.extensions.provide(MachineAppStarter.class, new MachinePages(web.responses, web.links, pools, node.audit));
+        web.addPages(pages(web.responses));
         web.addRoutes(new MachineResources(pools, node.apps.catalog(), node.audit, web.eventStreams).routes());
         web.addRoutes(new PoolResources(pools, node.audit).routes());
         web.addCompatibilityApi(ArenaPoolApi.PATH::equals, _ -> new ArenaPoolApi(pools, node.audit));
+    }
+
+    public static List<Routes.Row> pages(PageResponses responses) {
+        return List.of(PageRoutes.page("/pools", AccessRule.ADMIN_PAGE, responses.plainPage("pools")));
     }
 }

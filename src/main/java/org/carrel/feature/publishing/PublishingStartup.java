@@ -28,6 +28,7 @@ import org.carrel.feature.publishing.service.SynchronousAppStore;
 import org.carrel.feature.publishing.service.Toolchain;
 import org.carrel.feature.publishing.service.TrialStart;
 import org.carrel.feature.publishing.web.PublishedMapper;
+import org.carrel.feature.publishing.web.PublishedPages;
 import org.carrel.feature.publishing.web.PublishedResources;
 import org.carrel.server.ClusterServices;
 import org.carrel.server.Feature;
@@ -38,6 +39,7 @@ import org.carrel.server.SessionServices;
 import org.carrel.server.WebServices;
 import org.carrel.session.access.PathModeRule;
 import org.carrel.session.agent.Agent;
+import org.carrel.web.rest.Publishers;
 
 /// Opens publishing on one node. This takes three steps, because the agent needs the catalog of published apps, a build
 /// needs the agent, and a deployment needs the cluster.
@@ -110,8 +112,10 @@ final class PublishingStartup implements Feature.Startup {
     @Override
     public void start(RunningNode running) {
         Publishing publishing = serve(running.sessions().agent, running.cluster());
-        node.extensions.provide(Publishing.class, publishing);
         WebServices web = running.web();
+        PublishedPages pages = new PublishedPages(web.responses, web.links, web.passwords, publishing);
+        node.extensions.provide(Publishers.class, pages);
+        web.addPages(pages.routes());
         PublishedMapper mapper = new PublishedMapper(publishing, node.apps.catalog());
         web.addRoutes(new PublishedResources(publishing, mapper, node.users::canSignIn, node.users::all).routes());
         web.addCompatibilityApi(

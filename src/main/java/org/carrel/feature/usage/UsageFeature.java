@@ -6,11 +6,13 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.base.AlertSource;
+import org.carrel.base.http.Routes;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsSection;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.quota.Prices;
 import org.carrel.feature.usage.api.LedgerSnapshots;
 import org.carrel.feature.usage.api.MachineRuns;
@@ -22,7 +24,10 @@ import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
 import org.carrel.server.ServiceAccount;
 import org.carrel.server.SessionServices;
+import org.carrel.session.QuotaUsage;
 import org.carrel.session.UsedTime;
+import org.carrel.web.page.PageResponses;
+import org.carrel.web.page.PageRoutes;
 
 /// Records who used which app and for how long, and reports that usage.
 public final class UsageFeature implements Feature {
@@ -78,10 +83,16 @@ public final class UsageFeature implements Feature {
                 extensions.provide(UsageReports.class, reports);
                 extensions.provide(UsedTime.class, ledger.usedTime(all));
                 extensions.provide(MachineRuns.class, ledger.machineRuns(all));
+                extensions.provide(QuotaUsage.class, reports);
+                running.web().addPages(pages(running.web().responses));
                 running.web()
                         .addRoutes(new UsageResources(new UsageService(reports, node.time, ZoneId.systemDefault()))
                                 .routes());
             }
         };
+    }
+
+    public static List<Routes.Row> pages(PageResponses responses) {
+        return List.of(PageRoutes.page("/usage", AccessRule.PAGE, responses.reportPage("usage")));
     }
 }

@@ -1,8 +1,6 @@
 package org.carrel.feature.usage;
 
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.List;
 
 /// A report from the usage ledger.
@@ -38,10 +36,4 @@ public record UsageInfo(Instant from, Instant until, String zone, String by, Lis
             double money,
             int starts,
             double waitedSeconds) {}
-
-    /// Returns a time zone ID that browsers accept. Browsers do not accept `Z` or `GMT+02:00`.
-    public static String zone(ZoneId zone) {
-        if (!(zone.normalized() instanceof ZoneOffset offset)) return zone.getId();
-        return offset.equals(ZoneOffset.UTC) ? "UTC" : offset.getId();
-    }
 }

@@ -120,7 +120,7 @@ public final class UsageResources {
         return new UsageInfo(
                 usageQuery.from(),
                 usageQuery.until(),
-                UsageInfo.zone(usageService.zone()),
+                ApiProtocol.zoneId(usageService.zone()),
                 usageQuery.by().word(),
                 report.lines().stream().map(line -> line(usageQuery, line)).toList(),
                 report.unreachable().stream().map(NodeName::value).sorted().toList());

@@ -116,7 +116,8 @@ public final class RosterResources {
 
     private Set<String> knownGroups() {
         return Stream.concat(
-                        users.all().stream().map(Principal::groups),
+                        users.service().principals(users.fileAccounts().get()).stream()
+                                .map(Principal::groups),
                         catalog.entries().stream()
                                 .map(entry -> entry.app().audience().groups()))
                 .flatMap(Set::stream)

@@ -188,7 +188,7 @@ public final class UserResources {
 
     private Answer add(ApiCall apiCall) throws IOException, InterruptedException {
         NewUserRequest request = apiCall.body(NewUserRequest.class);
-        UserId user = user(apiCall, request.user());
+        UserId user = apiCall.parseUser(request.user());
         Optional<PasswordHash> password =
                 Optional.ofNullable(request.password()).map(it -> hash(apiCall, user, it));
         Set<String> groups =
@@ -201,7 +201,7 @@ public final class UserResources {
     }
 
     private Answer applyChange(ApiCall apiCall, Change change) throws IOException, InterruptedException {
-        UserId user = user(apiCall, apiCall.pathParameter("user"));
+        UserId user = apiCall.parseUser(apiCall.pathParameter("user"));
         RegisteredUser updated = requireSuccess(apiCall, change.apply(user, apiCall));
         UserInfo info = info(updated);
         audit.note(auditEntry(apiCall, EventType.USER_CHANGED, user, updated.groups())
@@ -219,16 +219,15 @@ public final class UserResources {
     }
 
     private Answer remove(ApiCall apiCall) throws IOException, InterruptedException {
-        UserId user = user(apiCall, apiCall.pathParameter("user"));
+        UserId user = apiCall.parseUser(apiCall.pathParameter("user"));
         requireSuccess(apiCall, users.service().remove(user));
         recordAudit(apiCall, EventType.USER_REMOVED, user, Set.of());
         return Answer.empty(204);
     }
 
     private Answer handOver(ApiCall apiCall) throws IOException {
-        UserId removed = user(apiCall, apiCall.pathParameter("user"));
-        UserId newOwner = user(
-                apiCall,
+        UserId removed = apiCall.parseUser(apiCall.pathParameter("user"));
+        UserId newOwner = apiCall.parseUser(
                 Objects.requireNonNullElse(apiCall.body(HandOverRequest.class).to(), ""));
         Optional<String> refusal = users.service().handOver(removed, newOwner);
         if (refusal.isPresent()) throw apiCall.refuse(409, refusal.get());
@@ -240,7 +239,7 @@ public final class UserResources {
     }
 
     private Answer signOut(ApiCall apiCall) throws IOException {
-        UserId user = user(apiCall, apiCall.pathParameter("user"));
+        UserId user = apiCall.parseUser(apiCall.pathParameter("user"));
         if (users.service().user(user).isEmpty() && users.file().find(user).isEmpty())
             throw apiCall.refuse(404, "user not found: " + user + "; see GET " + ApiProtocol.USERS + " for all users");
         users.signOuts().signOutEverywhere(user, apiCall.head());
@@ -251,7 +250,7 @@ public final class UserResources {
     }
 
     private Answer invite(ApiCall apiCall) {
-        UserId name = user(apiCall, apiCall.pathParameter("user"));
+        UserId name = apiCall.parseUser(apiCall.pathParameter("user"));
         RegisteredUser user = users.service().user(name).orElseThrow(() -> notFound(apiCall));
         if (!users.service().mayHavePassword(user))
             throw apiCall.refuse(
@@ -333,13 +332,6 @@ public final class UserResources {
                 404,
                 "user not found in the user registry; if the user is"
                         + " defined in the users file, edit that file instead");
-    }
-
-    public static UserId user(ApiCall apiCall, String name) {
-        return UserId.ofTyped(name)
-                .orElseThrow(() -> apiCall.refuse(
-                        400,
-                        "user: must be 1 to 64 characters (a-z 0-9 _ . @ -) and start with a letter, a digit or `_`"));
     }
 
     static Set<String> groups(ApiCall apiCall, List<String> names) {

@@ -37,9 +37,11 @@ public final class UsersFeature implements Feature {
                     invitations,
                     InvitationMail.createSender(node.settings),
                     auth::signOutEverywhere);
-            node.extensions.provide(UserAdministration.class, users);
+
             WebServices web = running.web();
             InvitationLinkBuilder address = new InvitationLinkBuilder(web.portalAddress);
+            web.addPages(new PeoplePage(web.responses, web.links, web.passwords, users).routes());
+            web.addPages(new InvitationPages(web.responses, auth, node.audit, invitations).routes());
             web.addRoutes(new UserResources(users, address, node.audit).routes());
             web.addRoutes(new RosterResources(users, address, node.audit, node.apps.catalog(), node.time).routes());
         };

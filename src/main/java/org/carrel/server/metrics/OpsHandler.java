@@ -45,6 +45,10 @@ public final class OpsHandler implements RoutedHandler {
         this.checks = List.copyOf(checks);
     }
 
+    public static boolean handles(String path) {
+        return path.equals("/metrics") || path.startsWith("/health/");
+    }
+
     @Override
     public Routes routes() {
         return routes;

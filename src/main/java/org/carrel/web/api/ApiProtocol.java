@@ -1,6 +1,8 @@
 package org.carrel.web.api;
 
 import java.time.Duration;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.List;
 import org.carrel.domain.DurationFormat;
 
@@ -72,5 +74,11 @@ public final class ApiProtocol {
     /// Formats a duration for display, in the same way as the server's messages.
     public static String formatDuration(Duration duration) {
         return DurationFormat.format(duration);
+    }
+
+    /// Returns a time zone ID that browsers accept. Browsers do not accept `Z` or `GMT+02:00`.
+    public static String zoneId(ZoneId zone) {
+        if (!(zone.normalized() instanceof ZoneOffset offset)) return zone.getId();
+        return offset.equals(ZoneOffset.UTC) ? "UTC" : offset.getId();
     }
 }

@@ -17,11 +17,8 @@ import org.carrel.base.http.RequestHead;
 import org.carrel.cluster.store.WriteRefused;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.user.ClientKey;
-import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.publishing.service.PublishRefusal;
-import org.carrel.feature.publishing.service.Publishing;
 import org.carrel.web.api.ConfirmationAnswer;
 import org.carrel.web.api.TokenAnswer;
 import org.carrel.web.api.TokenInfo;
@@ -88,7 +85,7 @@ public final class AuthRestAdapters {
         };
     }
 
-    public static TokenService tokens(Auth auth, Publishing publishing) {
+    public static TokenService tokens(Auth auth) {
         Tokens tokens = auth.tokens();
         return new TokenService() {
             @Override
@@ -116,11 +113,6 @@ public final class AuthRestAdapters {
                 } catch (IOException disk) {
                     throw writeFailure("could not save the token", disk);
                 }
-            }
-
-            @Override
-            public void requirePublisher(Principal principal) throws PublishRefusal {
-                publishing.requirePublisher(principal);
             }
 
             @Override

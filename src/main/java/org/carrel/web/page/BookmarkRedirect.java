@@ -10,7 +10,7 @@ import org.carrel.domain.session.SessionId;
 
 /// Redirects a Shiny bookmark to the user's own session of the same app. A bookmark copied from the address bar
 /// contains the URL of one session, which may have ended or may belong to somebody else.
-record BookmarkRedirect(PageContext context) {
+record BookmarkRedirect(PortalLinks links, SessionLookup lookup) {
     /// Returns the redirect for a request to the portal's `/handover`, if its target is a bookmark.
     Optional<Answer> ofHandover(Request request) throws InterruptedException {
         String id = request.parameters().getOrDefault("session", "");
@@ -26,26 +26,26 @@ record BookmarkRedirect(PageContext context) {
         if (parts.length < 2 || !DeepLink.isBookmark(parts[1]) || !Navigation.wantsPage(request.head()))
             return Optional.empty();
         String path = parts[0].replaceFirst("^(" + Addresses.SESSION_PREFIX + id + ")?/?", "");
-        String query = (path.isEmpty() ? "" : DeepLink.CARREL_TO + "=" + PageContext.encoded(path) + "&") + parts[1];
+        String query = (path.isEmpty() ? "" : DeepLink.CARREL_TO + "=" + PortalLinks.encoded(path) + "&") + parts[1];
         return session(request, id)
-                .flatMap(context::appOf)
+                .flatMap(lookup::appOf)
                 .filter(app -> app.audience().visitors().isPresent()
                         || request.principal().filter(app.audience()::includes).isPresent())
                 .map(app -> PageWriter.redirect(
                         302,
-                        DeepLink.of(query, true).appendTo(context.portalOrigin(request.head()) + "/app/" + app.id())));
+                        DeepLink.of(query, true).appendTo(links.portalOrigin(request.head()) + "/app/" + app.id())));
     }
 
     private Optional<Session> session(Request request, SessionId id) throws InterruptedException {
         // The app's address would lead straight back to the user's own running session.
         if (request.principal()
-                .flatMap(user -> context.findOwnSession(id, user))
+                .flatMap(user -> lookup.findOwnSession(id, user))
                 .filter(own -> own.state().isLive())
                 .isPresent()) return Optional.empty();
-        Optional<Session> recent = context.views().current().session(id);
+        Optional<Session> recent = lookup.views().current().session(id);
         // A search of the history asks every node, so anonymous requests cannot start one.
         return recent.isPresent() || request.principal().isEmpty()
                 ? recent
-                : context.history().find(id);
+                : lookup.history().find(id);
     }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.carrel.auth.Auth;
 import org.carrel.auth.FrameSignIn;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Header;
@@ -38,25 +39,21 @@ import org.carrel.web.rest.SessionRequestAudit;
 ///
 /// Anything that needs a decision, such as which session to stop, opens the portal in a separate window, because portal
 /// pages cannot be framed.
-final class FramePages {
+record FramePages(
+        PageResponses responses,
+        PortalLinks links,
+        SessionLookup lookup,
+        SessionActions actions,
+        Auth auth,
+        VisitorPageWriter writer,
+        VisitorPages visitorPages,
+        OriginHandoverPages handOver) {
     private static final String JUST_NOW = "signed-in";
     /// The query parameter for the second request, when the frame has just received its cookie.
     static final String SIGNED_IN = DeepLink.ENTER + "=" + JUST_NOW;
 
     private static final String APP = "/app/";
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
-
-    private final PageContext context;
-    private final VisitorPageWriter writer;
-    private final VisitorPages visitorPages;
-    private final OriginHandoverPages handOver;
-
-    FramePages(PageContext context, VisitorPageWriter writer, VisitorPages visitorPages, OriginHandoverPages handOver) {
-        this.context = context;
-        this.writer = writer;
-        this.visitorPages = visitorPages;
-        this.handOver = handOver;
-    }
 
     /// Returns whether the request comes from a frame, or from the script that keeps a frame's position in the
     /// queue.
@@ -73,7 +70,7 @@ final class FramePages {
         RequestHead head = request.head();
         if (head.path().equals("/handover")) return handOver(request);
         Optional<App> app = head.path().startsWith(APP)
-                ? context.findEmbeddableApp(head.path().substring(APP.length()).replaceFirst("/$", ""))
+                ? lookup.findEmbeddableApp(head.path().substring(APP.length()).replaceFirst("/$", ""))
                 : Optional.empty();
         return app.isPresent()
                 ? open(request, app.get())
@@ -95,11 +92,11 @@ final class FramePages {
     /// Serves the first page. If the embedding page is on the portal's site, the frame receives the portal's cookie
     /// and is signed in without a click.
     private Answer entryPage(RequestHead head, App app) {
-        FrameSignIn frames = context.auth().frames();
+        FrameSignIn frames = auth.frames();
         Optional<Header> cookie =
                 frames.issueGrant(head, app.id()).flatMap(grant -> frames.redeem(head, app.id(), grant));
         if (cookie.isEmpty() && user(head, app).isEmpty()) {
-            String window = context.deepLink(head).appendTo(FrameSignInPages.PATH + app.id());
+            String window = links.deepLink(head).appendTo(FrameSignInPages.PATH + app.id());
             return page(head, app, 200, model(app, "sign-in").withButton(window));
         }
         Answer.Whole page =
@@ -110,10 +107,9 @@ final class FramePages {
     /// Returns the user who is signed in to the frame. A sign-in for one app is also valid for every app that
     /// allows at least the same embedding sites.
     private Optional<Principal> user(RequestHead head, App app) {
-        return context.auth()
-                .frames()
+        return auth.frames()
                 .user(head)
-                .filter(user -> context.findEmbeddableApp(user.app().value())
+                .filter(user -> lookup.findEmbeddableApp(user.app().value())
                         .filter(first -> app.audience()
                                 .embedding()
                                 .covers(first.audience().embedding()))
@@ -124,9 +120,9 @@ final class FramePages {
     private Answer startSession(Request request, App app, Principal principal) throws InterruptedException {
         RequestHead head = request.head();
         SessionKey key = new SessionKey(principal.user(), app.id(), SessionKey.DEFAULT_NAME);
-        Optional<Session> live = context.findLiveSession(key);
+        Optional<Session> live = lookup.findLiveSession(key);
         if (live.isPresent())
-            return context.isUnreachable(live.get().id())
+            return lookup.isUnreachable(live.get().id())
                     ? buttonPage(head, app, ExpectedRefusals.navigationStatus(head, 503), "hindered")
                     : redirectToSession(head, live.get());
         Selection selection;
@@ -138,11 +134,11 @@ final class FramePages {
         Optional<RequestId> ticket = DeepLink.ticket(request);
         RequestId requestId = ticket.orElseGet(() -> QueueTickets.of(head.id()));
         StartResult result =
-                context.starts().start(new SessionRequest(key, requestId, Optional.empty(), selection, false, true));
+                actions.starts().start(new SessionRequest(key, requestId, Optional.empty(), selection, false, true));
         if (ticket.isEmpty() || !(result instanceof StartResult.Waiting))
-            context.audit().note(SessionRequestAudit.entry(key, result).withRequest(head));
+            actions.audit().note(SessionRequestAudit.entry(key, result).withRequest(head));
         return switch (result) {
-            case StartResult.Granted(var session) -> redirectToSession(head, context.awaitFastStart(session));
+            case StartResult.Granted(var session) -> redirectToSession(head, actions.awaitFastStart(session));
             case StartResult.Existing(var session) -> redirectToSession(head, session);
             case StartResult.Waiting waiting -> queuePage(head, app, requestId, waiting);
             case StartResult.Full _, StartResult.Limited _ ->
@@ -164,7 +160,7 @@ final class FramePages {
     }
 
     private Answer redirectToSession(RequestHead head, Session session) {
-        return PageWriter.redirect(302, context.addressOf(session, head) + context.deepLinkPath(session, head));
+        return PageWriter.redirect(302, links.addressOf(session, head) + links.deepLinkPath(session, head));
     }
 
     /// Starts a handover, but only to the user's own session of an embeddable app.
@@ -172,12 +168,12 @@ final class FramePages {
         RequestHead head = request.head();
         String id = request.parameters().getOrDefault("session", "");
         Optional<Session> session =
-                SessionId.isWellFormed(id) ? context.views().current().session(new SessionId(id)) : Optional.empty();
+                SessionId.isWellFormed(id) ? lookup.views().current().session(new SessionId(id)) : Optional.empty();
         Optional<App> app =
-                session.flatMap(it -> context.findEmbeddableApp(it.app().value()));
+                session.flatMap(it -> lookup.findEmbeddableApp(it.app().value()));
         if (app.isEmpty() || request.parameters().containsKey("service")) return newWindowPage(head, "/", "/web");
         Optional<Principal> owner = user(head, app.get())
-                .filter(principal -> AccessPolicy.owns(principal.user(), session.orElseThrow(), context.users()));
+                .filter(principal -> AccessPolicy.owns(principal.user(), session.orElseThrow(), lookup.users()));
         return owner.isPresent()
                 ? handOver.authorize(request, owner.get())
                 : PageWriter.redirect(302, APP + app.get().id());
@@ -190,10 +186,10 @@ final class FramePages {
     Optional<Answer> unavailablePage(
             Request request, Destination.InSession destination, ProxyFailure hindrance, String portal, String web) {
         RequestHead head = request.head();
-        Optional<App> embedded = context.views()
+        Optional<App> embedded = lookup.views()
                 .current()
                 .session(destination.id())
-                .flatMap(it -> context.findEmbeddableApp(it.app().value()));
+                .flatMap(it -> lookup.findEmbeddableApp(it.app().value()));
         if (embedded.isEmpty())
             return hindrance instanceof ProxyFailure.Unauthenticated || hindrance instanceof Verdict.Absent
                     ? Optional.of(newWindowPage(head, SafePath.orRoot(Navigation.target(head)), web))
@@ -229,7 +225,7 @@ final class FramePages {
     /// not even reveal whether the target exists.
     private Answer newWindowPage(RequestHead head, String where, String web) {
         return writer.page(
-                head, 403, PageModel.of("window", context.title(), web).withButton(where), List.of("*"));
+                head, 403, PageModel.of("window", responses.title(), web).withButton(where), List.of("*"));
     }
 
     private Answer buttonPage(RequestHead head, App app, int status, String state) {
@@ -237,7 +233,7 @@ final class FramePages {
     }
 
     private String startUrl(RequestHead head, App app, String... extra) {
-        return context.deepLink(head).appendTo(APP + app.id(), extra);
+        return links.deepLink(head).appendTo(APP + app.id(), extra);
     }
 
     private Answer.Whole page(RequestHead head, App app, int status, PageModel model) {

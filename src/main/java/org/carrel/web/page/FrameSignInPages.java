@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.auth.Auth;
 import org.carrel.auth.AuthCookies;
 import org.carrel.auth.Csrf;
 import org.carrel.base.http.Answer;
@@ -16,20 +17,16 @@ import org.carrel.web.rest.ProblemResponses;
 
 /// Serves `/frame/<app>`: the popup in which a user signs in for an embedded app, and the endpoint at which the frame
 /// redeems the popup's grant (docs/adr/0052).
-final class FrameSignInPages {
+record FrameSignInPages(
+        PageResponses responses,
+        PortalLinks links,
+        SessionLookup lookup,
+        Auth auth,
+        VisitorPageWriter writer,
+        SignInPages signIn) {
     static final String PATH = "/frame/";
     private static final Duration SIGN_IN_TIMEOUT = Duration.ofMinutes(10);
     private static final String OPENER_POLICY = "Cross-Origin-Opener-Policy";
-
-    private final PageContext context;
-    private final VisitorPageWriter writer;
-    private final SignInPages signIn;
-
-    FrameSignInPages(PageContext context, VisitorPageWriter writer, SignInPages signIn) {
-        this.context = context;
-        this.writer = writer;
-        this.signIn = signIn;
-    }
 
     /// Removes the Cross-Origin-Opener-Policy header during a popup sign-in, because the popup must be able to
     /// message its frame afterwards.
@@ -47,9 +44,8 @@ final class FrameSignInPages {
     Answer popup(Request request) {
         RequestHead head = request.head();
         Optional<App> app = app(head);
-        if (app.isEmpty() || !Navigation.wantsPage(head)) return context.notFound(request);
-        Optional<String> grant =
-                context.auth().frames().issueGrant(head, app.get().id());
+        if (app.isEmpty() || !Navigation.wantsPage(head)) return responses.notFound(request);
+        Optional<String> grant = auth.frames().issueGrant(head, app.get().id());
         if (grant.isEmpty())
             return SignInPages.withHeaders(
                     signIn.redirectToSignIn(head),
@@ -74,9 +70,8 @@ final class FrameSignInPages {
                     "this sign-in request is accepted only when the portal is embedded in another page");
         String grant = FormFields.read(request).map(it -> it.field("grant")).orElse("");
         String start = "/app/" + app.get().id();
-        DeepLink landing = context.deepLink(head);
-        return context.auth()
-                .frames()
+        DeepLink landing = links.deepLink(head);
+        return auth.frames()
                 .redeem(head, app.get().id(), grant)
                 .map(cookie -> SignInPages.withHeaders(
                         PageWriter.redirect(303, landing.appendTo(start, FramePages.SIGNED_IN)), cookie))
@@ -84,6 +79,6 @@ final class FrameSignInPages {
     }
 
     private Optional<App> app(RequestHead head) {
-        return context.findEmbeddableApp(head.path().substring(PATH.length()));
+        return lookup.findEmbeddableApp(head.path().substring(PATH.length()));
     }
 }

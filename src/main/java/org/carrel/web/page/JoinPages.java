@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.auth.Auth;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request;
 import org.carrel.domain.access.AccessPolicy;
@@ -23,17 +24,11 @@ import org.carrel.web.page.PageFacts.JoinFacts;
 
 /// Serves `/join`, where a user joins another user's session through a sharing link, or an administrator requests
 /// access. GET requests have no side effects, because email clients prefetch links.
-final class JoinPages {
+record JoinPages(PageResponses responses, PortalLinks links, SessionLookup lookup, SessionActions actions, Auth auth) {
     private static final String NEEDS_OWN_ORIGIN_MESSAGE =
             "At this address, the app's pages could act in the portal with your permissions. An"
                     + " administrator can prevent this by giving each session its own host name"
                     + " (sessions.domain).";
-
-    private final PageContext context;
-
-    JoinPages(PageContext context) {
-        this.context = context;
-    }
 
     Answer show(Request request, Principal principal) {
         String code = request.parameters().getOrDefault("code", "");
@@ -48,9 +43,9 @@ final class JoinPages {
         // different role.
         Optional<Session> theirs = session.map(Session::id)
                 .flatMap(id -> link.isEmpty()
-                        ? context.findUsableSession(id, principal)
-                        : context.findOwnSession(id, principal));
-        if (theirs.isPresent()) return PageWriter.redirect(302, context.addressOf(theirs.get(), request.head()));
+                        ? lookup.findUsableSession(id, principal)
+                        : lookup.findOwnSession(id, principal));
+        if (theirs.isPresent()) return PageWriter.redirect(302, links.addressOf(theirs.get(), request.head()));
         if (link.isEmpty())
             return cannotJoin(
                     request, "This share link is no longer valid. Ask the person who sent it for a new link.");
@@ -61,16 +56,16 @@ final class JoinPages {
 
     private Answer showAccessRequest(Request request, Principal principal, String id) {
         if (!principal.isAdmin() && !id.isEmpty())
-            return context.refusal(
+            return responses.refusal(
                     request,
                     403,
                     "needs-link",
                     "You need a share link",
                     "Ask the user to click Share in the session and to send you the link.");
         Optional<Session> session = sessionFor(principal, id);
-        if (session.isEmpty()) return context.notFound(request);
-        if (context.findUsableSession(session.get().id(), principal).isPresent())
-            return PageWriter.redirect(302, context.addressOf(session.get(), request.head()));
+        if (session.isEmpty()) return responses.notFound(request);
+        if (lookup.findUsableSession(session.get().id(), principal).isPresent())
+            return PageWriter.redirect(302, links.addressOf(session.get(), request.head()));
         return page(request, principal, session.get(), "", Optional.empty());
     }
 
@@ -83,23 +78,23 @@ final class JoinPages {
     }
 
     private Optional<Session> running(SessionId id) {
-        return context.views().current().session(id).filter(it -> it.state() instanceof SessionState.Ready);
+        return lookup.views().current().session(id).filter(it -> it.state() instanceof SessionState.Ready);
     }
 
     private Answer page(Request request, Principal principal, Session session, String code, Optional<ShareLink> link) {
-        List<String> roles = context.sharingRoles(session, request.head());
+        List<String> roles = links.sharingRoles(session, request.head());
         if (roles.isEmpty()) return cannotJoin(request, NEEDS_OWN_ORIGIN_MESSAGE);
         Optional<JoinRequest> asked = session.sharing().requests().stream()
                 .filter(it -> it.by().equals(principal.user()))
                 .findFirst();
-        SharingRules rules = context.catalog()
+        SharingRules rules = lookup.catalog()
                 .find(session.app())
                 .map(entry -> entry.app().audience().sharing())
                 .orElse(SharingRules.DEFAULT);
         JoinFacts facts = new JoinFacts(
-                context.title(),
+                responses.title(),
                 session.owner().value(),
-                context.titleOf(session.app()),
+                lookup.titleOf(session.app()),
                 link.isPresent() ? code : null,
                 link.isPresent() ? null : session.id().value(),
                 link.map(it -> it.role().word()).orElse(null),
@@ -107,45 +102,45 @@ final class JoinPages {
                 link.isPresent() ? List.of() : roles,
                 link.isEmpty() && asked.isPresent(),
                 link.isEmpty() && rules.administrators(),
-                link.isEmpty() ? context.addressOf(session, request.head()) : null,
-                context.me(request, principal));
-        return context.writer().page(request.head(), 200, facts);
+                link.isEmpty() ? links.addressOf(session, request.head()) : null,
+                responses.me(request, principal));
+        return responses.writer().page(request.head(), 200, facts);
     }
 
     /// Handles the submitted join form.
     Answer join(Request request, Principal principal) throws IOException, InterruptedException {
         FormFields form = FormFields.read(request).orElse(new FormFields(Map.of()));
-        Optional<String> objection = context.auth().csrf().checkForm(request, form.field("csrf"));
+        Optional<String> objection = auth.csrf().checkForm(request, form.field("csrf"));
         if (objection.isPresent())
-            return context.refusal(request, 403, "refused", "Could not join the session", objection.get());
-        if (!(principal.user() instanceof UserId user)) return context.notFound(request);
+            return responses.refusal(request, 403, "refused", "Could not join the session", objection.get());
+        if (!(principal.user() instanceof UserId user)) return responses.notFound(request);
         Optional<ShareCode> code = ShareCode.parse(form.field("code"));
         Optional<Session> session =
                 code.isPresent() ? running(code.get().session()) : sessionFor(principal, form.field("session"));
         if (session.isEmpty()) return cannotJoin(request, "The session has ended.");
-        if (context.sharingRoles(session.get(), request.head()).isEmpty())
+        if (links.sharingRoles(session.get(), request.head()).isEmpty())
             return cannotJoin(request, NEEDS_OWN_ORIGIN_MESSAGE);
         if (code.isPresent() && !mayJoinByLink(user, session.get()))
             return cannotJoin(request, toSentence(SharingAnswer.NOT_IN_AUDIENCE));
         SharingChange change = code.<SharingChange>map(it -> new SharingChange.Join(it.digest()))
                 .orElseGet(() ->
                         new SharingChange.Ask(ShareRole.of(form.field("role")).orElse(ShareRole.VIEW), false));
-        return switch (context.sharing().change(session.get(), user, change, request.head())) {
+        return switch (actions.sharing().change(session.get(), user, change, request.head())) {
             case SharingAnswer.Refused(var reason) -> cannotJoin(request, toSentence(reason));
             case SharingAnswer.Done(var now)
             when now.sharing().participant(user).isPresent() ->
-                PageWriter.redirect(303, context.addressOf(now, request.head()));
+                PageWriter.redirect(303, links.addressOf(now, request.head()));
             case SharingAnswer.Done(var now) -> PageWriter.redirect(303, "/join?session=" + now.id());
         };
     }
 
     /// Checks the app's audience. The session's node also checks it, but may not know the user's groups.
     private boolean mayJoinByLink(UserId user, Session session) {
-        return AccessPolicy.mayJoinByLink(user, context.appOf(session), context.users());
+        return AccessPolicy.mayJoinByLink(user, lookup.appOf(session), lookup.users());
     }
 
     private Answer cannotJoin(Request request, String reason) {
-        return context.refusal(request, 410, "not-shared", "You cannot join this session", reason);
+        return responses.refusal(request, 410, "not-shared", "You cannot join this session", reason);
     }
 
     private static String toSentence(String reason) {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.carrel.auth.Auth;
 import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Answer.Event;
@@ -31,21 +32,13 @@ import org.carrel.web.rest.ProblemResponses;
 /// Each URL is authenticated as if the browser had requested it directly. The data of each event is prefixed with the
 /// URL's index and a space. A `shut` event, whose data is only the index, means that the stream was refused or has
 /// ended.
-final class MultiplexedEvents {
+record MultiplexedEvents(PortalLinks links, Auth auth, Pages pages) {
     static final String PATH = "/.carrel/events";
     static final String STREAM_PARAMETER = "of";
     static final int MAX_STREAMS = 100;
 
     /// Matches the path and query of an event stream.
     private static final Pattern ADDRESS = Pattern.compile("/[\\w./~%-]*/events(\\?[!-~]*)?");
-
-    private final PageContext context;
-    private final Pages pages;
-
-    MultiplexedEvents(PageContext context, Pages pages) {
-        this.context = context;
-        this.pages = pages;
-    }
 
     static boolean handles(RequestHead head) {
         return head.method().equals("GET")
@@ -90,7 +83,7 @@ final class MultiplexedEvents {
         // A combined stream cannot contain another combined stream.
         if (!ADDRESS.matcher(target).matches() || path.equals(PATH) && mark >= 0) return Optional.empty();
         RequestHead head = new SubRequestHead(request.head(), path, mark < 0 ? "" : target.substring(mark + 1));
-        Addresses addresses = context.addresses().get();
+        Addresses addresses = links.addresses().get();
         Answer answer = switch (addresses.locate(head.host(), head.authority(), path, head.query())) {
             case Destination.Portal _
             when path.startsWith("/api/") -> pages.portal(subRequest(request, head, Origin.PORTAL));
@@ -104,7 +97,7 @@ final class MultiplexedEvents {
     }
 
     private Request subRequest(Request request, RequestHead head, Origin origin) {
-        return new SubRequest(request, head, context.auth().identities().identify(head, origin));
+        return new SubRequest(request, head, auth.identities().identify(head, origin));
     }
 
     /// The request for one of the combined streams.

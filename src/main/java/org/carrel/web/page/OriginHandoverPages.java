@@ -5,8 +5,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.auth.Auth;
 import org.carrel.auth.AuthCookies;
 import org.carrel.auth.OriginHandover;
+import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
@@ -26,6 +28,7 @@ import org.carrel.domain.user.Owner.Role;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Visitor;
 import org.carrel.session.access.HandOverCodes;
+import org.carrel.session.access.Machines;
 import org.carrel.web.rest.ProblemResponses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,24 +38,26 @@ import org.slf4j.LoggerFactory;
 ///
 /// An open page that was signed out can run the same steps in quiet mode (`handover.js`). Quiet mode always ends with
 /// status 204, so that the browser stays on the page.
-final class OriginHandoverPages {
+record OriginHandoverPages(
+        PageResponses responses,
+        PortalLinks links,
+        SessionLookup lookup,
+        EndedPages endedPages,
+        Auth auth,
+        Audit audit,
+        HandOverCodes codes,
+        Machines machines,
+        VisitorPages visitorPages) {
     /// The query parameter for quiet mode. On the portal, its value is the user whom the open page belongs to.
     private static final String QUIET = "quiet";
 
     private static final Logger LOG = LoggerFactory.getLogger(OriginHandoverPages.class);
-    private final PageContext context;
-    private final VisitorPages visitorPages;
-
-    OriginHandoverPages(PageContext context, VisitorPages visitorPages) {
-        this.context = context;
-        this.visitorPages = visitorPages;
-    }
 
     /// Step 1, on the target origin: redirects to the portal.
     Answer start(RequestHead head, Origin origin) {
-        OriginHandover.StartResult started = context.auth().handOver().start(head);
+        OriginHandover.StartResult started = auth.handOver().start(head);
         String location = toPortal(head, origin, started) + "&next="
-                + PageContext.encoded(SafePath.orRoot(Navigation.target(head)));
+                + PortalLinks.encoded(SafePath.orRoot(Navigation.target(head)));
         Answer.Whole answer = PageWriter.redirect(302, location);
         return started.cookie()
                 .map(cookie -> SignInPages.withHeaders(answer, cookie))
@@ -66,9 +71,8 @@ final class OriginHandoverPages {
         Optional<Principal> principal = request.principal();
         if (principal.isPresent())
             return json(Map.of("user", principal.get().user().value()));
-        if (!destination.ownOrigin()
-                || !context.auth().identities().proxyHeaders().isEmpty()) return json(Map.of());
-        OriginHandover.StartResult started = context.auth().handOver().start(head);
+        if (!destination.ownOrigin() || !auth.identities().proxyHeaders().isEmpty()) return json(Map.of());
+        OriginHandover.StartResult started = auth.handOver().start(head);
         Answer.Whole answer = json(Map.of("url", toPortal(head, destination.origin(), started)));
         return SignInPages.withHeaders(answer, started.cookie().stream().toList());
     }
@@ -78,7 +82,7 @@ final class OriginHandoverPages {
     }
 
     private String toPortal(RequestHead head, Origin origin, OriginHandover.StartResult started) {
-        return context.portalOrigin(head) + "/handover?" + targetParameters(origin, head) + "&challenge="
+        return links.portalOrigin(head) + "/handover?" + targetParameters(origin, head) + "&challenge="
                 + started.challenge();
     }
 
@@ -111,7 +115,7 @@ final class OriginHandoverPages {
         if (target.isEmpty()) return targetNotFound(request);
         try {
             return redirectWithCode(request, principal, target.get(), "")
-                    .orElseGet(() -> context.refusal(
+                    .orElseGet(() -> responses.refusal(
                             request,
                             400,
                             "bad-request",
@@ -155,48 +159,47 @@ final class OriginHandoverPages {
         Optional<String> code =
                 issueCode(head, principal, target, request.parameters().getOrDefault("challenge", ""));
         if (code.isEmpty()) return Optional.empty();
-        context.audit()
-                .note(withOrigin(Entry.of(EventType.HAND_OVER, principal.user(), Entry.OK), target.origin())
-                        .withRequest(head));
+        audit.note(withOrigin(Entry.of(EventType.HAND_OVER, principal.user(), Entry.OK), target.origin())
+                .withRequest(head));
         String next = SafePath.orRoot(request.parameters().getOrDefault("next", "/"));
         return Optional.of(PageWriter.redirect(
-                302, target.redeemUrl() + more + "code=" + code.get() + "&next=" + PageContext.encoded(next)));
+                302, target.redeemUrl() + more + "code=" + code.get() + "&next=" + PortalLinks.encoded(next)));
     }
 
     /// Issues a code based on the cookie that authenticated the request.
     private Optional<String> issueCode(RequestHead head, Principal principal, Target target, String challenge)
             throws IOException, InterruptedException {
         if (principal.user() instanceof Visitor)
-            return context.auth().issueVisitorHandoverCode(target.codes(), head, target.codeHolder(), challenge);
+            return auth.issueVisitorHandoverCode(target.codes(), head, target.codeHolder(), challenge);
         return Navigation.isFrame(head)
-                ? context.auth().frames().issueHandoverCode(target.codes(), head, target.codeHolder(), challenge)
-                : context.auth().issueHandoverCode(target.codes(), head, target.codeHolder(), challenge);
+                ? auth.frames().issueHandoverCode(target.codes(), head, target.codeHolder(), challenge)
+                : auth.issueHandoverCode(target.codes(), head, target.codeHolder(), challenge);
     }
 
     /// Handles a target that was not found, which may be a session that ended some time ago.
     private Answer targetNotFound(Request request) throws InterruptedException {
-        Optional<Answer> bookmark = new BookmarkRedirect(context).ofHandover(request);
+        Optional<Answer> bookmark = new BookmarkRedirect(links, lookup).ofHandover(request);
         if (bookmark.isPresent()) return bookmark.get();
         String id = request.parameters().getOrDefault("session", "");
         Optional<Answer.Whole> past = SessionId.isWellFormed(id)
-                ? context.pastSessionPage(request, new SessionId(id), "", "/web")
+                ? endedPages.pastSessionPage(request, new SessionId(id), "", "/web")
                 : Optional.empty();
-        return past.isPresent() ? past.get() : context.notFound(request);
+        return past.isPresent() ? past.get() : responses.notFound(request);
     }
 
     /// Finds the target session, if the user may use it and it has its own origin.
     private Optional<Target> session(Request request, Principal principal) throws InterruptedException {
         RequestHead head = request.head();
         String id = request.parameters().getOrDefault("session", "");
-        Addresses addresses = context.addresses().get();
+        Addresses addresses = links.addresses().get();
         if (!SessionId.isWellFormed(id) || addresses.contentDomain().isEmpty()) return Optional.empty();
         SessionId own = new SessionId(id);
-        boolean isMachine = context.findUsableSession(own, principal).isEmpty();
-        if (isMachine && !context.machines().isAssignedTo(own, principal.user())) return Optional.empty();
-        HandOverCodes codes = isMachine ? context.auth().codes() : context.codes();
+        boolean isMachine = lookup.findUsableSession(own, principal).isEmpty();
+        if (isMachine && !machines.isAssignedTo(own, principal.user())) return Optional.empty();
+        HandOverCodes issuer = isMachine ? auth.codes() : codes;
         String origin = addresses.originFor(own, head.scheme(), head.authority());
         return Optional.of(
-                new Target(new Origin.OfSession(own), own, codes, origin + Addresses.RESERVED_PREFIX + "/enter?"));
+                new Target(new Origin.OfSession(own), own, issuer, origin + Addresses.RESERVED_PREFIX + "/enter?"));
     }
 
     /// Finds the target service. The user's identity is sent only to configured hosts, and the service's agent
@@ -205,10 +208,10 @@ final class OriginHandoverPages {
         RequestHead head = request.head();
         String host = request.parameters().getOrDefault("host", "");
         String named = request.parameters().getOrDefault("service", "");
-        Optional<AppId> app = context.addresses().get().services().serviceAt(host);
+        Optional<AppId> app = links.addresses().get().services().serviceAt(host);
         if (app.isEmpty() || !app.get().value().equals(named)) return Optional.empty();
         String origin = head.scheme() + "://" + host + Addresses.portIn(head.authority());
-        return context.views().current().sessions().values().stream()
+        return lookup.views().current().sessions().values().stream()
                 .filter(session -> session.owner().is(Role.SERVICE)
                         && session.app().equals(app.get())
                         && session.state() instanceof SessionState.Ready)
@@ -217,7 +220,7 @@ final class OriginHandoverPages {
                 .map(replica -> new Target(
                         new Origin.OfService(app.get()),
                         replica,
-                        context.codes(),
+                        codes,
                         origin + Addresses.RESERVED_PREFIX + "/enter?copy=" + replica + "&"));
     }
 
@@ -249,25 +252,24 @@ final class OriginHandoverPages {
         String code = request.parameters().getOrDefault("code", "");
         Optional<Header> cookie;
         try {
-            cookie = context.auth().handOver().redeem(context.codes(), code, codeHolder, origin, head);
+            cookie = auth.handOver().redeem(codes, code, codeHolder, origin, head);
         } catch (IOException failure) {
             return isQuiet(request) ? noContent() : nodeUnreachable(request, codeHolder, failure, web);
         }
         if (cookie.isEmpty()) {
-            context.audit()
-                    .note(withOrigin(Entry.of(EventType.HAND_OVER, "", "refused"), origin)
-                            .withRequest(head));
+            audit.note(withOrigin(Entry.of(EventType.HAND_OVER, "", "refused"), origin)
+                    .withRequest(head));
             if (isQuiet(request)) return noContent();
             Optional<Session> visit = visitorPages
                     .findVisitorSession(codeHolder)
-                    .or(() -> context.views()
+                    .or(() -> lookup.views()
                             .current()
                             .session(codeHolder)
                             .filter(it -> Navigation.isFrame(head)
-                                    && context.findEmbeddableApp(it.app().value())
+                                    && lookup.findEmbeddableApp(it.app().value())
                                             .isPresent()));
             return visit.isPresent()
-                    ? visitorPages.withoutCookies(request, visit.get(), web, context.portalOrigin(head))
+                    ? visitorPages.withoutCookies(request, visit.get(), web, links.portalOrigin(head))
                     : invalidCodePage(request, next, web);
         }
         return SignInPages.withHeaders(
@@ -288,17 +290,17 @@ final class OriginHandoverPages {
                 "could not forward a user's sign-in to the session's node session={} cause=\"{}\"",
                 session,
                 failure.getMessage());
-        Optional<Session> own = request.principal().flatMap(principal -> context.findOwnSession(session, principal));
-        if (own.isPresent() && context.isUnreachable(session))
+        Optional<Session> own = request.principal().flatMap(principal -> lookup.findOwnSession(session, principal));
+        if (own.isPresent() && lookup.isUnreachable(session))
             return PageWriter.redirect(
                     302,
-                    context.portalOrigin(request.head())
-                            + PageContext.startPath(own.get().key()));
+                    links.portalOrigin(request.head())
+                            + PortalLinks.startPath(own.get().key()));
         String message = "Your session is probably still running; try again in a moment.";
         if (!Navigation.wantsPage(request.head()))
             return ProblemResponses.withCode(request.head(), 503, "unreachable", message);
-        String portal = context.portalOrigin(request.head()) + "/";
-        return context.notice(
+        String portal = links.portalOrigin(request.head()) + "/";
+        return responses.notice(
                 request,
                 503,
                 "unreachable",
@@ -310,7 +312,7 @@ final class OriginHandoverPages {
     }
 
     private Answer invalidCodePage(Request request, String next, String web) {
-        return context.notice(
+        return responses.notice(
                 request,
                 400,
                 "cookies",

@@ -1,10 +1,10 @@
 package org.carrel.web.page;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import org.carrel.feature.notices.NoticeInfo;
 import org.carrel.web.api.Me;
 import org.carrel.web.api.SharingInfo;
 import org.carrel.web.api.WaitInfo;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// base path of the static files, `/web` on the portal). Pages can also be served on a session's origin, where `/web`
 /// belongs to the app. Scripts must therefore locate files relative to `import.meta.url`.
 @JsonInclude(JsonInclude.Include.NON_NULL)
-public sealed interface PageFacts {
+public interface PageFacts {
     /// Returns the name of the template in `web/`, without `.html`.
     String page();
 
@@ -25,7 +25,7 @@ public sealed interface PageFacts {
     /// @param logo whether a logo is available as `logo` among the static files
     /// @param contact the support contact, which may be empty
     /// @param notices the current notices for all users
-    record BrandingFacts(boolean logo, String contact, List<NoticeInfo> notices) {}
+    record BrandingFacts(boolean logo, String contact, List<?> notices) {}
 
     /// The data for `signin.html`, whose form posts `user`, `password` and `next` to `/sign-in` as
     /// `application/x-www-form-urlencoded`.
@@ -69,6 +69,15 @@ public sealed interface PageFacts {
         }
     }
 
+    /// The data for a page that loads everything else from the REST API.
+    ///
+    /// @param zone the time zone for day boundaries, if the page groups its data by day
+    record PlainFacts(
+            @JsonIgnore String page,
+            String title,
+            Me me,
+            @Nullable String zone) implements PageFacts {}
+
     /// The data for `home.html`, which shows the app catalog and the user's sessions.
     /// @param manages whether the user manages an app, and can therefore schedule courses
     /// @param publishes whether the user owns a published app or may publish one
@@ -76,32 +85,6 @@ public sealed interface PageFacts {
         @Override
         public String page() {
             return "home";
-        }
-    }
-
-    /// The data for `cluster.html`, which shows the nodes to all signed-in users. Only administrators may drain
-    /// nodes.
-    record ClusterFacts(String title, Me me) implements PageFacts {
-        @Override
-        public String page() {
-            return "cluster";
-        }
-    }
-
-    /// The data for `admin.html`, which only administrators can open.
-    record AdminFacts(String title, Me me) implements PageFacts {
-        @Override
-        public String page() {
-            return "admin";
-        }
-    }
-
-    /// The data for `usage.html`, the usage report. Users who are not administrators see only their own usage.
-    /// @param zone the time zone for day boundaries, as in `UsageInfo`
-    record UsageFacts(String title, Me me, String zone) implements PageFacts {
-        @Override
-        public String page() {
-            return "usage";
         }
     }
 
@@ -115,98 +98,12 @@ public sealed interface PageFacts {
         }
     }
 
-    /// The data for `published.html`, which lists the user's published apps and explains how to publish.
-    /// @param mostBytes the maximum size of an upload
-    /// @param password as in `AccountFacts`
-    /// @param again as in `PeopleFacts`
-    record PublishedListFacts(
-            String title,
-            Me me,
-            boolean mayPublish,
-            long mostBytes,
-            String password,
-            @Nullable String again,
-            boolean isolated)
-            implements PageFacts {
-        @Override
-        public String page() {
-            return "published";
-        }
-    }
-
-    /// The data for `publishedapp.html` at `/published/<guid>`, which the app's owners and administrators can open.
-    /// See also `PublishedListFacts`.
-    /// @param pathMode whether sessions are served in path mode rather than on their own origins
-    record PublishedAppFacts(
-            String title,
-            Me me,
-            String guid,
-            boolean pathMode,
-            boolean mayPublish,
-            long mostBytes,
-            String password,
-            @Nullable String again,
-            boolean isolated)
-            implements PageFacts {
-        @Override
-        public String page() {
-            return "publishedapp";
-        }
-    }
-
-    /// The data for `history.html`, which lists ended sessions. Users who are not administrators see only their
-    /// own.
-    /// @param zone the time zone for day boundaries
-    record HistoryFacts(String title, Me me, String zone) implements PageFacts {
-        @Override
-        public String page() {
-            return "history";
-        }
-    }
-
-    /// The data for `audit.html`, which shows the audit log to administrators.
-    /// @param zone the time zone for day boundaries
-    record AuditFacts(String title, Me me, String zone) implements PageFacts {
-        @Override
-        public String page() {
-            return "audit";
-        }
-    }
-
-    /// The data for `courses.html`, which lists the courses for the apps that the user manages.
-    record CoursesFacts(String title, Me me) implements PageFacts {
-        @Override
-        public String page() {
-            return "courses";
-        }
-    }
-
-    /// The data for `people.html`, where administrators manage users.
-    /// @param mail whether invitations can be sent by email
-    /// @param proxies the providers whose users also choose a password in Carrel
-    /// @param password as in `AccountFacts`
-    /// @param again the URL for re-authentication, to which the page appends the return path; null if the user
-    ///     re-authenticates with a password
-    /// @param isolated whether the tab may keep a confirmation for other pages (ADR 61)
-    record PeopleFacts(
-            String title,
-            Me me,
-            boolean mail,
-            List<String> proxies,
-            String password,
-            @Nullable String again,
-            boolean isolated)
-            implements PageFacts {
-        @Override
-        public String page() {
-            return "people";
-        }
-    }
-
     /// The data for `account.html`, the user's own account page.
     /// @param password where the password is stored: `here` (the user registry), `file` (the users file),
     ///     `elsewhere` (a provider) or `none` (not chosen yet)
-    /// @param again as in `PeopleFacts`
+    /// @param again the URL for re-authentication, to which the page appends the return path; null if the user
+    ///     re-authenticates with a password
+    /// @param isolated whether the tab may keep a confirmation for other pages (ADR 61)
     /// @param publishes as in `HomeFacts`
     record AccountFacts(
             String title, Me me, String password, @Nullable String again, boolean isolated, boolean publishes)
@@ -214,30 +111,6 @@ public sealed interface PageFacts {
         @Override
         public String page() {
             return "account";
-        }
-    }
-
-    /// The data for `invitation.html`, whose form posts `code`, `user` and `password` to `/invitation`.
-    /// @param user the invited user; null if a new user must also choose a name
-    /// @param typed the name that the user typed, if the page is shown again
-    /// @param message the reason why the page is shown again
-    record InvitationFacts(
-            String title,
-            String code,
-            @Nullable String user,
-            @Nullable String typed,
-            @Nullable String message) implements PageFacts {
-        @Override
-        public String page() {
-            return "invitation";
-        }
-    }
-
-    /// The data for `pools.html`, which only administrators can open.
-    record PoolsFacts(String title, Me me) implements PageFacts {
-        @Override
-        public String page() {
-            return "pools";
         }
     }
 
@@ -519,7 +392,7 @@ public sealed interface PageFacts {
             List<String> roles,
             boolean adminsEnter,
             @Nullable SharingInfo sharing,
-            List<NoticeInfo> notices,
+            List<?> notices,
             String kind,
             @Nullable String version,
             Map<String, String> names) {}

@@ -15,9 +15,8 @@ import org.carrel.base.http.RequestHead;
 import org.carrel.base.json.Json;
 import org.carrel.config.catalog.LiveBranding;
 import org.carrel.domain.route.Addresses;
-import org.carrel.feature.notices.NoticeInfo;
-import org.carrel.feature.notices.Notices;
 import org.carrel.web.page.PageFacts.BrandingFacts;
+import org.carrel.web.rest.Banners;
 
 /// Renders page templates, and adds the security headers that restrict scripts, framing and form targets.
 public final class PageWriter {
@@ -26,16 +25,28 @@ public final class PageWriter {
     private final Supplier<Addresses> addresses;
     private final Map<String, Map<String, String>> bundles;
     private final BrandedFiles branded;
-    private final LiveBranding house;
-    private final Notices notices;
+    private final LiveBranding branding;
+    private final Banners banners;
 
-    public PageWriter(StaticFiles files, BrandedFiles branded, Supplier<Addresses> addresses, PortalSettings settings) {
-        this.files = files;
-        this.branded = branded;
+    public PageWriter(Supplier<Addresses> addresses, LiveBranding branding, Banners banners) {
+        this.files = StaticFiles.load();
+        this.branded = new BrandedFiles(files, branding);
         this.addresses = addresses;
-        this.house = settings.liveBranding();
-        this.notices = settings.notices();
+        this.branding = branding;
+        this.banners = banners;
         this.bundles = files.bundles();
+    }
+
+    String title() {
+        return branding.branding().name();
+    }
+
+    BrandedFiles files() {
+        return branded;
+    }
+
+    Banners banners() {
+        return banners;
     }
 
     /// Renders a page on the portal's origin.
@@ -74,7 +85,7 @@ public final class PageWriter {
             html = html.replace("{{" + placeholder.getKey() + "}}", placeholder.getValue());
         html = html.replace("{{lang}}", language(head))
                 .replace("{{nonce}}", nonce)
-                .replace("{{name}}", escapeHtml(house.branding().name()))
+                .replace("{{name}}", escapeHtml(title()))
                 .replace("{{facts}}", escapeForScript(facts(pageFacts)));
         List<Header> headers = new ArrayList<>(SECURITY_HEADERS);
         // It has no allowlist.
@@ -91,9 +102,7 @@ public final class PageWriter {
         return Json.text(new AllFacts(
                 pageFacts,
                 new BrandingFacts(
-                        house.portalLogo().isPresent(),
-                        house.branding().contact(),
-                        notices.shown().stream().map(NoticeInfo::of).toList())));
+                        branding.portalLogo().isPresent(), branding.branding().contact(), banners.banners())));
     }
 
     /// @param page the page's data, whose fields are serialized at the top level

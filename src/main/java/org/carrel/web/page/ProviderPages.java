@@ -3,6 +3,7 @@ package org.carrel.web.page;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.auth.ProviderSignIn;
 import org.carrel.auth.ProviderSignIn.Finished;
 import org.carrel.auth.ProviderSignIn.Redirect;
 import org.carrel.auth.RedirectProvider;
@@ -14,25 +15,17 @@ import org.carrel.domain.route.SafePath;
 
 /// Handles sign-ins through an identity provider. `/sign-in/<provider>` redirects to the provider, and the browser
 /// returns to `/sign-in/<provider>/callback`. The provider reports sign-outs to `/sign-out/<provider>`.
-final class ProviderPages {
+record ProviderPages(PageResponses responses, PortalLinks links, ProviderSignIn providers, SignInPages signIn) {
     static final String SIGN_IN = "/sign-in/";
     static final String SIGN_OUT = "/sign-out/";
     private static final String CALLBACK = "/callback";
-
-    private final PageContext context;
-    private final SignInPages signIn;
-
-    ProviderPages(PageContext context, SignInPages signIn) {
-        this.context = context;
-        this.signIn = signIn;
-    }
 
     Answer show(Request request) throws IOException, InterruptedException {
         String rest = request.head().path().substring(SIGN_IN.length());
         boolean isCallback = rest.endsWith(CALLBACK);
         Optional<RedirectProvider> provider =
-                context.providers().provider(isCallback ? rest.substring(0, rest.length() - CALLBACK.length()) : rest);
-        if (provider.isEmpty()) return context.notFound(request);
+                providers.provider(isCallback ? rest.substring(0, rest.length() - CALLBACK.length()) : rest);
+        if (provider.isEmpty()) return responses.notFound(request);
         // A prefetch would consume the single-use authorization code.
         if (!request.head().method().equals("GET") || Navigation.isPrefetch(request.head())) return Answer.empty(204);
         return isCallback ? finish(request, provider.get()) : start(request, provider.get());
@@ -44,7 +37,7 @@ final class ProviderPages {
         boolean reauthenticate = request.parameters().containsKey("anew");
         if (!reauthenticate && request.principal().isPresent() && request.authMethod() == AuthMethod.COOKIE)
             return PageWriter.redirect(302, next);
-        Optional<Redirect> redirect = context.providers().start(provider, reauthenticate, next, request.head());
+        Optional<Redirect> redirect = providers.start(provider, reauthenticate, next, request.head());
         return redirect.isPresent()
                 ? SignInPages.withHeaders(
                         PageWriter.redirect(302, redirect.get().location().toString()),
@@ -54,12 +47,12 @@ final class ProviderPages {
 
     private Answer finish(Request request, RedirectProvider provider) throws IOException, InterruptedException {
 
-        Answer.Whole answer = switch (context.providers()
-                .finish(provider, request.parameters(), request.head(), context.isIsolated(request))) {
+        Answer.Whole answer = switch (providers.finish(
+                provider, request.parameters(), request.head(), links.isIsolated(request))) {
             case Finished.Success(var next, var cookies) ->
-                SignInPages.withHeaders(context.redirectPage(request.head(), next), cookies);
+                SignInPages.withHeaders(responses.redirectPage(request.head(), next), cookies);
             // Another tab may have completed the sign-in.
-            case Finished.Stale() when request.principal().isPresent() -> context.redirectPage(request.head(), "/");
+            case Finished.Stale() when request.principal().isPresent() -> responses.redirectPage(request.head(), "/");
             case Finished.Stale() ->
                 signInError(
                         request,
@@ -82,7 +75,7 @@ final class ProviderPages {
         };
         return SignInPages.withHeaders(
                 answer,
-                context.providers()
+                providers
                         .clearAttemptCookie(request.parameters().getOrDefault("state", ""), request.head())
                         .map(List::of)
                         .orElse(List.of()));
@@ -159,11 +152,11 @@ final class ProviderPages {
     /// cookie.
     Answer backChannelLogout(Request request) throws IOException, InterruptedException {
         Optional<RedirectProvider> provider =
-                context.providers().provider(request.head().path().substring(SIGN_OUT.length()));
-        if (provider.isEmpty()) return context.notFound(request);
+                providers.provider(request.head().path().substring(SIGN_OUT.length()));
+        if (provider.isEmpty()) return responses.notFound(request);
         String token =
                 FormFields.read(request).map(it -> it.field("logout_token")).orElse("");
-        return Answer.empty(context.providers().handleBackChannelLogout(provider.get(), token) ? 200 : 400)
+        return Answer.empty(providers.handleBackChannelLogout(provider.get(), token) ? 200 : 400)
                 .with("Cache-Control", "no-store");
     }
 }

@@ -24,23 +24,17 @@ import org.slf4j.LoggerFactory;
 
 /// Responds to requests that cannot be forwarded to their session. Browsers get a page with the cause and the next
 /// step, and scripts get problem+json.
-final class SessionUnavailablePages {
+record SessionUnavailablePages(
+        PageResponses responses,
+        PortalLinks links,
+        SessionLookup lookup,
+        EndedPages endedPages,
+        OriginHandoverPages handOver,
+        VisitorPages visitorPages,
+        FramePages frames) {
     private static final Logger LOG = LoggerFactory.getLogger(SessionUnavailablePages.class);
     /// How often the page retries while a cloud instance is booting.
     private static final Duration BOOT_RETRY_INTERVAL = Duration.ofSeconds(5);
-
-    private final PageContext context;
-    private final OriginHandoverPages handOver;
-    private final VisitorPages visitorPages;
-    private final FramePages frames;
-
-    SessionUnavailablePages(
-            PageContext context, OriginHandoverPages handOver, VisitorPages visitorPages, FramePages frames) {
-        this.frames = frames;
-        this.visitorPages = visitorPages;
-        this.context = context;
-        this.handOver = handOver;
-    }
 
     Answer answer(Request request, Destination.InSession destination, ProxyFailure hindrance)
             throws InterruptedException {
@@ -48,7 +42,7 @@ final class SessionUnavailablePages {
                 || hindrance instanceof Verdict.Absent
                 || hindrance instanceof ProxyFailure.Unauthenticated && !destination.ownOrigin();
         Optional<Answer> bookmark = isClosed
-                ? new BookmarkRedirect(context).of(request, destination.id(), Navigation.target(request.head()))
+                ? new BookmarkRedirect(links, lookup).of(request, destination.id(), Navigation.target(request.head()))
                 : Optional.empty();
         if (bookmark.isPresent()) return bookmark.get();
         Optional<Session> visit = visitorPages.findVisitorSession(destination.id());
@@ -69,9 +63,9 @@ final class SessionUnavailablePages {
         boolean noResponse = hindrance instanceof Verdict.Unreachable
                 || hindrance instanceof ProxyFailure.NotResponding
                 || hindrance instanceof ProxyFailure.ConnectionClosed;
-        if (noResponse && context.isUnreachable(destination.id())) {
+        if (noResponse && lookup.isUnreachable(destination.id())) {
             Optional<Session> own =
-                    request.principal().flatMap(principal -> context.findOwnSession(destination.id(), principal));
+                    request.principal().flatMap(principal -> lookup.findOwnSession(destination.id(), principal));
             if (own.isPresent()) return nodeUnreachable(request, destination, own.get());
         }
         return switch (hindrance) {
@@ -108,7 +102,7 @@ final class SessionUnavailablePages {
                     "unreachable",
                     "the session's server is not responding; start the app again, or try again later",
                     Duration.ofSeconds(5));
-        return PageWriter.redirect(302, portalOrigin(request, destination) + PageContext.startPath(session.key()));
+        return PageWriter.redirect(302, portalOrigin(request, destination) + PortalLinks.startPath(session.key()));
     }
 
     private Answer notSignedIn(Request request, Destination.InSession destination, Identity identity) {
@@ -124,17 +118,17 @@ final class SessionUnavailablePages {
                     .with("WWW-Authenticate", "Bearer realm=\"carrel\"");
         if (destination.ownOrigin()) {
             Optional<Origin> service =
-                    context.addresses().get().services().serviceAt(head.host()).map(Origin.OfService::new);
+                    links.addresses().get().services().serviceAt(head.host()).map(Origin.OfService::new);
             return handOver.start(head, service.orElseGet(destination::origin));
         }
-        return PageWriter.redirect(302, PageContext.signInPath(Navigation.target(head)));
+        return PageWriter.redirect(302, PortalLinks.signInPath(Navigation.target(head)));
     }
 
     private Answer stillStarting(Request request, Destination.InSession destination, Session session) {
         if (!Navigation.wantsPage(request.head()))
             return ProblemResponses.retry(
                     request.head(), 503, "starting", "the session is still starting", Duration.ofSeconds(1));
-        return PageWriter.redirect(302, portalOrigin(request, destination) + PageContext.waitPath(session.id()));
+        return PageWriter.redirect(302, portalOrigin(request, destination) + PortalLinks.waitPath(session.id()));
     }
 
     private Answer booting(Request request, Destination.InSession destination) {
@@ -142,7 +136,7 @@ final class SessionUnavailablePages {
         if (!Navigation.wantsPage(request.head()))
             return ProblemResponses.retry(request.head(), 503, "booting", reason, BOOT_RETRY_INTERVAL);
         NoticeFacts facts = new NoticeFacts(
-                context.title(),
+                responses.title(),
                 503,
                 "booting",
                 "Your machine is starting",
@@ -150,29 +144,38 @@ final class SessionUnavailablePages {
                 "",
                 "",
                 BOOT_RETRY_INTERVAL.toSeconds());
-        return context.writer()
+        return responses
+                .writer()
                 .statusPage(request.head(), 503, facts, staticBasePath(destination))
                 .with("Retry-After", Long.toString(BOOT_RETRY_INTERVAL.toSeconds()));
     }
 
     private Answer ended(Request request, Destination.InSession destination, End end) {
         Optional<Session> session =
-                request.principal().flatMap(principal -> context.findOwnSession(destination.id(), principal));
+                request.principal().flatMap(principal -> lookup.findOwnSession(destination.id(), principal));
         if (!Navigation.wantsPage(request.head()))
             return ProblemResponses.withCode(request.head(), 410, "ended", "the session has ended: " + end.sentence());
         String portal = portalOrigin(request, destination);
         if (session.isPresent())
-            return context.endedPage(request, session.get(), end, portal, staticBasePath(destination));
+            return endedPages.endedPage(request, session.get(), end, portal, staticBasePath(destination));
         EndedFacts facts = new EndedFacts(
-                context.title(), "The session", end.sentence(), null, List.of(), null, portal + "/", portal + "/", "");
-        return context.writer().statusPage(request.head(), 410, facts, staticBasePath(destination));
+                responses.title(),
+                "The session",
+                end.sentence(),
+                null,
+                List.of(),
+                null,
+                portal + "/",
+                portal + "/",
+                "");
+        return responses.writer().statusPage(request.head(), 410, facts, staticBasePath(destination));
     }
 
     /// Handles a session that was not found. The URL may be a bookmark of a session that ended some time ago.
     private Answer notFound(Request request, Destination.InSession destination) throws InterruptedException {
         Optional<Session> own =
-                request.principal().flatMap(principal -> context.findOwnSession(destination.id(), principal));
-        if (own.isPresent() && !AccessPolicy.ownerHasAccess(own.get(), context.appOf(own.get()), context.users()))
+                request.principal().flatMap(principal -> lookup.findOwnSession(destination.id(), principal));
+        if (own.isPresent() && !AccessPolicy.ownerHasAccess(own.get(), lookup.appOf(own.get()), lookup.users()))
             return error(
                     request,
                     destination,
@@ -180,7 +183,7 @@ final class SessionUnavailablePages {
                     "no-access",
                     "You no longer have access to this app",
                     "Your files were not deleted. Ask an administrator or the app's owners for access.");
-        Optional<Answer.Whole> past = context.pastSessionPage(
+        Optional<Answer.Whole> past = endedPages.pastSessionPage(
                 request, destination.id(), portalOrigin(request, destination), staticBasePath(destination));
         return past.isPresent()
                 ? past.get()
@@ -229,7 +232,7 @@ final class SessionUnavailablePages {
             Request request, Destination.InSession destination, int status, String kind, String heading, String text) {
         if (!Navigation.wantsPage(request.head())) return ProblemResponses.withCode(request.head(), status, kind, text);
         boolean retryable = Set.of("busy", "dead", "unsound").contains(kind);
-        return context.notice(
+        return responses.notice(
                 request,
                 status,
                 kind,
@@ -241,7 +244,7 @@ final class SessionUnavailablePages {
     }
 
     private String portalOrigin(Request request, Destination.InSession destination) {
-        return destination.ownOrigin() ? context.portalOrigin(request.head()) : "";
+        return destination.ownOrigin() ? links.portalOrigin(request.head()) : "";
     }
 
     private static String staticBasePath(Destination.InSession destination) {

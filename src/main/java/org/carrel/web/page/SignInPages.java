@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.carrel.auth.Auth;
 import org.carrel.auth.Csrf;
+import org.carrel.auth.ProviderSignIn;
 import org.carrel.auth.ProxySignIn;
 import org.carrel.auth.RedirectProvider;
 import org.carrel.auth.RedirectProvider.Verdict;
@@ -32,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Serves `/sign-in` and `/sign-out`.
-public final class SignInPages {
+public record SignInPages(PageResponses responses, SessionActions actions, Auth auth, ProviderSignIn providers) {
     private static final Logger LOG = LoggerFactory.getLogger(SignInPages.class);
     /// The suggested delay before retrying when the user directory is unreachable.
     static final Duration UNREACHABLE_RETRY_DELAY = Duration.ofSeconds(15);
@@ -40,17 +42,10 @@ public final class SignInPages {
     /// The query parameter that marks a redirect from a page for which the authenticating proxy sent no user name.
     private static final String UNNAMED = "unnamed";
 
-    private final PageContext context;
-
-    public SignInPages(PageContext context) {
-        this.context = context;
-    }
-
     /// Redirects to the sign-in page from a page that requires authentication.
     Answer.Whole redirectToSignIn(RequestHead head) {
-        String target = PageContext.signInPath(Navigation.target(head));
-        return PageWriter.redirect(
-                302, context.auth().proxySignIn().isIdentityMissing(head) ? target + "&" + UNNAMED : target);
+        String target = PortalLinks.signInPath(Navigation.target(head));
+        return PageWriter.redirect(302, auth.proxySignIn().isIdentityMissing(head) ? target + "&" + UNNAMED : target);
     }
 
     Answer show(Request request) throws IOException, InterruptedException {
@@ -58,7 +53,7 @@ public final class SignInPages {
         if (Navigation.isCrossOrigin(request.head())) next = DeepLink.requiringConsent(next);
         if (request.principal().isPresent() && request.authMethod() == AuthMethod.COOKIE) {
             Optional<String> header = request.parameters().containsKey(UNNAMED)
-                    ? context.auth().proxySignIn().identityHeader(request.head())
+                    ? auth.proxySignIn().identityHeader(request.head())
                     : Optional.empty();
             return header.isPresent()
                     ? proxyMisconfigured(request, next, header.get())
@@ -73,7 +68,7 @@ public final class SignInPages {
 
     /// Reports a proxy that identifies the user only on the sign-in page. Redirecting would cause an endless loop.
     private Answer proxyMisconfigured(Request request, String next, String header) {
-        return context.notice(
+        return responses.notice(
                 request,
                 500,
                 "proxy",
@@ -92,7 +87,7 @@ public final class SignInPages {
     private Optional<Answer> signInByProxy(Request request, String next) throws IOException, InterruptedException {
         RequestHead head = request.head();
         if (!head.method().equals("GET") || Navigation.isPrefetch(head)) return Optional.empty();
-        return context.auth().proxySignIn().attempt(head).map(attempt -> switch (attempt) {
+        return auth.proxySignIn().attempt(head).map(attempt -> switch (attempt) {
             case ProxySignIn.Attempt.Success(var cookie) -> withHeaders(PageWriter.redirect(302, next), cookie);
             case ProxySignIn.Attempt.Refused(var messageKey, var reason) ->
                 form(request, 403, next, "", messageKey, reason, Optional.empty());
@@ -102,7 +97,7 @@ public final class SignInPages {
     Answer signIn(Request request) throws IOException, InterruptedException {
         Optional<String> foreign = Csrf.checkOrigin(request.head());
         if (foreign.isPresent())
-            return context.refusal(
+            return responses.refusal(
                     request, 403, "refused", "Sign-in failed", "Use this portal's own sign-in page: " + foreign.get());
         Optional<FormFields> form = FormFields.read(request);
         if (form.isEmpty())
@@ -116,12 +111,11 @@ public final class SignInPages {
                     Optional.empty());
         String next = SafePath.orRoot(form.get().field("next"));
         String user = form.get().field("user");
-        return switch (context.auth().signIn().attempt(user, form.get().field("password"), request.head())) {
+        return switch (auth.signIn().attempt(user, form.get().field("password"), request.head())) {
             case Outcome.Success(var account) -> {
                 // Sign out any previous user, so that a sign-in never continues under another identity.
-                context.auth().signOut(request.head());
-                yield withHeaders(
-                        PageWriter.redirect(303, next), context.auth().newSignInCookie(account, request.head()));
+                auth.signOut(request.head());
+                yield withHeaders(PageWriter.redirect(303, next), auth.newSignInCookie(account, request.head()));
             }
             case Outcome.InvalidCredentials() ->
                 form(
@@ -171,8 +165,12 @@ public final class SignInPages {
     /// Shows a confirmation page, because a GET request must not sign the user out.
     Answer offerSignOut(Request request) {
         return request.principal()
-                .<Answer>map(principal -> context.writer()
-                        .page(request.head(), 200, new SignOutFacts(context.title(), context.me(request, principal))))
+                .<Answer>map(principal -> responses
+                        .writer()
+                        .page(
+                                request.head(),
+                                200,
+                                new SignOutFacts(responses.title(), responses.me(request, principal))))
                 .orElseGet(() -> PageWriter.redirect(302, "/sign-in?out"));
     }
 
@@ -180,9 +178,8 @@ public final class SignInPages {
         boolean script = request.head().header(ApiProtocol.CSRF_HEADER).isPresent();
         if (request.authMethod() == AuthMethod.COOKIE) {
             Optional<String> objection = script
-                    ? context.auth().csrf().checkRequest(request)
-                    : context.auth()
-                            .csrf()
+                    ? auth.csrf().checkRequest(request)
+                    : auth.csrf()
                             .checkForm(
                                     request,
                                     FormFields.read(request)
@@ -191,12 +188,12 @@ public final class SignInPages {
             if (objection.isPresent())
                 return script
                         ? ProblemResponses.withCode(request.head(), 403, "not-meant", objection.get())
-                        : context.refusal(request, 403, "refused", "Sign-out failed", objection.get());
-            context.auth().signOut(request.head());
+                        : responses.refusal(request, 403, "refused", "Sign-out failed", objection.get());
+            auth.signOut(request.head());
             if (request.principal().map(Principal::user).orElse(null) instanceof UserId user)
-                context.sharing().leaveAll(user, context.views().current(), request.head());
+                actions.sharing().leaveAll(user, actions.views().current(), request.head());
             request.principal()
-                    .ifPresent(principal -> context.audit()
+                    .ifPresent(principal -> actions.audit()
                             .note(Entry.of(EventType.SIGN_OUT, principal.user(), Entry.OK)
                                     .withRequest(request.head())));
             request.principal()
@@ -205,15 +202,14 @@ public final class SignInPages {
                             principal.user(),
                             request.head().id()));
         }
-        Optional<URI> target = context.providers()
-                .signOutUrl(request.head())
-                .or(() -> context.auth().proxySignIn().signOutUrl(request.head()));
+        Optional<URI> target =
+                providers.signOutUrl(request.head()).or(() -> auth.proxySignIn().signOutUrl(request.head()));
         Answer.Whole answer;
         if (script) answer = target.map(SignInPages::next).orElseGet(() -> Answer.empty(204));
         else
-            answer = target.map(where -> context.redirectPage(request.head(), where.toString()))
+            answer = target.map(where -> responses.redirectPage(request.head(), where.toString()))
                     .orElseGet(() -> PageWriter.redirect(303, "/sign-in?out"));
-        return withHeaders(answer, context.auth().clearCookies(request.head()));
+        return withHeaders(answer, auth.clearCookies(request.head()));
     }
 
     /// Returns the URL that the page's script should open after the sign-out.
@@ -232,7 +228,7 @@ public final class SignInPages {
         Optional<Long> seconds =
                 retryAfter.map(it -> Math.max(1, it.plusMillis(999).toSeconds()));
         SignInFacts facts = new SignInFacts(
-                context.title(),
+                responses.title(),
                 next,
                 user.isEmpty() || user.length() > 64 ? null : user,
                 problem.isEmpty() ? null : problem,
@@ -259,7 +255,7 @@ public final class SignInPages {
             String message,
             Optional<Verdict.ClocksDiffer> clocks) {
         SignInFacts facts = new SignInFacts(
-                context.title(),
+                responses.title(),
                 next,
                 null,
                 problem,
@@ -283,15 +279,15 @@ public final class SignInPages {
                 .orElse("");
         Map<String, String> placeholders =
                 Map.of("providers", providers, "message", message, "next", PageWriter.escapeHtml(facts.next()));
-        return context.writer().page(request.head(), status, facts, "/web", List.of(), placeholders);
+        return responses.writer().page(request.head(), status, facts, "/web", List.of(), placeholders);
     }
 
     private List<SignInFacts.Provider> providers(RequestHead head, String next) {
-        String query = "?next=" + PageContext.encoded(next);
+        String query = "?next=" + PortalLinks.encoded(next);
         return Stream.concat(
-                        context.auth().proxySignIn().title(head).stream()
+                        auth.proxySignIn().title(head).stream()
                                 .map(title -> new SignInFacts.Provider(title, "/sign-in" + query)),
-                        context.providers().providers().stream()
+                        providers.providers().stream()
                                 .map(it -> new SignInFacts.Provider(
                                         it.title(), it.portal() + ProviderPages.SIGN_IN + it.id() + query)))
                 .toList();

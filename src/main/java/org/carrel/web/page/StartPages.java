@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.auth.Auth;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.Request.AuthMethod;
@@ -26,7 +27,6 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.Principal;
-import org.carrel.feature.pools.web.MachinePages;
 import org.carrel.session.SessionRequest;
 import org.carrel.session.StartResult;
 import org.carrel.web.api.ApiProtocol;
@@ -45,25 +45,25 @@ import org.carrel.web.rest.SessionRequestAudit;
 ///
 /// A GET request starts a session only if the user typed the URL or followed a link in the portal. A link from another
 /// site leads to a consent page. Requests from images, scripts and frames never start a session.
-final class StartPages {
+record StartPages(
+        PageResponses responses,
+        PortalLinks links,
+        SessionLookup lookup,
+        SessionActions actions,
+        Auth auth,
+        PortalSettings settings,
+        MachineAppStarter machineApps) {
     /// The parameter that selected a node in older links. It is also passed to the app.
     private static final String LEGACY_NODE_PARAMETER = "on";
     /// The path of the sessions resource, relative to the API root.
     private static final String SESSIONS = ApiProtocol.SESSIONS.substring(ApiProtocol.ROOT.length());
     private static final String TICKETS = ApiProtocol.TICKETS.substring(ApiProtocol.ROOT.length());
-    private final PageContext context;
-    private final MachinePages machines;
-
-    StartPages(PageContext context) {
-        this.context = context;
-        this.machines = new MachinePages(context);
-    }
 
     Answer open(Request request, Principal principal) throws InterruptedException {
         Optional<StartTarget> target = resolveTarget(request, principal);
-        if (target.isEmpty()) return context.notFound(request);
-        View view = context.views().current();
-        Optional<Session> live = context.findLiveSession(target.get().key());
+        if (target.isEmpty()) return responses.notFound(request);
+        View view = lookup.views().current();
+        Optional<Session> live = lookup.findLiveSession(target.get().key());
         // A link from another site may open the user's session, but needs consent to open a specific location in it.
         boolean needsConsent =
                 !mayStart(request.head(), principal) || request.parameters().containsKey(DeepLink.ASK);
@@ -91,32 +91,31 @@ final class StartPages {
         return Navigation.mayStart(head)
                 || head.method().equals("GET")
                         && !Navigation.isPrefetch(head)
-                        && context.restartLinks().isValid(Navigation.target(head), principal.user());
+                        && links.restartLinks().isValid(Navigation.target(head), principal.user());
     }
 
     /// Handles the submitted consent form.
     Answer submitConsent(Request request, Principal principal) throws IOException, InterruptedException {
-        Optional<String> objection = context.auth()
-                .csrf()
+        Optional<String> objection = auth.csrf()
                 .checkForm(
                         request,
                         FormFields.read(request).map(it -> it.field("csrf")).orElse(""));
         if (objection.isPresent())
-            return context.refusal(request, 403, "refused", "The session was not started", objection.get());
+            return responses.refusal(request, 403, "refused", "The session was not started", objection.get());
         Optional<StartTarget> target = resolveTarget(request, principal);
-        return target.isPresent() ? target.get().action().answer(request) : context.notFound(request);
+        return target.isPresent() ? target.get().action().answer(request) : responses.notFound(request);
     }
 
     Answer waiting(Request request, Principal principal) {
         String id = request.head().path().substring("/wait/".length());
         Optional<Session> session =
-                SessionId.isWellFormed(id) ? context.findOwnSession(new SessionId(id), principal) : Optional.empty();
-        if (session.isEmpty()) return context.notFound(request);
+                SessionId.isWellFormed(id) ? lookup.findOwnSession(new SessionId(id), principal) : Optional.empty();
+        if (session.isEmpty()) return responses.notFound(request);
         return switch (session.get().state()) {
             case SessionState.Ready _ -> redirectToSession(request, session.get());
             case SessionState.Ended ended -> ended(request, session.get(), ended);
             case SessionState.Reserved _, SessionState.Starting _, SessionState.Draining _ ->
-                context.writer().page(request.head(), 200, waitingFacts(request, principal, session.get()));
+                responses.writer().page(request.head(), 200, waitingFacts(request, principal, session.get()));
         };
     }
 
@@ -138,11 +137,13 @@ final class StartPages {
             SessionKey key = new SessionKey(principal.user(), app, name);
 
             Optional<MachineApp> machine =
-                    context.catalog().machine(parts[0], principal).filter(_ -> name.equals(SessionKey.DEFAULT_NAME));
+                    lookup.catalog().machine(parts[0], principal).filter(_ -> name.equals(SessionKey.DEFAULT_NAME));
             if (machine.isPresent())
                 return Optional.of(new StartTarget(
-                        machine.get().title(), key, asked -> machines.start(asked, machine.get(), principal.person())));
-            return context.catalog()
+                        machine.get().title(),
+                        key,
+                        asked -> machineApps.start(asked, machine.get(), principal.person())));
+            return lookup.catalog()
                     .find(app)
                     .filter(entry -> AccessPolicy.mayStart(principal, entry.app()))
                     .map(entry ->
@@ -157,9 +158,9 @@ final class StartPages {
     private boolean shouldFailOver(Request request, Session existing, View view) {
         return request.parameters().containsKey(DeepLink.ELSEWHERE)
                 || view.unreachableSince(existing)
-                        .filter(since -> context.catalog()
+                        .filter(since -> lookup.catalog()
                                 .find(existing.app())
-                                .filter(entry -> context.settings().failover().isDue(entry.app(), since))
+                                .filter(entry -> settings.failover().isDue(entry.app(), since))
                                 .isPresent())
                         .isPresent();
     }
@@ -167,31 +168,30 @@ final class StartPages {
     private boolean isFailoverDue(NodeName node, App app, View view) {
         return Optional.ofNullable(view.others().get(node))
                 .flatMap(OtherNode::unreachableSince)
-                .filter(since -> context.settings().failover().isDue(app, since))
+                .filter(since -> settings.failover().isDue(app, since))
                 .isPresent();
     }
 
     private Answer nodeUnreachablePage(Request request, Session session, Instant since) {
-        String start = PageContext.startPath(session.key());
+        String start = PortalLinks.startPath(session.key());
         NodeUnreachableFacts facts = new NodeUnreachableFacts(
-                context.title(),
-                context.titleOf(session.app()),
+                responses.title(),
+                lookup.titleOf(session.app()),
                 session.node().value(),
                 since,
                 SESSIONS + "/" + session.id(),
                 deepLink(request).appendTo(start),
                 deepLink(request).appendTo(start, DeepLink.ELSEWHERE + "=1"),
-                context.catalog()
+                lookup.catalog()
                         .find(session.app())
-                        .flatMap(entry -> context.settings().failover().failoverTime(entry.app(), since))
+                        .flatMap(entry -> settings.failover().failoverTime(entry.app(), since))
                         .orElse(null),
-                context.catalog()
+                lookup.catalog()
                         .find(session.app())
-                        .filter(entry ->
-                                context.settings().failover().keepsFiles().test(entry.app()))
+                        .filter(entry -> settings.failover().keepsFiles().test(entry.app()))
                         .map(_ -> session.owner().value())
                         .orElse(null));
-        return context.writer().statusPage(request.head(), 503, facts);
+        return responses.writer().statusPage(request.head(), 503, facts);
     }
 
     private Answer start(Request request, Principal principal, Entry entry, SessionKey key)
@@ -200,7 +200,7 @@ final class StartPages {
         try {
             selection = entry.app().choices().availableTo(principal).selectionFrom(request.parameters());
         } catch (IllegalArgumentException unknown) {
-            return context.refusal(
+            return responses.refusal(
                     request,
                     400,
                     "no-such-choice",
@@ -214,30 +214,30 @@ final class StartPages {
             throws InterruptedException {
         Optional<String> problem = entry.problem();
         if (problem.isPresent())
-            return context.tryLaterPage(
+            return responses.tryLaterPage(
                     request, "impossible", "This app cannot be started", problem.get(), Duration.ofMinutes(1));
         Optional<RequestId> ticket = DeepLink.ticket(request);
         RequestId requestId =
                 ticket.orElseGet(() -> QueueTickets.of(request.head().id()));
-        View view = context.views().current();
+        View view = lookup.views().current();
         boolean elsewhere = request.parameters().containsKey(DeepLink.ELSEWHERE)
                 || view.live(key)
                         .filter(existing -> shouldFailOver(request, existing, view))
                         .isPresent();
         Optional<NodeName> on = selectedNode(request);
-        StartResult result = context.starts().start(new SessionRequest(key, requestId, on, selection, elsewhere, true));
+        StartResult result = actions.starts().start(new SessionRequest(key, requestId, on, selection, elsewhere, true));
         // After a restart, this node knows only that an unreachable node may have the session.
         if (result instanceof StartResult.Waiting waits
                 && waits.reason() instanceof PlacementStage.HolderUnresponsive(var nodes)
                 && nodes.stream().allMatch(node -> isFailoverDue(node, entry.app(), view)))
-            result = context.starts().start(new SessionRequest(key, requestId, on, selection, true, true));
+            result = actions.starts().start(new SessionRequest(key, requestId, on, selection, true, true));
         if (ticket.isEmpty() || !(result instanceof StartResult.Waiting))
-            context.audit().note(SessionRequestAudit.entry(key, result).withRequest(request.head()));
+            actions.audit().note(SessionRequestAudit.entry(key, result).withRequest(request.head()));
         return switch (result) {
-            case StartResult.Granted(var session) -> redirectToSession(request, context.awaitFastStart(session));
+            case StartResult.Granted(var session) -> redirectToSession(request, actions.awaitFastStart(session));
             case StartResult.Existing(var session) -> redirectToSession(request, session);
             case StartResult.Full(var shortage, var retryAfter) ->
-                context.tryLaterPage(request, "full", "All servers are full right now", shortage, retryAfter);
+                responses.tryLaterPage(request, "full", "All servers are full right now", shortage, retryAfter);
             // Redirect to a URL that keeps the queue position when the page is reloaded.
             case StartResult.Waiting waiting
             when ticket.isEmpty() -> PageWriter.redirect(303, queueUrl(request, key, requestId, on));
@@ -245,14 +245,14 @@ final class StartPages {
                 queuePage(request, key, queueUrl(request, key, requestId, on), requestId, selection, waiting);
             case StartResult.Limited(var quotaExceeded) -> quotaExceededPage(request, key, quotaExceeded);
             case StartResult.Draining() ->
-                context.tryLaterPage(
+                responses.tryLaterPage(
                         request,
                         "draining",
                         "New sessions cannot be started right now",
                         "This server is not accepting new sessions; try again later, or contact an administrator.",
                         Duration.ofMinutes(1));
             case StartResult.Impossible(var reason) ->
-                context.tryLaterPage(
+                responses.tryLaterPage(
                         request, "impossible", "This app cannot be started", reason, Duration.ofMinutes(1));
         };
     }
@@ -265,38 +265,38 @@ final class StartPages {
         return PageWriter.redirect(
                 status,
                 ready
-                        ? context.addressOf(session, request.head()) + context.deepLinkPath(session, request.head())
-                        : deepLink.appendTo(PageContext.waitPath(session.id())));
+                        ? links.addressOf(session, request.head()) + links.deepLinkPath(session, request.head())
+                        : deepLink.appendTo(PortalLinks.waitPath(session.id())));
     }
 
     private DeepLink deepLink(Request request) {
-        return context.deepLink(request.head());
+        return links.deepLink(request.head());
     }
 
     private Answer consentPage(Request request, Principal principal, StartTarget target) {
-        String csrf = context.auth().csrf().tokenFor(request.head());
+        String csrf = auth.csrf().tokenFor(request.head());
         ConsentFacts facts = new ConsentFacts(
-                context.title(),
+                responses.title(),
                 target.title(),
                 target.key().app().value(),
                 target.key().name(),
                 csrf,
-                deepLink(request).appendTo(PageContext.startPath(target.key())),
-                context.me(request, principal));
-        return context.writer().page(request.head(), 200, facts);
+                deepLink(request).appendTo(PortalLinks.startPath(target.key())),
+                responses.me(request, principal));
+        return responses.writer().page(request.head(), 200, facts);
     }
 
     private String queueUrl(Request request, SessionKey key, RequestId ticket, Optional<NodeName> on) {
         String kept = DeepLink.TICKET + "=" + ticket
                 + on.map(node -> "&" + DeepLink.ON + "=" + node).orElse("");
-        return deepLink(request).appendTo(PageContext.startPath(key), kept);
+        return deepLink(request).appendTo(PortalLinks.startPath(key), kept);
     }
 
     /// Returns the node that the user selected. An invalid node name is ignored.
     private Optional<NodeName> selectedNode(Request request) {
         Optional<NodeName> chosen = node(request, DeepLink.ON);
-        if (chosen.isPresent() || context.settings().wholeLinks()) return chosen;
-        return node(request, LEGACY_NODE_PARAMETER).filter(context.views().current()::hasNode);
+        if (chosen.isPresent() || links.compatibility().wholeLinks()) return chosen;
+        return node(request, LEGACY_NODE_PARAMETER).filter(lookup.views().current()::hasNode);
     }
 
     private static Optional<NodeName> node(Request request, String parameter) {
@@ -326,7 +326,7 @@ final class StartPages {
                 resource,
                 key.owner().value());
         NoticeFacts facts = new NoticeFacts(
-                context.title(),
+                responses.title(),
                 503,
                 reason.word(),
                 "You are waiting",
@@ -336,7 +336,7 @@ final class StartPages {
                 Math.max(1, waiting.retryAfter().toSeconds()),
                 waits,
                 List.of());
-        return context.writer().statusPage(request.head(), 503, facts).with("Retry-After", "2");
+        return responses.writer().statusPage(request.head(), 503, facts).with("Retry-After", "2");
     }
 
     /// Returns the query string for the node and options of a queued request, or `""` if none were selected.
@@ -349,17 +349,17 @@ final class StartPages {
     /// Returns the page for an exceeded quota, which suggests stopping a session or waiting.
     private Answer quotaExceededPage(Request request, SessionKey key, QuotaExceeded quotaExceeded) {
         List<NoticeFacts.StoppableSession> own =
-                ReplaceableSessions.of(quotaExceeded, key, context.views().current()).stream()
+                ReplaceableSessions.of(quotaExceeded, key, lookup.views().current()).stream()
                         .map(session -> new NoticeFacts.StoppableSession(
                                 SESSIONS + "/" + session.id(),
-                                context.titleOf(new AppId(session.app()))
+                                lookup.titleOf(new AppId(session.app()))
                                         + (session.name().equals(SessionKey.DEFAULT_NAME)
                                                 ? ""
                                                 : " · " + session.name()),
                                 session.since()))
                         .toList();
         NoticeFacts facts = new NoticeFacts(
-                context.title(),
+                responses.title(),
                 409,
                 "limited",
                 "You have reached your limit",
@@ -369,41 +369,41 @@ final class StartPages {
                 null,
                 null,
                 own);
-        return context.writer().statusPage(request.head(), 409, facts);
+        return responses.writer().statusPage(request.head(), 409, facts);
     }
 
     private WaitingFacts waitingFacts(Request request, Principal principal, Session session) {
         String resource = ApiProtocol.SESSIONS + "/" + session.id();
         return new WaitingFacts(
-                context.title(),
+                responses.title(),
                 session.id().value(),
-                context.titleOf(session.app()),
+                lookup.titleOf(session.app()),
                 session.key().name(),
                 session.since(),
-                context.sessions()
+                actions.sessions()
                         .typicalStartTime(session.key())
                         .map(Duration::toMillis)
                         .orElse(null),
                 resource + "/events",
                 resource,
-                deepLink(request).appendTo(PageContext.startPath(session.key())),
-                context.deepLinkPath(session, request.head()),
-                context.appOwners(session),
-                context.me(request, principal));
+                deepLink(request).appendTo(PortalLinks.startPath(session.key())),
+                links.deepLinkPath(session, request.head()),
+                lookup.appOwners(session),
+                responses.me(request, principal));
     }
 
     private Answer ended(Request request, Session session, SessionState.Ended ended) {
         SessionKey key = session.key();
         EndedFacts facts = new EndedFacts(
-                context.title(),
-                context.titleOf(key.app()),
+                responses.title(),
+                lookup.titleOf(key.app()),
                 ended.end().sentence(),
                 ended.at(),
-                context.lastLines(request, session, ended.end()),
-                context.appOwners(session),
-                deepLink(request).appendTo(PageContext.startPath(key)),
+                lookup.lastLines(request, session, ended.end()),
+                lookup.appOwners(session),
+                deepLink(request).appendTo(PortalLinks.startPath(key)),
                 "/",
                 key.owner().value());
-        return context.writer().statusPage(request.head(), 410, facts);
+        return responses.writer().statusPage(request.head(), 410, facts);
     }
 }

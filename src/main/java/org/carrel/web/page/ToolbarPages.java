@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.carrel.auth.Auth;
 import org.carrel.auth.Csrf;
 import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.base.audit.Audit.Entry;
@@ -25,29 +26,25 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
-import org.carrel.feature.notices.NoticeAwareViewFeed;
 import org.carrel.web.api.ApiProtocol;
+import org.carrel.web.rest.BannerAwareViewFeed;
+import org.carrel.web.rest.Banners;
 import org.carrel.web.rest.ProblemResponses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Serves `/.carrel/…` under the URL of a session or service. For a session, this is the toolbar's files, state and
 /// actions, which affect only that session. For a service, it is the handover endpoint and Carrel's static files.
-final class ToolbarPages {
+record ToolbarPages(
+        SessionLookup lookup,
+        SessionActions actions,
+        Auth auth,
+        Banners banners,
+        BrandedFiles files,
+        OriginHandoverPages handOver,
+        ToolbarStateBuilder states,
+        ToolbarSharingPages sharing) {
     private static final Logger LOG = LoggerFactory.getLogger(ToolbarPages.class);
-    private final PageContext context;
-    private final BrandedFiles files;
-    private final OriginHandoverPages handOver;
-    private final ToolbarStateBuilder states;
-    private final ToolbarSharingPages sharing;
-
-    ToolbarPages(PageContext context, BrandedFiles files, OriginHandoverPages handOver) {
-        this.context = context;
-        this.files = files;
-        this.handOver = handOver;
-        this.states = new ToolbarStateBuilder(context);
-        this.sharing = new ToolbarSharingPages(context);
-    }
 
     Answer answer(Request request, Destination.SessionResource destination) throws IOException, InterruptedException {
         return answer(request, routes(destination), destination.path());
@@ -105,25 +102,23 @@ final class ToolbarPages {
 
     private Answer state(Request request, Destination.SessionResource destination) {
         Principal principal = request.principal().orElseThrow();
-        return context.findUsableSession(destination.id(), principal)
+        return lookup.findUsableSession(destination.id(), principal)
                 .map(session -> stateOf(session, request, principal.user()))
                 .orElseGet(() -> notFound(request));
     }
 
     private Answer events(Request request, Destination.SessionResource destination) throws InterruptedException {
         Principal principal = request.principal().orElseThrow();
-        Optional<Session> session = context.findUsableSession(destination.id(), principal);
+        Optional<Session> session = lookup.findUsableSession(destination.id(), principal);
         if (session.isEmpty()) return notFound(request);
         Owner user = principal.user();
         Feed<Event> states = new ToolbarStateFeed(
-                new NoticeAwareViewFeed(
-                        context.views().follow(session.get().owner()),
-                        context.settings().notices()),
+                new BannerAwareViewFeed(lookup.views().follow(session.get().owner()), banners),
                 view -> view.session(destination.id()).map(it -> this.states.json(it, view, request.head(), user)),
                 stillSignedIn(request, destination, user));
         return new Answer.Events(
                 user instanceof Visitor
-                        ? PresenceFeed.of(states, context.admission(), destination.id(), principal)
+                        ? PresenceFeed.of(states, actions.admission(), destination.id(), principal)
                         : states);
     }
 
@@ -138,17 +133,17 @@ final class ToolbarPages {
                 return ProblemResponses.withCode(
                         request.head(), 403, "not-meant", foreign.orElse(ApiProtocol.CSRF_HEADER + " is missing"));
         }
-        Optional<Session> own = context.findOwnSession(destination.id(), principal);
+        Optional<Session> own = lookup.findOwnSession(destination.id(), principal);
         if (own.isEmpty()) return notFound(request);
         if (principal.user() instanceof UserId user && ToolbarSharingPages.handles(destination.path()))
             return sharing.answer(request, destination.path(), own.get(), user);
         Owner user = principal.user();
         boolean stop = destination.path().equals("/stop");
         Optional<Session> session = stop
-                ? context.sessions().stop(destination.id(), new End.Stopped(user.value()))
-                : context.sessions().extend(destination.id(), user);
+                ? actions.sessions().stop(destination.id(), new End.Stopped(user.value()))
+                : actions.sessions().extend(destination.id(), user);
         if (stop)
-            context.audit()
+            actions.audit()
                     .note(Entry.of(EventType.SESSION_STOP, user, Entry.OK)
                             .with("session", destination.id())
                             .withRequest(request.head()));
@@ -159,7 +154,7 @@ final class ToolbarPages {
                 user,
                 request.head().id());
         return session.map(it -> stateOf(it, request, user))
-                .orElseGet(() -> context.isUnreachable(destination.id())
+                .orElseGet(() -> lookup.isUnreachable(destination.id())
                         ? ProblemResponses.withCode(
                                 request.head(),
                                 503,
@@ -169,13 +164,12 @@ final class ToolbarPages {
     }
 
     private Answer.Whole stateOf(Session session, Request request, Owner principal) {
-        String json = states.json(session, context.views().current(), request.head(), principal);
+        String json = states.json(session, lookup.views().current(), request.head(), principal);
         return Answer.json(200, json.getBytes(StandardCharsets.UTF_8)).with("Cache-Control", "no-store");
     }
 
     private BooleanSupplier stillSignedIn(Request request, Destination.SessionResource destination, Owner user) {
-        return () -> context.auth().identities().identify(request.head(), destination.origin())
-                        instanceof Identity.Known known
+        return () -> auth.identities().identify(request.head(), destination.origin()) instanceof Identity.Known known
                 && known.principal().user().equals(user);
     }
 

@@ -18,13 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles the toolbar's sharing actions for a session's owner. `/.carrel/share` creates a link, `/.carrel/unshare`
 /// revokes a link or removes a participant, and `/.carrel/answer` approves or denies an administrator's request.
-final class ToolbarSharingPages {
+record ToolbarSharingPages(PortalLinks links, SessionActions actions) {
     private static final Set<String> PATHS = Set.of("/share", "/unshare", "/answer");
-    private final PageContext context;
-
-    ToolbarSharingPages(PageContext context) {
-        this.context = context;
-    }
 
     static boolean handles(String path) {
         return PATHS.contains(path);
@@ -57,8 +52,8 @@ final class ToolbarSharingPages {
     private Answer share(Request request, Session session, UserId user)
             throws IOException, InterruptedException, Json.BadJson {
         ShareRequest wanted = read(request, ShareRequest.class);
-        return switch (context.sharing()
-                .offer(session, user, wanted, context.portalOrigin(request.head()), request.head())) {
+        return switch (actions.sharing()
+                .offer(session, user, wanted, links.portalOrigin(request.head()), request.head())) {
             case OfferResult.Link(var info) ->
                 Answer.json(201, Json.bytes(info)).with("Cache-Control", "no-store");
             case OfferResult.Refused(var reason) ->
@@ -73,7 +68,7 @@ final class ToolbarSharingPages {
 
     private Answer change(Request request, Session session, UserId user, SharingChange change)
             throws InterruptedException {
-        return switch (context.sharing().change(session, user, change, request.head())) {
+        return switch (actions.sharing().change(session, user, change, request.head())) {
             case SharingAnswer.Done(var now) -> Answer.json(200, Json.bytes(SharingInfo.of(now.sharing())));
             case SharingAnswer.Refused(var reason) ->
                 ProblemResponses.withCode(request.head(), 409, "not-shared", reason);

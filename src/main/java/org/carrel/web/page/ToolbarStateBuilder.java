@@ -19,18 +19,13 @@ import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
-import org.carrel.feature.notices.NoticeInfo;
 import org.carrel.session.ProgressFeed;
 import org.carrel.web.api.SharingInfo;
 import org.carrel.web.page.PageFacts.ToolbarState;
+import org.carrel.web.rest.Banners;
 
 /// Builds the state that is sent to a session's toolbar.
-final class ToolbarStateBuilder {
-    private final PageContext context;
-
-    ToolbarStateBuilder(PageContext context) {
-        this.context = context;
-    }
+record ToolbarStateBuilder(PortalLinks links, SessionLookup lookup, Banners banners) {
 
     /// @param viewer the user who is viewing the page
     String json(Session session, View view, RequestHead head, Owner viewer) {
@@ -50,12 +45,12 @@ final class ToolbarStateBuilder {
             case SessionState.Reserved _, SessionState.Starting _, SessionState.Ready _ ->
                 verdict.map(IdleVerdict::reason);
         };
-        String portal = context.portalOrigin(head);
+        String portal = links.portalOrigin(head);
         OptionalInt percent = VisitorPages.percent(ProgressFeed.of(session));
         return new ToolbarState(
                 session.id().value(),
                 session.app().value(),
-                context.titleOf(session.app()),
+                lookup.titleOf(session.app()),
                 session.key().name(),
                 viewer.value(),
                 own ? null : session.owner().value(),
@@ -72,20 +67,18 @@ final class ToolbarStateBuilder {
                 portal + "/",
                 portal
                         + (session.state().isLive() || !own
-                                ? PageContext.startPath(session.key())
-                                : context.restartPath(session, head)),
+                                ? PortalLinks.startPath(session.key())
+                                : links.restartPath(session, head)),
                 own ? roles(session, head) : List.of(),
                 rules(session).administrators(),
                 own && !session.sharing().equals(Sharing.NONE) ? SharingInfo.of(session.sharing()) : null,
-                context.settings().notices().shown().stream()
-                        .map(NoticeInfo::of)
-                        .toList(),
+                banners.banners(),
                 session.kind().value(),
-                context.catalog()
+                lookup.catalog()
                         .versionOf(session)
                         .map(it -> it.status().name().toLowerCase(Locale.ROOT))
                         .orElse(null),
-                context.users()
+                lookup.users()
                         .realNamesOf(
                                 own
                                         ? session.sharing().participants().stream()
@@ -94,7 +87,7 @@ final class ToolbarStateBuilder {
     }
 
     private SharingRules rules(Session session) {
-        return context.catalog()
+        return lookup.catalog()
                 .find(session.app())
                 .map(entry -> entry.app().audience().sharing())
                 .orElse(SharingRules.DEFAULT);
@@ -102,7 +95,7 @@ final class ToolbarStateBuilder {
 
     private List<String> roles(Session session, RequestHead head) {
         if (!(session.owner() instanceof UserId) || !rules(session).links()) return List.of();
-        return context.sharingRoles(session, head);
+        return links.sharingRoles(session, head);
     }
 
     private static boolean isStarting(Session session) {

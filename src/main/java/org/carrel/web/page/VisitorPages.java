@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.carrel.auth.Auth;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.RequestHead;
@@ -52,14 +53,28 @@ final class VisitorPages {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
-    private final PageContext context;
+    private final PortalLinks links;
+    private final SessionLookup lookup;
+    private final SessionActions actions;
+    private final Auth auth;
+    private final PortalSettings settings;
     private final VisitorPageWriter writer;
     private final VisitorQueue visitorQueue;
 
-    VisitorPages(PageContext context, VisitorPageWriter writer) {
-        this.context = context;
+    VisitorPages(
+            PortalLinks links,
+            SessionLookup lookup,
+            SessionActions actions,
+            Auth auth,
+            PortalSettings settings,
+            VisitorPageWriter writer) {
+        this.links = links;
+        this.lookup = lookup;
+        this.actions = actions;
+        this.auth = auth;
+        this.settings = settings;
         this.writer = writer;
-        this.visitorQueue = new VisitorQueue(context.settings().visitors());
+        this.visitorQueue = new VisitorQueue(settings.visitors());
     }
 
     /// Handles `/app/<app>` for a visitor who is not signed in.
@@ -76,7 +91,7 @@ final class VisitorPages {
     }
 
     private Optional<Entry> entry(AppId app) {
-        return context.catalog().find(app).filter(it -> visitors(it.app()).isPresent());
+        return lookup.catalog().find(app).filter(it -> visitors(it.app()).isPresent());
     }
 
     private static Optional<Visitors> visitors(App app) {
@@ -91,7 +106,7 @@ final class VisitorPages {
         if (Navigation.isPrefetch(head)) return Answer.empty(503).with("Cache-Control", "no-store");
         boolean framed = Navigation.isFrame(head);
         if (framed && sites(entry).isEmpty()) return messagePage(request, entry, "window", List.of("*"));
-        Optional<Principal> visitor = context.auth().visitor(head);
+        Optional<Principal> visitor = auth.visitor(head);
         // In a frame, accept the second request only from Carrel's first page. Otherwise, another site could skip that
         // page.
         boolean second =
@@ -99,13 +114,13 @@ final class VisitorPages {
         if (visitor.isEmpty() && second) return messagePage(request, entry, "cookies", sites(entry));
         if (visitor.isEmpty() || framed && !second) return entryPage(request, entry, framed, visitor.isEmpty());
         SessionKey key = new SessionKey(visitor.get().user(), entry.app().id(), SessionKey.DEFAULT_NAME);
-        View view = context.views().current();
+        View view = lookup.views().current();
         Optional<Session> live = view.live(key);
         Optional<Instant> unreachableSince = live.flatMap(view::unreachableSince);
         if (live.isPresent() && unreachableSince.isEmpty()) return redirectToSession(request, live.get());
         boolean elsewhere = request.parameters().containsKey(DeepLink.ELSEWHERE)
                 || unreachableSince
-                        .filter(since -> context.settings().failover().isDue(entry.app(), since))
+                        .filter(since -> settings.failover().isDue(entry.app(), since))
                         .isPresent();
         return live.isEmpty() || elsewhere || DeepLink.ticket(request).isPresent()
                 ? startSession(request, entry, key, elsewhere)
@@ -116,7 +131,7 @@ final class VisitorPages {
     /// automatically.
     private Answer unreachable(Request request, Entry entry) {
         String again = enterUrl(request, entry.app(), Optional.empty());
-        String newSessionUrl = context.deepLink(request.head())
+        String newSessionUrl = links.deepLink(request.head())
                 .appendTo("/app/" + entry.app().id(), DeepLink.ENTER, DeepLink.ELSEWHERE + "=1");
         PageModel model = model(entry, "unreachable").withButton(newSessionUrl).withRefresh(again, RETRY_INTERVAL);
         return writer.statusPage(request.head(), 503, model, sites(entry))
@@ -133,7 +148,7 @@ final class VisitorPages {
                 ? writer.page(
                         request.head(), 200, model(entry, "entering").withRefresh(next, Duration.ZERO), sites(entry))
                 : PageWriter.redirect(303, next);
-        return fresh ? SignInPages.withHeaders(answer, context.auth().newVisitorCookie(request.head())) : answer;
+        return fresh ? SignInPages.withHeaders(answer, auth.newVisitorCookie(request.head())) : answer;
     }
 
     private Answer startSession(Request request, Entry entry, SessionKey key, boolean elsewhere)
@@ -147,7 +162,7 @@ final class VisitorPages {
                     visitor,
                     key.app(),
                     maxVisitors,
-                    context.views().current().reachableSessions().toList(),
+                    lookup.views().current().reachableSessions().toList(),
                     Instant.now());
         }
         Optional<RequestId> ticket = DeepLink.ticket(request);
@@ -155,11 +170,11 @@ final class VisitorPages {
         RequestId requestId =
                 ticket.orElseGet(() -> QueueTickets.of(request.head().id()));
         StartResult result =
-                context.starts().start(new SessionRequest(key, requestId, Optional.empty(), elsewhere, true));
+                actions.starts().start(new SessionRequest(key, requestId, Optional.empty(), elsewhere, true));
         if (ticket.isEmpty() || !(result instanceof StartResult.Waiting))
-            context.audit().note(SessionRequestAudit.entry(key, result).withRequest(request.head()));
+            actions.audit().note(SessionRequestAudit.entry(key, result).withRequest(request.head()));
         return switch (result) {
-            case StartResult.Granted(var session) -> redirectToSession(request, context.awaitFastStart(session));
+            case StartResult.Granted(var session) -> redirectToSession(request, actions.awaitFastStart(session));
             case StartResult.Existing(var session) -> redirectToSession(request, session);
             case StartResult.Waiting waiting
             when isOnlyBusy(waiting.reason()) -> placementPendingPage(request, entry, requestId);
@@ -187,7 +202,7 @@ final class VisitorPages {
     /// Returns whether placement is merely slow: no node has been asked yet, or healthy nodes have not responded in
     /// time.
     private boolean isOnlyBusy(PlacementStage stage) {
-        Map<NodeName, OtherNode> others = context.views().current().others();
+        Map<NodeName, OtherNode> others = lookup.views().current().others();
         return stage instanceof PlacementStage.Looking
                 || stage instanceof PlacementStage.HolderUnresponsive(var nodes)
                         && nodes.stream()
@@ -206,8 +221,8 @@ final class VisitorPages {
 
     /// Redirects to the session's URL, which also shows the startup progress.
     private Answer redirectToSession(Request request, Session session) {
-        String landing = context.deepLinkPath(session, request.head());
-        return PageWriter.redirect(302, context.addressOf(session, request.head()) + landing);
+        String landing = links.deepLinkPath(session, request.head());
+        return PageWriter.redirect(302, links.addressOf(session, request.head()) + landing);
     }
 
     private Answer queuePage(Request request, Entry entry, Optional<RequestId> ticket, VisitorQueue.Answer.Wait wait) {
@@ -221,12 +236,12 @@ final class VisitorPages {
     private String enterUrl(Request request, App app, Optional<RequestId> ticket) {
         String enter = DeepLink.ENTER
                 + ticket.map(it -> "&" + DeepLink.TICKET + "=" + it).orElse("");
-        return context.deepLink(request.head()).appendTo("/app/" + app.id(), enter);
+        return links.deepLink(request.head()).appendTo("/app/" + app.id(), enter);
     }
 
     private Answer.Whole messagePage(Request request, Entry entry, String state, List<String> sites) {
         String again =
-                context.deepLink(request.head()).appendTo("/app/" + entry.app().id());
+                links.deepLink(request.head()).appendTo("/app/" + entry.app().id());
         return writer.page(request.head(), 200, model(entry, state).withButton(again), sites);
     }
 
@@ -241,14 +256,14 @@ final class VisitorPages {
 
     /// Returns the page for a browser that did not send its cookie back.
     Answer withoutCookies(Request request, Session session, String web, String portal) {
-        PageModel model = PageModel.of("cookies", context.titleOf(session.app()), web)
+        PageModel model = PageModel.of("cookies", lookup.titleOf(session.app()), web)
                 .withButton(portal + "/app/" + session.app());
         return writer.page(request.head(), 200, model, sitesOf(session));
     }
 
     /// Finds a live or recently ended session that a visitor owns.
     Optional<Session> findVisitorSession(SessionId id) {
-        return context.views().current().session(id).filter(it -> it.owner() instanceof Visitor);
+        return lookup.views().current().session(id).filter(it -> it.owner() instanceof Visitor);
     }
 
     /// Returns the page to show when a request cannot be forwarded to a visitor's session.
@@ -266,8 +281,8 @@ final class VisitorPages {
             case Verdict.NotYet _ -> Optional.of(starting(request.head(), destination, session, web));
             case Verdict.Gone(var end) -> Optional.of(endedPage(request.head(), session, end, web, portal));
             case Verdict.Unreachable _, ProxyFailure.NotResponding _, ProxyFailure.ConnectionClosed _ -> {
-                if (context.isUnreachable(session.id())) yield Optional.of(redirectToApp(session, portal));
-                PageModel notResponding = PageModel.of("silent", context.titleOf(session.app()), web)
+                if (lookup.isUnreachable(session.id())) yield Optional.of(redirectToApp(session, portal));
+                PageModel notResponding = PageModel.of("silent", lookup.titleOf(session.app()), web)
                         .withRefresh("", POLL_INTERVAL);
                 yield Optional.of(writer.page(request.head(), 503, notResponding, sitesOf(session)));
             }
@@ -284,10 +299,10 @@ final class VisitorPages {
     Answer starting(RequestHead head, Destination.InSession destination, Session session, String web) {
         Progress progress = ProgressFeed.of(session);
         Duration elapsed = Duration.between(session.since(), Instant.now());
-        PageModel model = PageModel.of(stageKey(progress), context.titleOf(session.app()), web)
+        PageModel model = PageModel.of(stageKey(progress), lookup.titleOf(session.app()), web)
                 .starting(
                         elapsed.isNegative() ? Duration.ZERO : elapsed,
-                        context.sessions().typicalStartTime(session.key()),
+                        actions.sessions().typicalStartTime(session.key()),
                         percent(progress),
                         destination.prefix() + Addresses.RESERVED_PREFIX)
                 .withRefresh("", POLL_INTERVAL);
@@ -317,11 +332,11 @@ final class VisitorPages {
         String state =
                 end instanceof End.Failed || end instanceof End.Exited || end instanceof End.Lost ? "failed" : "over";
         PageModel model =
-                PageModel.of(state, context.titleOf(session.app()), web).withButton(portal + "/app/" + session.app());
+                PageModel.of(state, lookup.titleOf(session.app()), web).withButton(portal + "/app/" + session.app());
         return writer.statusPage(head, 410, model, sitesOf(session));
     }
 
     private List<String> sitesOf(Session session) {
-        return context.catalog().find(session.app()).map(VisitorPages::sites).orElse(List.of());
+        return lookup.catalog().find(session.app()).map(VisitorPages::sites).orElse(List.of());
     }
 }

@@ -14,6 +14,7 @@ import org.carrel.base.json.Json;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.UserId;
 
 /// An API request that has been matched to a route and authorized.
 /// @param principal the authenticated caller; empty only for operations that need no authentication
@@ -81,6 +82,14 @@ public record ApiCall(
         } catch (IllegalArgumentException wrong) {
             throw refuse(400, name + ": " + wrong.getMessage());
         }
+    }
+
+    /// Parses a user name as a person typed it.
+    public UserId parseUser(String name) {
+        return UserId.ofTyped(name)
+                .orElseThrow(() -> refuse(
+                        400,
+                        "user: must be 1 to 64 characters (a-z 0-9 _ . @ -) and start with a letter, a digit or `_`"));
     }
 
     public Optional<LocalDate> day(String name) {

@@ -8,8 +8,6 @@ import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.session.Session;
-import org.carrel.feature.notices.NoticeAwareViewFeed;
-import org.carrel.feature.notices.Notices;
 import org.carrel.session.Sessions;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.Route.Shape;
@@ -21,13 +19,13 @@ import org.carrel.web.rest.SessionMapper.Viewer;
 /// - `progress` (`ProgressInfo`): the current startup stage, then every later stage
 /// - `node` (`NodeInfo`): the current state of a node, then every change
 /// - `gone` (`SessionGone`): a session is no longer listed
-/// - `notices` (a list of `NoticeInfo`): the notices that are currently shown to all users
+/// - `notices` (a list): the banners that are currently shown to all users
 public final class EventResources {
     private final Sessions sessions;
     private final Views views;
     private final SessionMapper mapper;
     private final NodeEvents nodes;
-    private final Notices notices;
+    private final Banners banners;
     private final EventStreams eventStreams;
 
     public EventResources(
@@ -35,10 +33,10 @@ public final class EventResources {
             Views views,
             SessionMapper mapper,
             NodeMapper nodes,
-            Notices notices,
+            Banners banners,
             EventStreams eventStreams) {
         this.nodes = new NodeEvents(nodes);
-        this.notices = notices;
+        this.banners = banners;
         this.sessions = sessions;
         this.views = views;
         this.mapper = mapper;
@@ -86,9 +84,9 @@ public final class EventResources {
         return eventStreams.open(apiCall, caller -> {
             boolean includesAllUsers = all && caller.isAdmin();
             PortalChanges changes = new PortalChanges(
-                    mapper, nodes, notices, new Viewer(caller, portal), includesAllUsers, apiCall.users());
+                    mapper, nodes, banners, new Viewer(caller, portal), includesAllUsers, apiCall.users());
             Feed<View> followed = caller.isAdmin() ? views.follow() : views.follow(caller.user());
-            return new ChangeFeed(new NoticeAwareViewFeed(followed, notices), changes::newEvents, _ -> false);
+            return new ChangeFeed(new BannerAwareViewFeed(followed, banners), changes::newEvents, _ -> false);
         });
     }
 }

@@ -9,7 +9,6 @@ import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.users.UserResources;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.MachineAccountInfo;
 import org.carrel.web.rest.Route.Shape;
@@ -35,7 +34,7 @@ public record MachineAccountResources(Views views, Nodes nodes) {
     }
 
     private Answer list(ApiCall apiCall) throws InterruptedException {
-        UserId user = UserResources.user(apiCall, apiCall.pathParameter("user"));
+        UserId user = apiCall.parseUser(apiCall.pathParameter("user"));
         Nodes.Responses<String> responses = nodes.all(views.current(), TIMEOUT, node -> node.account(user));
         List<MachineAccountInfo> all = new ArrayList<>();
         responses.answers().forEach((node, account) -> all.add(new MachineAccountInfo(node.value(), account)));

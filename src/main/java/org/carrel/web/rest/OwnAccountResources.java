@@ -3,7 +3,9 @@ package org.carrel.web.rest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.auth.UserDirectory;
 import org.carrel.auth.file.PasswordHash;
+import org.carrel.auth.registry.UserService;
 import org.carrel.auth.registry.UserService.Outcome;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
@@ -13,7 +15,6 @@ import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.users.UserAdministration;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.ConfirmationAnswer;
 import org.carrel.web.api.ConfirmationRequest;
@@ -21,20 +22,13 @@ import org.carrel.web.api.PasswordRequest;
 import org.carrel.web.rest.Route.Shape;
 
 /// Provides the REST endpoints with which users change or confirm their own password and sign out of other browsers.
-public final class OwnAccountResources {
-    private final UserAdministration users;
-    private final Reauthenticator reauthenticator;
-    private final ConfirmationService confirmations;
-    private final Audit audit;
-
-    public OwnAccountResources(
-            UserAdministration users, Reauthenticator reauthenticator, ConfirmationService confirmations, Audit audit) {
-        this.users = users;
-        this.reauthenticator = reauthenticator;
-        this.confirmations = confirmations;
-        this.audit = audit;
-    }
-
+public record OwnAccountResources(
+        UserService users,
+        UserDirectory file,
+        SignOuts signOuts,
+        Reauthenticator reauthenticator,
+        ConfirmationService confirmations,
+        Audit audit) {
     public List<Route> routes() {
         return List.of(
                 Route.post(
@@ -108,7 +102,7 @@ public final class OwnAccountResources {
 
     private Answer signOutElsewhere(ApiCall apiCall) throws IOException {
         UserId user = apiCall.caller().person();
-        users.signOuts().signOutEverywhere(user, apiCall.head());
+        signOuts.signOutEverywhere(user, apiCall.head());
         audit.note(
                 Entry.of(EventType.SIGN_OUT, user, Entry.OK).with("user", user).withRequest(apiCall.head()));
         return Answer.empty(204);
@@ -120,10 +114,10 @@ public final class OwnAccountResources {
         PasswordHash.checkStrength(password, user).ifPresent(reason -> {
             throw apiCall.refuse(400, reason);
         });
-        if (users.file().find(user).isPresent()) throw definedInFileError(apiCall);
-        if (users.service().confirmsByRedirect(user))
+        if (file.find(user).isPresent()) throw definedInFileError(apiCall);
+        if (users.confirmsByRedirect(user))
             throw apiCall.refuse(409, "you sign in through an identity provider; change your password there");
-        return switch (users.service().setPassword(user, PasswordHash.of(password))) {
+        return switch (users.setPassword(user, PasswordHash.of(password))) {
             case Outcome.Done(var changed) -> {
                 audit.note(Entry.of(EventType.PASSWORD_CHANGED, user, Entry.OK)
                         .with("user", changed.user())
@@ -132,7 +126,7 @@ public final class OwnAccountResources {
                 // A sign-in through a proxy stays valid after a password change, so sign out the other browsers
                 // explicitly.
                 if (changed.subject().isPresent()) {
-                    users.signOuts().signOutEverywhere(user, apiCall.head());
+                    signOuts.signOutEverywhere(user, apiCall.head());
                     yield done;
                 }
                 yield apiCall.request().authMethod() != AuthMethod.COOKIE

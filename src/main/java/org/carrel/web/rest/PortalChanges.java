@@ -14,17 +14,15 @@ import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
-import org.carrel.feature.notices.NoticeResources;
-import org.carrel.feature.notices.Notices;
 import org.carrel.web.api.SessionGone;
 import org.carrel.web.rest.SessionMapper.Viewer;
 
-/// Computes the events that one open portal page has not received yet. The order is nodes, sessions, notices, and
+/// Computes the events that one open portal page has not received yet. The order is nodes, sessions, banners, and
 /// finally removed sessions. Only sessions that may have changed are examined. This class is not thread-safe.
 final class PortalChanges {
     private final SessionMapper mapper;
     private final NodeEvents nodes;
-    private final Notices notices;
+    private final Banners banners;
     private final Viewer viewer;
     private final boolean includesAllUsers;
     private final UserStatuses users;
@@ -38,14 +36,14 @@ final class PortalChanges {
     PortalChanges(
             SessionMapper mapper,
             NodeEvents nodes,
-            Notices notices,
+            Banners banners,
             Viewer viewer,
             boolean includesAllUsers,
             UserStatuses users) {
         this.users = users;
         this.mapper = mapper;
         this.nodes = nodes;
-        this.notices = notices;
+        this.banners = banners;
         this.viewer = viewer;
         this.includesAllUsers = includesAllUsers;
     }
@@ -64,7 +62,7 @@ final class PortalChanges {
             } else if (sentSessions.remove(id) != null)
                 gone.add(EventStreams.event("gone", new SessionGone(id.value())));
         }
-        Event noticesEvent = EventStreams.event("notices", NoticeResources.infos(notices));
+        Event noticesEvent = EventStreams.event("notices", banners.banners());
         if (!noticesEvent.equals(sentNotices)) events.add(noticesEvent);
         sentNotices = noticesEvent;
         previousView = view;

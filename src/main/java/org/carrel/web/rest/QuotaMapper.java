@@ -25,10 +25,7 @@ import org.carrel.domain.quota.LimitScope;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.usage.api.UsageAggregator;
-import org.carrel.feature.usage.api.UsageQuery;
-import org.carrel.feature.usage.api.UsageQuery.GroupBy;
-import org.carrel.feature.usage.api.UsageReports;
+import org.carrel.session.QuotaUsage;
 import org.carrel.web.api.QuotaInfo;
 import org.carrel.web.api.QuotaInfo.BudgetInfo;
 import org.carrel.web.api.QuotaInfo.GrantInfo;
@@ -39,7 +36,7 @@ import org.carrel.web.api.QuotaInfo.LimitInfo;
 final class QuotaMapper {
     private final AppCatalog appCatalog;
     private final View view;
-    private final UsageReports usage;
+    private final QuotaUsage usage;
     private final Optional<Owner> userFilter;
     private final Instant now;
     private final CalendarWeek week;
@@ -53,7 +50,7 @@ final class QuotaMapper {
     QuotaMapper(
             AppCatalog appCatalog,
             View view,
-            UsageReports usage,
+            QuotaUsage usage,
             List<Grant> grants,
             Optional<Owner> userFilter,
             Instant now) {
@@ -137,13 +134,9 @@ final class QuotaMapper {
         Map<String, Duration> known = used.get(app);
         if (known != null) return known;
         if (!now.isAfter(week.from())) return Map.of();
-        UsageReports.Report report =
-                usage.report(new UsageQuery(GroupBy.USER, List.of(week.from(), now), false, userFilter, app));
-        unreachableNodes.addAll(report.unreachable());
-        Map<String, Duration> byUser = new HashMap<>();
-        for (UsageAggregator.Line line : report.lines())
-            byUser.merge(line.name(), line.sums().assignedTime(), Duration::plus);
-        used.put(app, byUser);
-        return byUser;
+        QuotaUsage.Totals totals = usage.timeByUser(week.from(), now, userFilter, app);
+        unreachableNodes.addAll(totals.unreachable());
+        used.put(app, totals.byUser());
+        return totals.byUser();
     }
 }

@@ -21,8 +21,8 @@ import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.quota.Grant;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.usage.api.UsageReports;
 import org.carrel.session.QuotaGrants;
+import org.carrel.session.QuotaUsage;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.GrantRequest;
 import org.carrel.web.api.QuotaInfo;
@@ -39,7 +39,7 @@ public final class QuotaResources {
 
     private final AppCatalog appCatalog;
     private final Views views;
-    private final UsageReports usage;
+    private final QuotaUsage usage;
     private final QuotaGrants grants;
     private final Predicate<UserId> canSignIn;
     private final Audit audit;
@@ -47,7 +47,7 @@ public final class QuotaResources {
     public QuotaResources(
             AppCatalog appCatalog,
             Views views,
-            UsageReports usage,
+            QuotaUsage usage,
             QuotaGrants grants,
             Predicate<UserId> canSignIn,
             Audit audit) {

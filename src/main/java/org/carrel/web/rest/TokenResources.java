@@ -19,7 +19,6 @@ import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.Me;
 import org.carrel.web.api.SignedTokenRequest;
@@ -41,11 +40,13 @@ public final class TokenResources {
     private static final Pattern DIGEST = Pattern.compile("[A-Za-z0-9_-]{43}");
 
     private final TokenService tokens;
+    private final Publishers publishers;
     private final CsrfCheck csrf;
     private final Audit audit;
 
-    public TokenResources(TokenService tokens, CsrfCheck csrf, Audit audit) {
+    public TokenResources(TokenService tokens, Publishers publishers, CsrfCheck csrf, Audit audit) {
         this.tokens = tokens;
+        this.publishers = publishers;
         this.csrf = csrf;
         this.audit = audit;
     }
@@ -191,10 +192,7 @@ public final class TokenResources {
     }
 
     private void requirePublisher(ApiCall apiCall) {
-        try {
-            tokens.requirePublisher(apiCall.caller());
-        } catch (PublishRefusal refused) {
-            throw apiCall.refuse(refused.status(), refused.reason());
-        }
+        Optional<String> reason = publishers.refusalReason(apiCall.caller());
+        if (reason.isPresent()) throw apiCall.refuse(403, reason.get());
     }
 }

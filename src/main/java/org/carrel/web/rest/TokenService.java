@@ -5,10 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.user.ClientKey;
-import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.web.api.TokenAnswer;
 import org.carrel.web.api.TokenInfo;
 
@@ -24,9 +22,6 @@ public interface TokenService {
 
     /// Registers the token of a publishing client that signs its requests.
     Optional<TokenAnswer> registerSigned(UserId user, String digest, ClientKey key);
-
-    /// @throws PublishRefusal if the user could not use a token with the `publish` scope
-    void requirePublisher(Principal principal) throws PublishRefusal;
 
     List<TokenInfo> list(UserId user);
 

@@ -18,7 +18,6 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Published;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.SessionId;
-import org.carrel.feature.publishing.model.AppRecord;
 import org.carrel.session.WrittenFiles;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.WrittenFilesInfo;
@@ -129,7 +128,7 @@ public record WrittenFileResources(AppCatalog catalog, Views views, Nodes nodes,
         // Administrators can name a removed app, or the GUID of a removed published app.
         if (definition.isEmpty() && call.caller().isAdmin())
             return Optional.of(
-                    WrittenFiles.keyOf(id, Optional.of(id.value()).filter(AppRecord.GUID.asMatchPredicate())));
+                    WrittenFiles.keyOf(id, Optional.of(id.value()).filter(Published.GUID.asMatchPredicate())));
         return definition
                 .filter(app -> app.audience().isManagedBy(call.caller()))
                 .map(app ->

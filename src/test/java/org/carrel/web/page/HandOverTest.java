@@ -231,7 +231,7 @@ class HandOverTest {
                 .send(TestRequest.get("/s/" + session.id() + "/x?y=1").navigation());
         assertThat(stranger.status()).isEqualTo(302);
         assertThat(header(stranger, "Location"))
-                .isEqualTo("/sign-in?next=" + PageContext.encoded("/s/" + session.id() + "/x?y=1"));
+                .isEqualTo("/sign-in?next=" + PortalLinks.encoded("/s/" + session.id() + "/x?y=1"));
         PortalTestBrowser ben = fixture.newBrowser();
         ben.signIn("ben");
         for (String method : new String[] {"GET", "HEAD", "OPTIONS", "POST", "PUT"})

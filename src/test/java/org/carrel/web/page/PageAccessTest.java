@@ -2,8 +2,12 @@ package org.carrel.web.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.carrel.base.http.Handler;
 import org.carrel.base.http.Routes;
 import org.carrel.domain.access.AccessRule;
@@ -47,6 +51,22 @@ class PageAccessTest {
             AccessMatrix.check(
                     fixture.pages::portal, routes, DENIAL.asPredicate().or(it -> it.startsWith("403 ")));
         }
+    }
+
+    @Test
+    void the_fixture_has_every_list_of_pages_that_a_feature_declares() throws Exception {
+        String fixture = Files.readString(Path.of("src/test/java/org/carrel/web/page/PortalPagesFixture.java"));
+        List<String> classes = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(Path.of("src/main/java/org/carrel/feature"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList())
+                if (Files.readString(file).contains("PageRoutes."))
+                    classes.add(file.getFileName().toString().replace(".java", ""));
+        }
+        assertThat(classes)
+                .isNotEmpty()
+                .filteredOn(name -> !fixture.contains("new " + name + "(") && !fixture.contains(name + ".pages("))
+                .as("the classes whose pages are missing from PortalPagesFixture")
+                .isEmpty();
     }
 
     @Test

@@ -24,6 +24,7 @@ import org.carrel.base.audit.Audit;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.RequestHead;
+import org.carrel.base.http.Routes;
 import org.carrel.cluster.History;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.app.App;
@@ -47,6 +48,14 @@ import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.Subject;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.visitor.VisitorLimits;
+import org.carrel.feature.courses.CoursesFeature;
+import org.carrel.feature.pools.PoolsFeature;
+import org.carrel.feature.pools.web.MachinePages;
+import org.carrel.feature.publishing.web.PublishedPages;
+import org.carrel.feature.usage.UsageFeature;
+import org.carrel.feature.users.InvitationPages;
+import org.carrel.feature.users.PeoplePage;
+import org.carrel.server.metrics.OpsHandler;
 import org.carrel.session.access.Admission;
 import org.carrel.session.access.Admission.ProxyFailure;
 import org.carrel.session.access.Admission.Verdict;
@@ -136,35 +145,51 @@ public final class PortalPagesFixture implements AutoCloseable {
                 new Auth.SignInMethods(List.of(new PlainPasswords()), this::enrol, new FakeProxy()),
                 clock,
                 audited::add);
-        pages = new PortalPages(new PortalPages.Parts(
-                agent,
-                agent,
-                agent,
-                new History(agent, _ -> historyNode),
-                agent,
-                new FakePublishing(),
+        pages = createPages(new LinkCompatibility(defaultUrl, wholeLinks));
+    }
+
+    private PortalPages createPages(LinkCompatibility compatibility) {
+        PageResponses responses = new PageResponses(
+                new PageWriter(() -> addresses, () -> branding, notices), auth.csrf(), agent.users.statuses);
+        PortalLinks links = new PortalLinks(
+                () -> addresses, _ -> ProxyRules.PLAIN, agent, auth.signer(), "localhost", compatibility);
+        SessionLookup lookup =
+                new SessionLookup(agent, new History(agent, _ -> historyNode), agent, agent.users.statuses);
+        SessionActions actions =
+                new SessionActions(agent, agent, agent, _ -> new Admission.Verdict.Absent(), audited::add);
+        return new PortalPages(
+                responses,
+                links,
+                lookup,
                 auth,
-                registered.users,
-                agent.users.statuses,
-                auth.providerSignIn(List.of(provider), clock),
-                auth.codes(),
-                (machine, user) -> machines.isAssignedTo(machine, user),
-                pools,
-                request -> new Admission.Verdict.Absent(),
-                audited::add,
-                () -> addresses,
-                kind -> ProxyRules.PLAIN,
-                request -> Answer.text(200, "api"),
-                request -> Answer.text(200, "ops"),
-                List.of(),
-                new PortalSettings(
-                        () -> branding,
-                        notices,
-                        "localhost",
-                        new VisitorLimits(5, 3),
-                        defaultUrl,
-                        wholeLinks,
-                        elsewhere)));
+                new SignInPages(responses, actions, auth, auth.providerSignIn(List.of(provider), clock)),
+                new SessionPages(
+                        responses,
+                        links,
+                        lookup,
+                        actions,
+                        auth,
+                        auth.codes(),
+                        (machine, user) -> machines.isAssignedTo(machine, user),
+                        new MachinePages(responses, links, pools, audited::add),
+                        new PortalSettings(new VisitorLimits(5, 3), elsewhere)),
+                otherPages(responses, links),
+                List.of(new PortalPages.Mount(OpsHandler::handles, _ -> Answer.text(200, "ops"))),
+                _ -> Answer.text(200, "api"));
+    }
+
+    /// Uses each feature's own list of pages, so that the access tests check the rules that a real server applies.
+    private List<Routes.Row> otherPages(PageResponses responses, PortalLinks links) {
+        PasswordLocations passwords = new PasswordLocations(registered.users.service(), registered.users.file());
+        PublishedPages published = new PublishedPages(responses, links, passwords, new FakePublishing());
+        List<Routes.Row> rows = new ArrayList<>(new UserPages(responses, links, agent, passwords, published).routes());
+        rows.addAll(published.routes());
+        rows.addAll(new PeoplePage(responses, links, passwords, registered.users).routes());
+        rows.addAll(new InvitationPages(responses, auth, audited::add, registered.users.invitations()).routes());
+        rows.addAll(CoursesFeature.pages(responses));
+        rows.addAll(UsageFeature.pages(responses));
+        rows.addAll(PoolsFeature.pages(responses));
+        return rows;
     }
 
     /// Trusts the `PROXY_USER` header from any client.

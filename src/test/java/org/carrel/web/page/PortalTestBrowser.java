@@ -35,7 +35,7 @@ public final class PortalTestBrowser {
     Answer.Whole signIn(String user, String password, String next) {
         return send(TestRequest.post("/sign-in")
                 .with("Origin", "http://localhost:8080")
-                .form("user=" + user + "&password=" + password + "&next=" + PageContext.encoded(next)));
+                .form("user=" + user + "&password=" + password + "&next=" + PortalLinks.encoded(next)));
     }
 
     public Answer.Whole send(TestRequest request) {

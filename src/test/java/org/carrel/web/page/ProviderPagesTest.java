@@ -38,7 +38,7 @@ class ProviderPagesTest {
 
     /// Starts a sign-in at the provider and returns the attempt's `state` parameter.
     private String startSignIn(String next) {
-        Answer.Whole answer = browser.send(TestRequest.get("/sign-in/uni?next=" + PageContext.encoded(next))
+        Answer.Whole answer = browser.send(TestRequest.get("/sign-in/uni?next=" + PortalLinks.encoded(next))
                 .navigation("same-origin"));
         assertThat(answer.status()).isEqualTo(302);
         assertThat(header(answer, "Location")).startsWith(FakeRedirectProvider.PAGE);
@@ -203,7 +203,7 @@ class ProviderPagesTest {
     }
 
     private Answer.Whole backChannelLogout(String token) {
-        return fixture.send(TestRequest.post("/sign-out/uni").form("logout_token=" + PageContext.encoded(token)));
+        return fixture.send(TestRequest.post("/sign-out/uni").form("logout_token=" + PortalLinks.encoded(token)));
     }
 
     @Test

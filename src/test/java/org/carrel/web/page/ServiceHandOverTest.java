@@ -122,7 +122,7 @@ class ServiceHandOverTest {
                         .navigation());
         assertThat(header(right, "Location"))
                 .startsWith("http://" + HOST + ":8080/.carrel/enter?copy=")
-                .endsWith("&next=" + PageContext.encoded("/"));
+                .endsWith("&next=" + PortalLinks.encoded("/"));
     }
 
     @Test

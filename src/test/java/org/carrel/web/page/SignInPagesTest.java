@@ -129,7 +129,7 @@ class SignInPagesTest {
     @ValueSource(strings = {"//evil", "/\\evil", "https:evil", "/\r\nX: y", "javascript:alert(1)"})
     void the_next_parameter_cannot_redirect_to_another_site(String next) {
         assertThat(header(browser.signIn("ada", "ada-pw", next), "Location")).isEqualTo("/");
-        Answer.Whole page = browser.send(TestRequest.get("/sign-in?next=" + PageContext.encoded(next)));
+        Answer.Whole page = browser.send(TestRequest.get("/sign-in?next=" + PortalLinks.encoded(next)));
         assertThat(header(page, "Location")).isEqualTo("/");
     }
 
@@ -266,10 +266,10 @@ class SignInPagesTest {
     @Test
     void rejects_a_unicode_lookalike_of_a_user_name() {
         fixture.put("kim", Set.of(), "1");
-        assertThat(browser.signIn(PageContext.encoded(" KIM "), "kim-pw", "/").status())
+        assertThat(browser.signIn(PortalLinks.encoded(" KIM "), "kim-pw", "/").status())
                 .as("case and blanks don't matter")
                 .isEqualTo(303);
-        assertThat(browser.signIn(PageContext.encoded("\u212Aim"), "kim-pw", "/")
+        assertThat(browser.signIn(PortalLinks.encoded("\u212Aim"), "kim-pw", "/")
                         .status())
                 .as("the Kelvin sign")
                 .isEqualTo(401);

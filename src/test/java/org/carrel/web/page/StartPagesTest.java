@@ -302,7 +302,7 @@ class StartPagesTest {
         String csrf = csrf();
         Answer.Whole answer = ada.send(TestRequest.post("/app/faithful")
                 .with("Origin", "http://localhost:8080")
-                .form("csrf=" + PageContext.encoded(csrf)));
+                .form("csrf=" + PortalLinks.encoded(csrf)));
         assertThat(answer.status()).isEqualTo(303);
         assertThat(sessions()).hasSize(1);
     }
@@ -312,7 +312,7 @@ class StartPagesTest {
         String csrf = csrf();
         PortalTestBrowser ben = fixture.newBrowser();
         ben.signIn("ben");
-        String form = "csrf=" + PageContext.encoded(csrf);
+        String form = "csrf=" + PortalLinks.encoded(csrf);
         assertThat(ben.send(TestRequest.post("/app/faithful")
                                 .with("Origin", "http://localhost:8080")
                                 .form(form))

@@ -152,7 +152,7 @@ class ToolbarPagesTest {
                 .form("user=ada&password=ada-pw&next=/"));
         String mine = "/s/" + session.id() + "/.carrel/events";
         String bens = "/s/" + fixture.readySession("ben").id() + "/.carrel/events";
-        String query = "?of=" + PageContext.encoded(bens) + "&of=" + PageContext.encoded(mine);
+        String query = "?of=" + PortalLinks.encoded(bens) + "&of=" + PortalLinks.encoded(mine);
         Answer.Events events = (Answer.Events)
                 there.sendAny(TestRequest.get("/.carrel/events" + query).at("http", "127.0.0.1:8080"));
         try (Feed<Answer.Event> feed = events.feed()) {

@@ -64,7 +64,6 @@ import org.carrel.feature.notices.NoticeResources;
 import org.carrel.feature.pools.web.MachineResources;
 import org.carrel.feature.pools.web.PoolResources;
 import org.carrel.feature.publishing.model.PublishingRules;
-import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.web.PublishedMapper;
 import org.carrel.feature.publishing.web.PublishedResources;
 import org.carrel.feature.usage.UsageResources;
@@ -196,7 +195,15 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
         CourseMapper courseMapper = new CourseMapper(courses.courses, agent, usage, sessionMapper);
         routes.addAll(new CourseResources(courses.courses, history, courseMapper, audited::add).routes());
         PublishedMapper publishedMapper = new PublishedMapper(published, agent);
-        routes.addAll(new PublishedResources(published, publishedMapper, people, registered.users::all).routes());
+        routes.addAll(new PublishedResources(
+                        published,
+                        publishedMapper,
+                        people,
+                        () -> registered
+                                .users
+                                .service()
+                                .principals(registered.users.fileAccounts().get()))
+                .routes());
         routes.addAll(new NoticeResources(notices, audited::add).routes());
         routes.addAll(new ServiceResources(
                         (app, replicaCount) -> launched(replicaCount), agent, agent, audited::add, eventStreams)
@@ -228,8 +235,15 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
                         },
                         audited::add)
                 .routes());
-        routes.addAll(new TokenResources(this, this, audited::add).routes());
-        routes.addAll(new OwnAccountResources(registered.users, reauthentication, this, audited::add).routes());
+        routes.addAll(new TokenResources(this, RestApiFixture::publishRefusal, this, audited::add).routes());
+        routes.addAll(new OwnAccountResources(
+                        registered.users.service(),
+                        registered.users.file(),
+                        registered.users.signOuts(),
+                        reauthentication,
+                        this,
+                        audited::add)
+                .routes());
         InvitationLinkBuilder invitationAddress = new InvitationLinkBuilder(portal);
         routes.addAll(new UserResources(registered.users, invitationAddress, audited::add).routes());
         routes.addAll(
@@ -388,9 +402,8 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
         return register(user, Set.of(Scope.PUBLISH), Duration.ofDays(365), digest);
     }
 
-    @Override
-    public void requirePublisher(Principal who) throws PublishRefusal {
-        if (!PublishingRules.DEFAULT.mayPublish(who)) throw new PublishRefusal(403, "may not publish here");
+    private static Optional<String> publishRefusal(Principal who) {
+        return PublishingRules.DEFAULT.mayPublish(who) ? Optional.empty() : Optional.of("may not publish here");
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
@@ -11,48 +12,47 @@ import org.carrel.base.http.Request;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.route.MachinePath;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.pools.service.Pools;
 import org.carrel.feature.pools.service.Pools.Rented;
 import org.carrel.feature.pools.service.Pools.Wanted;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.page.DeepLink;
-import org.carrel.web.page.PageContext;
+import org.carrel.web.page.MachineAppStarter;
 import org.carrel.web.page.PageFacts.NoticeFacts;
+import org.carrel.web.page.PageResponses;
 import org.carrel.web.page.PageWriter;
+import org.carrel.web.page.PortalLinks;
 
 /// Opens an app that runs on cloud instances, by redirecting to the user's instance or showing the queue. `StartPages`
 /// has already checked that the user intended the start.
-public final class MachinePages {
+public record MachinePages(PageResponses responses, PortalLinks links, Pools pools, Audit audit)
+        implements MachineAppStarter {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
-    private final PageContext context;
-
-    public MachinePages(PageContext context) {
-        this.context = context;
-    }
-
+    @Override
     public Answer start(Request request, MachineApp app, UserId user) throws InterruptedException {
         Wanted wanted;
         try {
-            wanted = context.pools().requestMachine(app.pool(), user);
+            wanted = pools.requestMachine(app.pool(), user);
         } catch (IOException unreachable) {
             String reason = "The server that manages the cloud machines is not responding; try again in a moment.";
-            return context.tryLaterPage(request, "silent", "No machine is available right now", reason, RETRY_INTERVAL);
+            return responses.tryLaterPage(
+                    request, "silent", "No machine is available right now", reason, RETRY_INTERVAL);
         } catch (IllegalArgumentException none) {
             String reason = String.valueOf(none.getMessage());
-            return context.tryLaterPage(
+            return responses.tryLaterPage(
                     request, "impossible", "This app cannot be started", reason, Duration.ofMinutes(1));
         }
         Optional<String> machine =
                 wanted instanceof Wanted.Given given ? given.place().machine().map(Rented::id) : Optional.empty();
         String reason = wanted instanceof Wanted.Waiting waiting ? waiting.why() : Entry.OK;
-        context.audit()
-                .note(Entry.of(EventType.MACHINE_WANTED, user, reason)
-                        .with("pool", app.pool())
-                        .with("owner", user)
-                        .with("machine", machine.orElse("none"))
-                        .withRequest(request.head()));
+        audit.note(Entry.of(EventType.MACHINE_WANTED, user, reason)
+                .with("pool", app.pool())
+                .with("owner", user)
+                .with("machine", machine.orElse("none"))
+                .withRequest(request.head()));
         boolean posted = request.head().method().equals("POST");
-        DeepLink landing = context.deepLink(request.head());
+        DeepLink landing = links.deepLink(request.head());
         if (machine.isPresent())
             return PageWriter.redirect(
                     posted ? 303 : 302, MachinePath.of(machine.get(), user).prefix() + "/" + landing.relativeUrl());
@@ -71,7 +71,7 @@ public final class MachinePages {
                 resource.substring(ApiProtocol.ROOT.length()),
                 user.value());
         NoticeFacts facts = new NoticeFacts(
-                context.title(),
+                responses.title(),
                 503,
                 MachineApp.KIND,
                 "You are waiting",
@@ -81,7 +81,8 @@ public final class MachinePages {
                 RETRY_INTERVAL.toSeconds(),
                 waits,
                 List.of());
-        return context.writer()
+        return responses
+                .writer()
                 .statusPage(request.head(), 503, facts)
                 .with("Retry-After", Long.toString(RETRY_INTERVAL.toSeconds()));
     }

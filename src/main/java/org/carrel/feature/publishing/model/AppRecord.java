@@ -5,10 +5,10 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.domain.Require;
+import org.carrel.domain.app.Published;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.replication.ChangeCounts;
 import org.carrel.domain.replication.Right;
@@ -46,10 +46,8 @@ public record AppRecord(
     public static final String RIGHTS = "rights";
     public static final String TRUST = "trust";
 
-    public static final Pattern GUID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
-
     public AppRecord {
-        Require.matching(GUID, guid, "an app GUID");
+        Require.matching(Published.GUID, guid, "an app GUID");
         variables = deleted ? Variables.NONE : variables;
         history = deleted ? VersionHistory.NONE : history;
         uploaders = Set.copyOf(uploaders);

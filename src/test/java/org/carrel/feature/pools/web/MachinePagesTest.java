@@ -14,7 +14,7 @@ import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.user.UserId;
 import org.carrel.support.TestRequest;
-import org.carrel.web.page.PageContext;
+import org.carrel.web.page.PortalLinks;
 import org.carrel.web.page.PortalPagesFixture;
 import org.carrel.web.page.PortalTestBrowser;
 import org.junit.jupiter.api.AfterEach;
@@ -96,7 +96,7 @@ class MachinePagesTest {
         String csrf = fixture.auth.csrf().tokenFor(ada.withCookies(TestRequest.get("/")));
         Answer.Whole agreed = ada.send(TestRequest.post("/app/desk")
                 .with("Origin", "http://localhost:8080")
-                .form("csrf=" + PageContext.encoded(csrf)));
+                .form("csrf=" + PortalLinks.encoded(csrf)));
         assertThat(agreed.status()).isEqualTo(303);
         assertThat(header(agreed, "Location")).isEqualTo("/i-0001_ada/");
     }

@@ -1,4 +1,4 @@
-package org.carrel.feature.notices;
+package org.carrel.web.rest;
 
 import java.time.Duration;
 import java.util.List;
@@ -6,20 +6,20 @@ import java.util.Optional;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.view.View;
 
-/// A feed of views that repeats the latest view whenever the notices change. It is intended for readers that display
-/// notices together with the view.
-public final class NoticeAwareViewFeed implements Feed<View> {
+/// A feed of views that repeats the latest view whenever the banners change. It is intended for readers that display
+/// banners together with the view.
+public final class BannerAwareViewFeed implements Feed<View> {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final Feed<View> views;
-    private final Notices notices;
+    private final Banners banners;
     private Optional<View> last = Optional.empty();
-    private List<Notice> shown;
+    private List<?> shown;
 
-    public NoticeAwareViewFeed(Feed<View> views, Notices notices) {
+    public BannerAwareViewFeed(Feed<View> views, Banners banners) {
         this.views = views;
-        this.notices = notices;
-        this.shown = notices.shown();
+        this.banners = banners;
+        this.shown = banners.banners();
     }
 
     @Override
@@ -28,7 +28,7 @@ public final class NoticeAwareViewFeed implements Feed<View> {
         while (true) {
             long left = Math.max(0, until - System.nanoTime());
             Optional<View> next = views.next(Duration.ofNanos(Math.min(left, POLL_INTERVAL.toNanos())));
-            List<Notice> now = notices.shown();
+            List<?> now = banners.banners();
             boolean changed = !now.equals(shown);
             shown = now;
             if (next.isPresent()) last = next;

@@ -1,0 +1,125 @@
+package org.carrel.web.page;
+
+import static org.carrel.domain.Require.require;
+
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.carrel.auth.Signer;
+import org.carrel.base.http.Request;
+import org.carrel.base.http.RequestHead;
+import org.carrel.config.catalog.AppCatalog;
+import org.carrel.domain.kind.KindId;
+import org.carrel.domain.kind.ProxyRules;
+import org.carrel.domain.route.Addresses;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.sharing.ShareRole;
+import org.carrel.domain.user.UserId;
+
+/// Builds the URLs of the portal and of sessions.
+///
+/// @param rules returns the proxy rules that determine the URLs of a kind's sessions
+/// @param portalHost the host name for links from a session's origin to the portal; the scheme and port come from the
+///     request
+public record PortalLinks(
+        Supplier<Addresses> addresses,
+        Function<KindId, ProxyRules> rules,
+        AppCatalog catalog,
+        Signer signer,
+        String portalHost,
+        LinkCompatibility compatibility) {
+    public PortalLinks {
+        require(portalHost.matches("[a-z0-9.-]+|\\[[0-9a-f:]+]"), "invalid host name: " + portalHost);
+    }
+
+    public boolean isIsolated(Request request) {
+        return addresses.get().isPortalIsolated(request.head().authority());
+    }
+
+    /// Returns the names of the roles with which the session can be shared.
+    ///
+    /// View-only access requires a kind whose messages are marked, so that the app's server can enforce it. The
+    /// pages of other kinds may contain the owner's code, which on the portal's host could act with a participant's
+    /// permissions. Those kinds can be shared only on their own origins.
+    /// @return an empty list if the session cannot be shared on this host
+    List<String> sharingRoles(Session session, RequestHead head) {
+        boolean marked = rules.apply(session.kind()).marked().isPresent();
+        if (!marked && !addresses.get().hasOwnOrigins(head.host())) return List.of();
+        return Stream.of(ShareRole.VIEW, ShareRole.WORK)
+                .filter(role -> role == ShareRole.WORK || marked)
+                .map(ShareRole::word)
+                .toList();
+    }
+
+    /// Returns the URL of a ready session.
+    String addressOf(Session session, RequestHead head) {
+        return addresses.get().addressOf(session.id(), rules.apply(session.kind()), head.scheme(), head.authority());
+    }
+
+    /// Returns the portal's origin. On a portal host, which also serves path mode sessions, this is the request's
+    /// origin.
+    String portalOrigin(RequestHead head) {
+        boolean isPortalHost = addresses.get().hosts().contains(head.host());
+        String authority = isPortalHost ? head.authority() : portalHost + Addresses.portIn(head.authority());
+        return head.scheme() + "://" + authority;
+    }
+
+    /// Returns the location within the session that the requested app link points to.
+    public DeepLink deepLink(RequestHead head) {
+        return DeepLink.of(RestartLinks.withoutSignature(head.query()), compatibility.wholeLinks());
+    }
+
+    /// The path and query that a link to an app asks for, relative to the session's address.
+    String deepLinkPath(Session session, RequestHead head) {
+        boolean wholeQuery = catalog.definition(session.app())
+                .filter(app -> app.launching().hosting().wholeQuery())
+                .isPresent();
+        return DeepLink.of(head.query(), compatibility.wholeLinks() || wholeQuery)
+                .relativeUrl();
+    }
+
+    static String startPath(SessionKey key) {
+        String path = "/app/" + key.app();
+        return key.name().equals(SessionKey.DEFAULT_NAME) ? path : path + "/" + key.name();
+    }
+
+    /// Returns the path that starts a similar session, with the same options if the app still offers them.
+    private String startPathWithOptions(Session past) {
+        String chosen = catalog.find(past.app())
+                .map(entry -> entry.app().choices().withoutDefaults(past.chosen()))
+                .map(options -> options.toString().replace(',', '&'))
+                .orElse("");
+        return startPath(past.key()) + (chosen.isEmpty() ? "" : "?" + chosen);
+    }
+
+    /// Returns the path for a restart button. The path is signed if the button is shown on the session's own
+    /// origin.
+    String restartPath(Session past, RequestHead head) {
+        boolean isOnPortal = addresses.get().hosts().contains(head.host());
+        return isOnPortal || !(past.owner() instanceof UserId)
+                ? startPathWithOptions(past)
+                : restartLinks().sign(startPathWithOptions(past), past.owner());
+    }
+
+    RestartLinks restartLinks() {
+        return new RestartLinks(signer, InstantSource.system());
+    }
+
+    static String waitPath(SessionId id) {
+        return "/wait/" + id;
+    }
+
+    static String signInPath(String next) {
+        return "/sign-in?next=" + encoded(next);
+    }
+
+    public static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,87 @@
+package org.carrel.web.page;
+
+import java.util.List;
+import java.util.Optional;
+import org.carrel.auth.identity.UserStatuses;
+import org.carrel.base.http.Request;
+import org.carrel.cluster.History;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
+import org.carrel.config.catalog.AppCatalog;
+import org.carrel.domain.access.AccessPolicy;
+import org.carrel.domain.app.App;
+import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.LogReaders;
+import org.carrel.domain.session.End;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.user.Principal;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the sessions and apps that a page may show to a user.
+public record SessionLookup(Views views, History history, AppCatalog catalog, UserStatuses users) {
+    String titleOf(AppId app) {
+        return catalog.find(app).map(entry -> entry.app().title()).orElse(app.value());
+    }
+
+    /// Finds an app that other sites may embed for signed-in users. Apps that are open to visitors are excluded,
+    /// because they are embedded in visitor mode.
+    Optional<App> findEmbeddableApp(String id) {
+        if (!AppId.isWellFormed(id)) return Optional.empty();
+        return catalog.find(new AppId(id))
+                .map(AppCatalog.Entry::app)
+                .filter(app -> app.audience().embedding().isAllowed()
+                        && app.audience().visitors().isEmpty());
+    }
+
+    /// Finds a live or recently ended session that the user owns. Other users' sessions are treated as nonexistent.
+    Optional<Session> findOwnSession(SessionId id, Principal principal) {
+        return views.current().session(id).filter(it -> AccessPolicy.owns(principal.user(), it, users));
+    }
+
+    /// The live session that the key's owner has under this key.
+    Optional<Session> findLiveSession(SessionKey key) {
+        return views.current().live(key).filter(it -> AccessPolicy.owns(key.owner(), it, users));
+    }
+
+    /// Finds a session that the user owns or has joined as a participant.
+    Optional<Session> findUsableSession(SessionId id, Principal principal) {
+        return findOwnSession(id, principal)
+                .or(() -> views.current()
+                        .session(id)
+                        .filter(it -> it.sharing().participant(principal.user()).isPresent())
+                        .filter(it -> AccessPolicy.admits(principal, it, appOf(it), users)));
+    }
+
+    Optional<App> appOf(Session session) {
+        return catalog.definition(session.app());
+    }
+
+    /// Returns whether the session's node is unreachable.
+    boolean isUnreachable(SessionId id) {
+        View view = views.current();
+        return view.session(id)
+                .filter(session -> session.state().isLive())
+                .flatMap(view::unreachableSince)
+                .isPresent();
+    }
+
+    /// Returns the owners of the session's app, or null if it is not a published app.
+    @Nullable
+    List<String> appOwners(Session session) {
+        return catalog.logReaders(session).map(LogReaders::names).orElse(null);
+    }
+
+    /// Returns the last log lines of a session that exited or failed, if the user may read them.
+    List<String> lastLines(Request request, Session session, End end) {
+        Optional<LogReaders> readers = catalog.logReaders(session);
+        if (readers.isPresent()
+                && request.principal().filter(readers.get()::include).isEmpty()) return List.of();
+        return switch (end) {
+            case End.Exited exited -> exited.lastLines();
+            case End.Failed failed -> failed.lastLines();
+            case End.Stopped _, End.Idle _, End.Lost _ -> List.of();
+        };
+    }
+}
