@@ -81,28 +81,9 @@ public final class Auth {
     /// @param directory this node's authentication directory, which is created if it does not exist
     /// @param userDirectory looks up the users of all sign-in methods
     /// @param audit records every sign-in attempt
-    /// @throws IOException if a file cannot be read or written; the message says what to do
-    public static Auth open(
-            Path directory,
-            ReplicatedStore store,
-            UserDirectory userDirectory,
-            List<Authenticator> authenticators,
-            InstantSource clock,
-            Audit audit)
-            throws IOException {
-        return open(
-                directory,
-                store,
-                Accounts.BY_NAME,
-                Optional.empty(),
-                userDirectory,
-                new SignInMethods(authenticators, Enrolments.NONE, ProxyClaims.NONE),
-                clock,
-                audit);
-    }
-
     /// @param sharedKey a 32-byte key that all nodes of the cluster share, which makes a sign-in valid on every
     ///     node
+    /// @throws IOException if a file cannot be read or written; the message says what to do
     public static Auth open(
             Path directory,
             ReplicatedStore store,

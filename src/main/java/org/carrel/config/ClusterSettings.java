@@ -92,12 +92,6 @@ public record ClusterSettings(
                 other, key, address, peerPort, port, peers, peersFile, mdns, strategy, web, failoverDelay);
     }
 
-    /// Returns a copy with the given address.
-    public ClusterSettings withAddress(InetAddress other) {
-        return new ClusterSettings(
-                name, key, Optional.of(other), peerPort, port, peers, peersFile, mdns, strategy, web, failoverDelay);
-    }
-
     /// Returns a copy with additional peer addresses.
     public ClusterSettings withAdditionalPeers(List<Candidate> more) {
         List<Candidate> all =

@@ -50,7 +50,7 @@ record ProviderLookupAssignment(
                 && me.equals(assignedGateway(user.user(), gateways));
     }
 
-    private static boolean isReachableGateway(OtherNode node) {
+    static boolean isReachableGateway(OtherNode node) {
         return node.state() != OtherNode.State.UNREACHABLE
                 && node.hint()
                         .filter(hint -> hint.roles().contains(Role.GATEWAY.word()))

@@ -13,8 +13,6 @@ import org.carrel.auth.identity.FileUsers;
 import org.carrel.auth.registry.RemoteUserNames;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.Nodes.Responses;
-import org.carrel.cluster.trust.Role;
-import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
@@ -61,18 +59,11 @@ final class RemoteUsersFiles implements RemoteUserNames {
                         && !responses.unreachable().contains(node));
         Predicate<NodeName> isReachable =
                 name -> Optional.ofNullable(view.others().get(name))
-                        .filter(RemoteUsersFiles::isReachableGateway)
+                        .filter(ProviderLookupAssignment::isReachableGateway)
                         .isPresent();
         unansweredGateway = responses.unreachable().stream()
                 .filter(node -> !usersByNode.containsKey(node) && isReachable.test(node))
                 .findFirst();
         lastRefresh = clock.instant();
-    }
-
-    private static boolean isReachableGateway(OtherNode node) {
-        return node.state() != OtherNode.State.UNREACHABLE
-                && node.hint()
-                        .filter(hint -> hint.roles().contains(Role.GATEWAY.word()))
-                        .isPresent();
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.auth.identity.Accounts;
 import org.carrel.auth.identity.CredentialStatus;
 import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.base.audit.Audit;
@@ -43,8 +44,10 @@ class RequestAuthenticatorTest {
         auth = Auth.open(
                 directory,
                 ReplicatedStore.open(directory.resolve("store"), clock),
+                Accounts.BY_NAME,
+                Optional.empty(),
                 user -> Optional.ofNullable(accounts.get(user)),
-                List.of(),
+                new Auth.SignInMethods(List.of(), Enrolments.NONE, ProxyClaims.NONE),
                 clock,
                 Audit.NONE);
     }
@@ -117,8 +120,10 @@ class RequestAuthenticatorTest {
         Auth other = Auth.open(
                 elsewhere,
                 Stores.inMemory(clock),
+                Accounts.BY_NAME,
+                Optional.empty(),
                 user -> Optional.ofNullable(accounts.get(user)),
-                List.of(),
+                new Auth.SignInMethods(List.of(), Enrolments.NONE, ProxyClaims.NONE),
                 clock,
                 Audit.NONE);
         String foreign = value(

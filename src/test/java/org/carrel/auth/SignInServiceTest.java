@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import org.carrel.auth.SignInService.Outcome;
+import org.carrel.auth.identity.Accounts;
 import org.carrel.base.audit.Audit;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.Subject;
@@ -84,8 +85,10 @@ class SignInServiceTest {
         Auth auth = Auth.open(
                 directory,
                 Stores.inMemory(InstantSource.system()),
+                Accounts.BY_NAME,
+                Optional.empty(),
                 _ -> Optional.empty(),
-                ways,
+                new Auth.SignInMethods(ways, Enrolments.NONE, ProxyClaims.NONE),
                 InstantSource.system(),
                 Audit.NONE);
         Queue<Outcome> turnedAway = new ConcurrentLinkedQueue<>();

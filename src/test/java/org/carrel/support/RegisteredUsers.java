@@ -13,7 +13,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.carrel.auth.Account;
 import org.carrel.auth.Auth;
+import org.carrel.auth.Enrolments;
+import org.carrel.auth.ProxyClaims;
 import org.carrel.auth.UserDirectory;
+import org.carrel.auth.identity.Accounts;
 import org.carrel.auth.registry.RemoteUserNames;
 import org.carrel.auth.registry.UserRegistry;
 import org.carrel.auth.registry.UserService;
@@ -43,7 +46,15 @@ public final class RegisteredUsers {
             UserDirectory file = user ->
                     inFile.get().stream().filter(it -> it.user().equals(user)).findFirst();
             UserService userService = new UserService(registry, file, RemoteUserNames.NONE, Set.of());
-            Auth auth = Auth.open(directory, store, file, List.of(), clock, _ -> {});
+            Auth auth = Auth.open(
+                    directory,
+                    store,
+                    Accounts.BY_NAME,
+                    Optional.empty(),
+                    file,
+                    new Auth.SignInMethods(List.of(), Enrolments.NONE, ProxyClaims.NONE),
+                    clock,
+                    _ -> {});
             UserInvitations invitations =
                     new UserInvitations(auth.signer(), userService, auth.groupInvitations(), _ -> false, clock);
             users = new UserAdministration(

@@ -1,7 +1,6 @@
 package org.carrel.auth.identity;
 
 import java.net.InetSocketAddress;
-import java.util.Locale;
 import java.util.Optional;
 import org.carrel.domain.user.Principal;
 
@@ -18,10 +17,6 @@ public record Caller(
         PLAIN,
         TLS,
         WEBSOCKET;
-
-        public String word() {
-            return name().toLowerCase(Locale.ROOT);
-        }
     }
 
     /// Returns a caller that was allowed by its address.

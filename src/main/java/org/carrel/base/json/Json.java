@@ -182,6 +182,7 @@ public final class Json {
                 .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
                 .build();
         return JsonMapper.builder(factory)
+                .annotationIntrospector(new RequiredFieldsIntrospector())
                 .addModule(new JavaTimeModule())
                 .addModule(new Jdk8Module())
                 .addMixIn(Owner.class, OwnerMixIn.class)

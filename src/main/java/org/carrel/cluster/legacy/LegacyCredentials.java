@@ -25,6 +25,7 @@ import org.carrel.auth.UserSignOuts;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.base.file.OwnerOnlyFile;
 import org.carrel.base.json.Json;
+import org.carrel.base.json.RequiredFields;
 import org.carrel.cluster.store.Batch;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
@@ -68,6 +69,7 @@ public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCu
     private final InstantSource clock;
     private long checkedAccountsVersion = -1;
 
+    @RequiredFields
     public record Response(
             String nodeId,
             String run,
@@ -75,21 +77,12 @@ public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCu
             int facts,
             List<SignOut> signedOut,
             @Nullable Instant allBefore,
-            List<Token> tokens) {
-        public Response {
-            LegacyFields.require(nodeId, "nodeId");
-            LegacyFields.require(run, "run");
-            LegacyFields.require(signedOut, "signedOut");
-            LegacyFields.require(tokens, "tokens");
-        }
-    }
+            List<Token> tokens) {}
 
-    public record SignOut(String login, long agoMillis) {
-        public SignOut {
-            LegacyFields.require(login, "login");
-        }
-    }
+    @RequiredFields
+    public record SignOut(String login, long agoMillis) {}
 
+    @RequiredFields
     public record Token(
             String digest,
             String user,
@@ -97,15 +90,7 @@ public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCu
             Instant created,
             Instant expires,
             boolean revoked,
-            @Nullable String key) {
-        public Token {
-            LegacyFields.require(digest, "digest");
-            LegacyFields.require(user, "user");
-            LegacyFields.require(scopes, "scopes");
-            LegacyFields.require(created, "created");
-            LegacyFields.require(expires, "expires");
-        }
-    }
+            @Nullable String key) {}
 
     private record TokensFile(List<Token> tokens, @Nullable List<Token> revoked) {}
 

@@ -1,17 +1,15 @@
 package org.carrel.cluster.legacy;
 
 import java.time.Duration;
+import org.carrel.base.json.RequiredFields;
 import org.carrel.cluster.store.Cursor;
 
 /// A format 2 request for the changes after a position.
+@RequiredFields
 public record LegacyCursor(String run, long position, long waitMillis) {
     static final LegacyCursor START = new LegacyCursor("", 0, 0);
 
     private static final long MAX_WAIT_MILLIS = 30_000;
-
-    public LegacyCursor {
-        LegacyFields.require(run, "run");
-    }
 
     /// @param mayWait false if the node must answer at once, even without changes
     static LegacyCursor after(String run, long position, boolean mayWait) {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import org.carrel.auth.registry.UserRegistry;
 import org.carrel.base.file.OwnerOnlyFile;
 import org.carrel.base.json.Json;
+import org.carrel.base.json.RequiredFields;
 import org.carrel.cluster.store.Batch;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
@@ -34,13 +35,8 @@ public final class LegacyUsers implements LegacyState, LegacyCall<LegacyCursor, 
     private final UserRegistry registry;
     private final ReplicatedMap<RegisteredUser> users;
 
-    public record Response(String nodeId, String run, long position, List<LegacyUser> users) {
-        public Response {
-            LegacyFields.require(nodeId, "nodeId");
-            LegacyFields.require(run, "run");
-            LegacyFields.require(users, "users");
-        }
-    }
+    @RequiredFields
+    public record Response(String nodeId, String run, long position, List<LegacyUser> users) {}
 
     public LegacyUsers(ReplicatedStore store, UserRegistry registry) {
         this.store = store;

@@ -8,20 +8,16 @@ import java.util.Set;
 import org.carrel.base.audit.AuditLine;
 import org.carrel.base.audit.AuditLine.Mark;
 import org.carrel.base.audit.AuditQuery;
+import org.carrel.base.json.RequiredFields;
 import org.carrel.domain.user.Owner;
 import org.jspecify.annotations.Nullable;
 
 /// The JSON messages for querying another node's audit log.
+@RequiredFields
 final class AuditMessages {
     private AuditMessages() {}
 
     record Query(@Nullable String user, Set<String> whats, Instant from, String before, int most) {
-        Query {
-            NodeMessageCodec.requireField(whats, "whats");
-            NodeMessageCodec.requireField(from, "from");
-            NodeMessageCodec.requireField(before, "before");
-        }
-
         static Query of(AuditQuery query) {
             return new Query(
                     query.user().map(Owner::value).orElse(null),
@@ -36,21 +32,9 @@ final class AuditMessages {
         }
     }
 
-    record Line(String mark, String what, String who, String outcome, Map<String, String> more) {
-        Line {
-            NodeMessageCodec.requireField(mark, "mark");
-            NodeMessageCodec.requireField(what, "what");
-            NodeMessageCodec.requireField(who, "who");
-            NodeMessageCodec.requireField(outcome, "outcome");
-            NodeMessageCodec.requireField(more, "more");
-        }
-    }
+    record Line(String mark, String what, String who, String outcome, Map<String, String> more) {}
 
     record Found(List<Line> entries) {
-        Found {
-            NodeMessageCodec.requireField(entries, "entries");
-        }
-
         static Found of(List<AuditLine> lines) {
             return new Found(lines.stream()
                     .map(it -> new Line(it.mark().text(), it.what(), it.who(), it.outcome(), it.more()))

@@ -3,6 +3,7 @@ package org.carrel.cluster.rpc;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.base.json.RequiredFields;
 import org.carrel.cluster.rpc.NodeMessages.SessionJson;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.HistoryQuery;
@@ -12,6 +13,7 @@ import org.carrel.domain.user.Owner;
 import org.jspecify.annotations.Nullable;
 
 /// The JSON messages for querying another node's ended sessions.
+@RequiredFields
 final class HistoryMessages {
     private HistoryMessages() {}
 
@@ -23,12 +25,6 @@ final class HistoryMessages {
             Instant until,
             Instant begunBefore,
             int most) {
-        Query {
-            NodeMessageCodec.requireField(from, "from");
-            NodeMessageCodec.requireField(until, "until");
-            NodeMessageCodec.requireField(begunBefore, "begunBefore");
-        }
-
         static Query of(HistoryQuery query) {
             return new Query(
                     query.owner().map(Owner::value).orElse(null),
@@ -53,10 +49,6 @@ final class HistoryMessages {
     }
 
     record Found(List<SessionJson> ended) {
-        Found {
-            NodeMessageCodec.requireField(ended, "ended");
-        }
-
         static Found of(List<Session> sessions) {
             return new Found(sessions.stream().map(NodeMessageCodec::toJson).toList());
         }

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.base.json.RequiredFields;
 import org.carrel.cluster.Node;
 import org.carrel.domain.node.Metadata;
 import org.carrel.domain.session.Session;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Defines the JSON messages of the calls in `NodeCalls`. Null fields are omitted and unknown fields are ignored, so
 /// that nodes with different versions can communicate.
+@RequiredFields
 public final class NodeMessages {
     /// The maximum time that a long poll waits for updates.
     static final Duration LONG_POLL_TIMEOUT = Duration.ofSeconds(30);
@@ -28,27 +30,12 @@ public final class NodeMessages {
 
     /// @param request the certificate request, as Base64-encoded DER
     /// @param roles the roles of the new certificate, or null to keep the current roles
-    record Renew(String request, @Nullable List<String> roles) {
-        Renew {
-            NodeMessageCodec.requireField(request, "request");
-        }
-    }
+    record Renew(String request, @Nullable List<String> roles) {}
 
     /// @param certificate the new certificate, as Base64-encoded DER
-    record Renewed(String certificate) {
-        Renewed {
-            NodeMessageCodec.requireField(certificate, "certificate");
-        }
-    }
+    record Renewed(String certificate) {}
 
-    record Admit(String session, String user, List<String> groups, String kind) {
-        Admit {
-            NodeMessageCodec.requireField(session, "session");
-            NodeMessageCodec.requireField(user, "user");
-            NodeMessageCodec.requireField(groups, "groups");
-            NodeMessageCodec.requireField(kind, "kind");
-        }
-    }
+    record Admit(String session, String user, List<String> groups, String kind) {}
 
     /// @param verdict one of `open`, `not-yet`, `gone` or `absent`
     /// @param lease the lease ID if access was granted; the gateway must report the lease regularly with `Leases`
@@ -64,10 +51,6 @@ public final class NodeMessages {
         static Admitted denied(String verdict, @Nullable SessionJson session, @Nullable EndJson end) {
             return new Admitted(verdict, null, null, null, null, session, end);
         }
-
-        Admitted {
-            NodeMessageCodec.requireField(verdict, "verdict");
-        }
     }
 
     record Rules(
@@ -78,52 +61,24 @@ public final class NodeMessages {
             @Nullable List<String> withheld,
             @Nullable PollJson polls,
             @Nullable String rootPath,
-            @Nullable String signOut) {
-        Rules {
-            NodeMessageCodec.requireField(prefix, "prefix");
-            NodeMessageCodec.requireField(host, "host");
-        }
-    }
+            @Nullable String signOut) {}
 
-    record PollJson(List<String> paths, String header, String value) {
-        PollJson {
-            NodeMessageCodec.requireField(paths, "paths");
-            NodeMessageCodec.requireField(header, "header");
-            NodeMessageCodec.requireField(value, "value");
-        }
-    }
+    record PollJson(List<String> paths, String header, String value) {}
 
-    record Field(String name, String value) {
-        Field {
-            NodeMessageCodec.requireField(name, "name");
-            NodeMessageCodec.requireField(value, "value");
-        }
-    }
+    record Field(String name, String value) {}
 
     /// Reports the leases that a gateway holds. Every lease must be reported at least every 30 seconds, and expires
     /// after 60 seconds without a report.
-    record Leases(List<LeaseUse> leases) {
-        Leases {
-            NodeMessageCodec.requireField(leases, "leases");
-        }
-    }
+    record Leases(List<LeaseUse> leases) {}
 
     /// @param input whether the user was active since the last report
     /// @param connections the number of long-lived connections that are currently open
-    record LeaseUse(String lease, boolean input, int connections, boolean closed) {
-        LeaseUse {
-            NodeMessageCodec.requireField(lease, "lease");
-        }
-    }
+    record LeaseUse(String lease, boolean input, int connections, boolean closed) {}
 
     /// @param over the leases that are no longer valid
     /// @param unknown the invalid leases that were issued before the node restarted, which the gateway may request
     ///     again; null if an older version sent the message
-    record EndedLeases(List<String> over, @Nullable List<String> unknown) {
-        EndedLeases {
-            NodeMessageCodec.requireField(over, "over");
-        }
-    }
+    record EndedLeases(List<String> over, @Nullable List<String> unknown) {}
 
     /// @param after the cursor from the previous response, or null to get the full list
     /// @param waitMillis how long the node may wait for changes before it responds
@@ -146,13 +101,7 @@ public final class NodeMessages {
             String reason,
             @Nullable Instant stopsAt,
             @Nullable String project,
-            @Nullable Boolean anyway) {
-        SampleJson {
-            NodeMessageCodec.requireField(lastInput, "lastInput");
-            NodeMessageCodec.requireField(verdict, "verdict");
-            NodeMessageCodec.requireField(reason, "reason");
-        }
-    }
+            @Nullable Boolean anyway) {}
 
     /// @param mark an opaque cursor for the next request
     /// @param whole true if all sessions are listed, false if only the changes since the request's cursor are
@@ -166,37 +115,13 @@ public final class NodeMessages {
             boolean whole,
             List<SessionJson> sessions,
             List<String> gone,
-            @Nullable Map<String, SampleJson> samples) {
-        SessionsResponse {
-            NodeMessageCodec.requireField(nodeId, "nodeId");
-            NodeMessageCodec.requireField(node, "node");
-            NodeMessageCodec.requireField(mark, "mark");
-            NodeMessageCodec.requireField(sessions, "sessions");
-            NodeMessageCodec.requireField(gone, "gone");
-        }
-    }
+            @Nullable Map<String, SampleJson> samples) {}
 
-    record Key(String owner, String app, String name) {
-        Key {
-            NodeMessageCodec.requireField(owner, "owner");
-            NodeMessageCodec.requireField(app, "app");
-            NodeMessageCodec.requireField(name, "name");
-        }
-    }
+    record Key(String owner, String app, String name) {}
 
-    record Stop(String session, EndJson because) {
-        Stop {
-            NodeMessageCodec.requireField(session, "session");
-            NodeMessageCodec.requireField(because, "because");
-        }
-    }
+    record Stop(String session, EndJson because) {}
 
-    record Extend(String session, String by) {
-        Extend {
-            NodeMessageCodec.requireField(session, "session");
-            NodeMessageCodec.requireField(by, "by");
-        }
-    }
+    record Extend(String session, String by) {}
 
     record MaybeSession(@Nullable SessionJson session) {
         static MaybeSession of(Optional<Session> session) {
@@ -204,43 +129,20 @@ public final class NodeMessages {
         }
     }
 
-    record AccessToken(String session, String token) {
-        AccessToken {
-            NodeMessageCodec.requireField(session, "session");
-            NodeMessageCodec.requireField(token, "token");
-        }
-    }
+    record AccessToken(String session, String token) {}
 
-    record Log(String session, int lines) {
-        Log {
-            NodeMessageCodec.requireField(session, "session");
-        }
-    }
+    record Log(String session, int lines) {}
 
-    record Lines(List<String> lines) {
-        Lines {
-            NodeMessageCodec.requireField(lines, "lines");
-        }
-    }
+    record Lines(List<String> lines) {}
 
     record Drain(boolean on) {}
 
-    record ServiceRequest(String app, long from) {
-        ServiceRequest {
-            NodeMessageCodec.requireField(app, "app");
-        }
-    }
+    record ServiceRequest(String app, long from) {}
 
     /// @param state one of `off`, `installing`, `starting`, `ready`, `failed` or `stopping`
     /// @param copy the session ID of the running replica
     record ServiceResponse(
             String state, String why, @Nullable String copy, List<String> output, long next) {
-        ServiceResponse {
-            NodeMessageCodec.requireField(state, "state");
-            NodeMessageCodec.requireField(why, "why");
-            NodeMessageCodec.requireField(output, "output");
-        }
-
         static ServiceResponse of(ServiceStatus status) {
             return new ServiceResponse(
                     status.state().word(),
@@ -261,11 +163,6 @@ public final class NodeMessages {
     }
 
     record ChangeMetadata(Map<String, String> set, List<String> remove) {
-        ChangeMetadata {
-            NodeMessageCodec.requireField(set, "set");
-            NodeMessageCodec.requireField(remove, "remove");
-        }
-
         static ChangeMetadata of(Metadata.Change change) {
             return new ChangeMetadata(change.set(), List.copyOf(change.remove()));
         }
@@ -279,10 +176,6 @@ public final class NodeMessages {
     /// @param refused the reason why the change was rejected, or null on success
     record MetadataResponse(
             Map<String, String> metadata, @Nullable String refused) {
-        MetadataResponse {
-            NodeMessageCodec.requireField(metadata, "metadata");
-        }
-
         static MetadataResponse after(Metadata.Change change, Node node) throws IOException, InterruptedException {
             try {
                 return new MetadataResponse(node.change(change).entries(), null);
@@ -293,68 +186,29 @@ public final class NodeMessages {
     }
 
     /// @param digest the digest of the calling node's users file
-    record FileUsersRequest(String digest) {
-        FileUsersRequest {
-            NodeMessageCodec.requireField(digest, "digest");
-        }
-    }
+    record FileUsersRequest(String digest) {}
 
-    record FileUsersResponse(String digest, Map<String, String> users) {
-        FileUsersResponse {
-            NodeMessageCodec.requireField(digest, "digest");
-            NodeMessageCodec.requireField(users, "users");
-        }
-    }
+    record FileUsersResponse(String digest, Map<String, String> users) {}
 
-    record Promise(String session, String challenge, String sealed) {
-        Promise {
-            NodeMessageCodec.requireField(session, "session");
-            NodeMessageCodec.requireField(challenge, "challenge");
-            NodeMessageCodec.requireField(sealed, "sealed");
-        }
-    }
+    record Promise(String session, String challenge, String sealed) {}
 
-    record Redeem(String session, String code, String challenge) {
-        Redeem {
-            NodeMessageCodec.requireField(session, "session");
-            NodeMessageCodec.requireField(code, "code");
-            NodeMessageCodec.requireField(challenge, "challenge");
-        }
-    }
+    record Redeem(String session, String code, String challenge) {}
 
     /// @param text the result, or null if the request was denied
     record MaybeText(@Nullable String text) {}
 
-    record AccountRequest(String user) {
-        AccountRequest {
-            NodeMessageCodec.requireField(user, "user");
-        }
-    }
+    record AccountRequest(String user) {}
 
-    record Clock(Instant system, Instant internal) {
-        Clock {
-            NodeMessageCodec.requireField(system, "system");
-            NodeMessageCodec.requireField(internal, "internal");
-        }
-    }
+    record Clock(Instant system, Instant internal) {}
 
-    record AccountResponse(String account) {
-        AccountResponse {
-            NodeMessageCodec.requireField(account, "account");
-        }
-    }
+    record AccountResponse(String account) {}
 
     /// @param kind one of `stopped`, `idle`, `exited`, `failed` or `lost`
     record EndJson(
             String kind,
             String text,
             @Nullable Integer status,
-            @Nullable List<String> lastLines) {
-        EndJson {
-            NodeMessageCodec.requireField(kind, "kind");
-            NodeMessageCodec.requireField(text, "text");
-        }
-    }
+            @Nullable List<String> lastLines) {}
 
     record WorkloadJson(
             String launcher,
@@ -362,12 +216,7 @@ public final class NodeMessages {
             Map<String, String> fields,
             @Nullable String socket,
             @Nullable Integer port,
-            @Nullable Long pid) {
-        WorkloadJson {
-            NodeMessageCodec.requireField(launcher, "launcher");
-            NodeMessageCodec.requireField(fields, "fields");
-        }
-    }
+            @Nullable Long pid) {}
 
     record SessionJson(
             String id,
@@ -389,14 +238,5 @@ public final class NodeMessages {
             @Nullable Map<String, String> choices,
             @Nullable String account,
             @Nullable String publishedApp,
-            @Nullable String release) {
-        SessionJson {
-            NodeMessageCodec.requireField(id, "id");
-            NodeMessageCodec.requireField(key, "key");
-            NodeMessageCodec.requireField(kind, "kind");
-            NodeMessageCodec.requireField(node, "node");
-            NodeMessageCodec.requireField(since, "since");
-            NodeMessageCodec.requireField(state, "state");
-        }
-    }
+            @Nullable String release) {}
 }

@@ -73,10 +73,6 @@ final class RemoteLeases implements AutoCloseable {
         return new NodeMessages.EndedLeases(over, unknown);
     }
 
-    int size() {
-        return leases.size();
-    }
-
     private void removeExpired() {
         long now = System.nanoTime();
         if (now - lastSweepNanos < TimeUnit.SECONDS.toNanos(5)) return;

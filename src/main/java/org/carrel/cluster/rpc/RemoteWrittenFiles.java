@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.carrel.base.json.RequiredFields;
 import org.carrel.domain.session.SessionId;
 import org.carrel.session.WrittenFiles;
 import org.carrel.web.api.WrittenFilesInfo.Report;
@@ -12,31 +13,17 @@ import org.carrel.web.api.WrittenFilesInfo.Report;
 record RemoteWrittenFiles(RemoteNode node) implements WrittenFiles {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    record ReportsRequest(String app, Instant before) {
-        ReportsRequest {
-            NodeMessageCodec.requireField(app, "app");
-            NodeMessageCodec.requireField(before, "before");
-        }
-    }
+    @RequiredFields
+    record ReportsRequest(String app, Instant before) {}
 
-    record Reports(List<Report> reports) {
-        Reports {
-            NodeMessageCodec.requireField(reports, "reports");
-        }
-    }
+    @RequiredFields
+    record Reports(List<Report> reports) {}
 
-    record PieceRequest(String app, String session, long offset) {
-        PieceRequest {
-            NodeMessageCodec.requireField(app, "app");
-            NodeMessageCodec.requireField(session, "session");
-        }
-    }
+    @RequiredFields
+    record PieceRequest(String app, String session, long offset) {}
 
-    record Piece(byte[] bytes) {
-        Piece {
-            NodeMessageCodec.requireField(bytes, "bytes");
-        }
-    }
+    @RequiredFields
+    record Piece(byte[] bytes) {}
 
     @Override
     public List<Report> reports(String app, Instant before) throws IOException, InterruptedException {

@@ -1,6 +1,7 @@
 package org.carrel.cluster.rpc;
 
 import java.time.Duration;
+import org.carrel.base.json.RequiredFields;
 import org.carrel.cluster.rpc.NodeMessages.SessionJson;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.sharing.SharingChange;
@@ -18,6 +19,7 @@ final class ShareMessages {
     /// @param offer the share link to create
     /// @param name the digest, role, user or link that the action refers to
     /// @param yes whether the join request is approved, if the action is `answer`
+    @RequiredFields
     record Call(
             String session,
             String by,
@@ -25,12 +27,6 @@ final class ShareMessages {
             @Nullable OfferJson offer,
             @Nullable String name,
             @Nullable Boolean yes) {
-        Call {
-            NodeMessageCodec.requireField(session, "session");
-            NodeMessageCodec.requireField(by, "by");
-            NodeMessageCodec.requireField(what, "what");
-        }
-
         static Call of(SessionId session, UserId by, SharingChange change) {
             return switch (change) {
                 case SharingChange.Offer(var digest, var role, var lifetime, var places) ->

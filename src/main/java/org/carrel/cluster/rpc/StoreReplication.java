@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
+import org.carrel.base.json.RequiredFields;
 import org.carrel.cluster.Peers;
 import org.carrel.cluster.store.Change;
 import org.carrel.cluster.store.Cursor;
@@ -32,19 +33,11 @@ public final class StoreReplication implements AutoCloseable {
     private final Set<SocketAddress> legacyPeers = ConcurrentHashMap.newKeySet();
     private final PeerPoller peers;
 
-    record Request(Cursor after, long waitMillis) {
-        Request {
-            NodeMessageCodec.requireField(after, "after");
-        }
-    }
+    @RequiredFields
+    record Request(Cursor after, long waitMillis) {}
 
-    record Response(String nodeId, Cursor next, List<Change> changes) {
-        Response {
-            NodeMessageCodec.requireField(nodeId, "nodeId");
-            NodeMessageCodec.requireField(next, "next");
-            NodeMessageCodec.requireField(changes, "changes");
-        }
-    }
+    @RequiredFields
+    record Response(String nodeId, Cursor next, List<Change> changes) {}
 
     public StoreReplication(
             NodeId localNodeId,

@@ -74,25 +74,13 @@ public final class PeerServer implements AutoCloseable {
     private long checkedVersion;
     private long lastCheckNanos = System.nanoTime();
 
-    /// Opens the peer port.
+    /// Opens the peer port, optionally on an inherited socket.
     /// @param admission the local agent's access check
     /// @param views the local agent's views; a change causes open connections to be authorized again
-    /// @throws IOException if the port is in use
-    public static PeerServer open(
-            InetSocketAddress address,
-            PeerServerLimits limits,
-            ClusterTrust trust,
-            Admission admission,
-            Views views,
-            PeerCallRegistry calls)
-            throws IOException {
-        return new PeerServer(address, limits, trust, admission, views, calls, Optional.empty(), OptionalInt.empty());
-    }
-
-    /// Opens the peer port, optionally on an inherited socket.
     /// @param joins handles new machines that present a join token issued by this node
     /// @param listening the descriptor of a socket that already listens on the address; the server takes ownership
     ///     of it
+    /// @throws IOException if the port is in use
     public static PeerServer open(
             InetSocketAddress address,
             PeerServerLimits limits,

@@ -48,16 +48,6 @@ public final class SessionConnector implements AutoCloseable {
                 it -> new RemoteConnections(loop, epoll ? EpollSocketChannel.class : NioSocketChannel.class, it));
     }
 
-    /// Opens a connection to a session.
-    /// @param owner the expected owner of a local session's socket, which the caller must look up outside the event
-    ///     loop
-    /// @param handler added once the connection is open; it also receives the workload's greeting
-    /// @return a future that fails with `StreamRefusedException`, or with another exception if the session's node
-    ///     is unreachable
-    public Future<Channel> open(Open open, Optional<SocketOwner> owner, ChannelHandler handler) {
-        return open(open, owner, Optional.empty(), handler);
-    }
-
     /// @param client the client of a front, which is recorded for display
     public Future<Channel> open(
             Open open, Optional<SocketOwner> owner, Optional<FrontClient> client, ChannelHandler handler) {

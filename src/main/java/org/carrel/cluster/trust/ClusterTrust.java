@@ -124,11 +124,6 @@ public final class ClusterTrust implements AutoCloseable {
         return key.cluster();
     }
 
-    /// Returns the fingerprint of the `ClusterKey`.
-    public String fingerprint() {
-        return key.fingerprint();
-    }
-
     /// Derives a key for the purpose from the `ClusterKey`.
     public byte[] derive(String purpose) {
         return key.derive(purpose);

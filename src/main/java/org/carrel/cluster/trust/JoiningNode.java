@@ -1,7 +1,6 @@
 package org.carrel.cluster.trust;
 
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -14,9 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.carrel.domain.machine.NodeId;
 
 /// A machine that is joining a cluster with a token. The server must present a node certificate from the cluster whose
@@ -98,8 +95,9 @@ public final class JoiningNode {
         return ClusterKey.open(keyDirectory).cluster();
     }
 
-    private final class FingerprintVerifier extends X509ExtendedTrustManager {
-        private void check(X509Certificate[] chain, String authType) throws CertificateException {
+    private final class FingerprintVerifier extends ChainTrustManager {
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
             if (chain.length != 2 || !ClusterKey.fingerprintOf(chain[1]).equals(token.fingerprint()))
                 throw new CertificateException("the server does not belong to the cluster that issued the join token");
             new PeerCertificateVerifier(chain[1], Role.ALL, _ -> false, time, new PeerRefusals())
@@ -107,36 +105,7 @@ public final class JoiningNode {
         }
 
         @Override
-        public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-            check(chain, authType);
-        }
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
-                throws CertificateException {
-            check(chain, authType);
-        }
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
-                throws CertificateException {
-            check(chain, authType);
-        }
-
-        @Override
         public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-            throw new CertificateException("a joining node does not accept incoming connections");
-        }
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
-                throws CertificateException {
-            throw new CertificateException("a joining node does not accept incoming connections");
-        }
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
-                throws CertificateException {
             throw new CertificateException("a joining node does not accept incoming connections");
         }
 

@@ -1,6 +1,5 @@
 package org.carrel.cluster.trust;
 
-import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPath;
 import java.security.cert.CertPathValidator;
@@ -16,16 +15,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.carrel.cluster.trust.PeerRefusals.Cause;
 import org.carrel.domain.machine.NodeId;
 
 /// Accepts a peer if its certificate was signed by this cluster, is currently valid, has a required role and belongs to
 /// a node that is not revoked. Host names and IP addresses are not checked, because a node may have any.
-final class PeerCertificateVerifier extends X509ExtendedTrustManager {
+final class PeerCertificateVerifier extends ChainTrustManager {
     private final X509Certificate cluster;
     private final Set<Role> requiredRoles;
     private final InstantSource time;
@@ -112,30 +109,6 @@ final class PeerCertificateVerifier extends X509ExtendedTrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        check(chain);
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
-            throws CertificateException {
-        check(chain);
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
-            throws CertificateException {
-        check(chain);
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
-            throws CertificateException {
-        check(chain);
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
-            throws CertificateException {
         check(chain);
     }
 

@@ -180,10 +180,6 @@ public final class PlacementState {
         return stage;
     }
 
-    public PlacementRequest placementRequest() {
-        return request.placementRequest();
-    }
-
     /// Returns the latest time at which the next tick must be delivered.
     public Instant nextTickAt() {
         return switch (phase) {

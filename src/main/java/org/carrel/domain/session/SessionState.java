@@ -59,10 +59,6 @@ public sealed interface SessionState {
             return "ready";
         }
 
-        public Draining drain(Instant deadline, End reason) {
-            return new Draining(workload, deadline, reason);
-        }
-
         /// Returns the state of a warm session that a user has claimed. The session is not usable until the
         /// claim is persisted.
         public Starting claimed(Instant deadline) {

@@ -3,7 +3,7 @@ package org.carrel.feature.usage;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.cluster.rpc.NodeMessageCodec;
+import org.carrel.base.json.RequiredFields;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.usage.api.UsageAggregator;
@@ -15,6 +15,7 @@ import org.carrel.feature.usage.model.UsagePeriod;
 import org.jspecify.annotations.Nullable;
 
 /// Defines the JSON messages about the usage ledger.
+@RequiredFields
 public final class UsageMessages {
     private UsageMessages() {}
 
@@ -23,11 +24,6 @@ public final class UsageMessages {
             List<Instant> edges,
             @Nullable String owner,
             @Nullable String app) {
-        public Request {
-            NodeMessageCodec.requireField(by, "by");
-            NodeMessageCodec.requireField(edges, "edges");
-        }
-
         public static Request of(UsageQuery query) {
             return new Request(
                     query.by(),
@@ -46,17 +42,10 @@ public final class UsageMessages {
         }
     }
 
-    public record Lines(List<UsageAggregator.Line> lines) {
-        public Lines {
-            NodeMessageCodec.requireField(lines, "lines");
-        }
-    }
+    public record Lines(List<UsageAggregator.Line> lines) {}
 
     public record MachineFactsRequest(Instant from, Instant until, List<FinishedRun> told) {
         public MachineFactsRequest {
-            NodeMessageCodec.requireField(from, "from");
-            NodeMessageCodec.requireField(until, "until");
-            NodeMessageCodec.requireField(told, "told");
             if (told.size() > NodeLedger.MAX_RUNS)
                 throw new IllegalArgumentException("too many usage records in one message");
         }
@@ -67,11 +56,6 @@ public final class UsageMessages {
             List<UsagePeriod> seen,
             List<FinishedRun> runs,
             @Nullable List<PoolArrival> arrivals) {
-        public MachineFactsResponse {
-            NodeMessageCodec.requireField(seen, "seen");
-            NodeMessageCodec.requireField(runs, "runs");
-        }
-
         public static MachineFactsResponse of(MachineUsageRecords facts) {
             return new MachineFactsResponse(facts.seen(), facts.runs(), facts.arrivals());
         }

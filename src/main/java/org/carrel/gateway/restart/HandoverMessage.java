@@ -1,7 +1,6 @@
 package org.carrel.gateway.restart;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 import static org.carrel.domain.Require.require;
 
 import java.io.IOException;
@@ -15,6 +14,7 @@ import org.carrel.auth.identity.Identities;
 import org.carrel.auth.identity.Identities.Identity.Known;
 import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.base.json.Json;
+import org.carrel.base.json.RequiredFields;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Unnamed;
@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// client's and a session's socket.
 /// 5. The successor sends `Took`.
 /// 6. The predecessor sends `Kept`, `Relayed` and `Busy` until it has no connections left.
+@RequiredFields
 public sealed interface HandoverMessage {
     int PROTOCOL = 1;
 
@@ -49,8 +50,6 @@ public sealed interface HandoverMessage {
     record Me(long pid, int uid, String version, List<String> words, String directory, Map<String, String> environment)
             implements HandoverMessage {
         public Me {
-            requireNonNull(version);
-            requireNonNull(directory);
             words = List.copyOf(words);
             environment = Map.copyOf(environment);
         }
@@ -59,26 +58,14 @@ public sealed interface HandoverMessage {
     /// Requests a hot restart.
     /// @param takesDoor whether the successor also takes over the peer port's socket; versions that omit this field
     ///     open their own
-    record Ask(int protocol, long pid, String version, boolean takesDoor) implements HandoverMessage {
-        public Ask {
-            requireNonNull(version);
-        }
-    }
+    record Ask(int protocol, long pid, String version, boolean takesDoor) implements HandoverMessage {}
 
     /// Accepts a hot restart and carries the listening sockets.
     /// @param uid the user that started the predecessor
-    record Place(long pid, int uid, String version) implements HandoverMessage {
-        public Place {
-            requireNonNull(version);
-        }
-    }
+    record Place(long pid, int uid, String version) implements HandoverMessage {}
 
     /// Rejects a request, in place of any other response. The predecessor keeps running.
-    record Refused(String why) implements HandoverMessage {
-        public Refused {
-            requireNonNull(why);
-        }
-    }
+    record Refused(String why) implements HandoverMessage {}
 
     record Ready() implements HandoverMessage {}
 
@@ -102,7 +89,6 @@ public sealed interface HandoverMessage {
     /// @param connections the number of connections from one user to one session, at least 1
     record Use(Holder holder, int connections) {
         public Use {
-            requireNonNull(holder);
             require(connections > 0, "the number of connections from a user to a session must be at least 1");
         }
     }
@@ -115,10 +101,6 @@ public sealed interface HandoverMessage {
     /// Hands over an HTTP connection between two requests.
     /// @param early the bytes of the next request that have already been read
     record Kept(byte[] early) implements Handed {
-        public Kept {
-            requireNonNull(early);
-        }
-
         @Override
         public int files() {
             return 1;
@@ -128,10 +110,6 @@ public sealed interface HandoverMessage {
     /// Hands over a connection that has switched from HTTP to another protocol.
     /// @param talk the WebSocket state, or null if bytes are relayed without inspection
     record Relayed(Holder holder, @Nullable Talk talk) implements Handed {
-        public Relayed {
-            requireNonNull(holder);
-        }
-
         @Override
         public int files() {
             return 2;
@@ -143,13 +121,7 @@ public sealed interface HandoverMessage {
     /// @param extended whether the session accepted an extension
     /// @param up the parser state for frames from the browser
     /// @param down the parser state for frames from the session
-    record Talk(String query, boolean extended, FrameTracker.State up, FrameTracker.State down) {
-        public Talk {
-            requireNonNull(query);
-            requireNonNull(up);
-            requireNonNull(down);
-        }
-    }
+    record Talk(String query, boolean extended, FrameTracker.State up, FrameTracker.State down) {}
 
     /// The user and session of a connection, with enough detail to authorize the connection again.
     /// @param claim the value with which the credential's validity is checked again
@@ -162,11 +134,6 @@ public sealed interface HandoverMessage {
             String proof,
             String claim) {
         public Holder {
-            requireNonNull(session);
-            requireNonNull(user);
-            requireNonNull(traffic);
-            requireNonNull(proof);
-            requireNonNull(claim);
             groups = List.copyOf(groups);
             scopes = List.copyOf(scopes);
         }

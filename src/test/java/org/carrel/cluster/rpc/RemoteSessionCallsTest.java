@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.http.Header;
@@ -111,7 +112,15 @@ class RemoteSessionCallsTest {
         server = lab.server(owner, agent, node, this::admit, lab.auth(owner, _ -> Optional.empty()));
         // This port stays reserved for the test while the peer server is closed.
         InetSocketAddress at = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePort.next());
-        peerServer = lab.closeLater(PeerServer.open(at, PeerServerLimits.DEFAULT, owner, this::admit, agent, server));
+        peerServer = lab.closeLater(PeerServer.open(
+                at,
+                PeerServerLimits.DEFAULT,
+                owner,
+                this::admit,
+                agent,
+                server,
+                Optional.empty(),
+                OptionalInt.empty()));
         calls = lab.closeLater(new PeerCalls(gateway, Duration.ofSeconds(1)));
         List<InetSocketAddress> peers = List.of(peerServer.address());
         neighbours = lab.closeLater(new PeerSessionViews(
@@ -246,8 +255,15 @@ class RemoteSessionCallsTest {
         Await.until("it is taken for one that starts", () -> calls.isStarting(peers.getFirst()));
         PeerCallRegistry noSessionsYet =
                 path -> path.equals(NodeCalls.SESSIONS.path()) ? Optional.empty() : server.find(path);
-        lab.closeLater(
-                PeerServer.open(peers.getFirst(), PeerServerLimits.DEFAULT, owner, this::admit, agent, noSessionsYet));
+        lab.closeLater(PeerServer.open(
+                peers.getFirst(),
+                PeerServerLimits.DEFAULT,
+                owner,
+                this::admit,
+                agent,
+                noSessionsYet,
+                Optional.empty(),
+                OptionalInt.empty()));
         NodeCalls.LEASES.sendWithRetry(
                 calls, peers.getFirst(), new NodeMessages.Leases(List.of()), Duration.ofSeconds(30));
 
@@ -274,8 +290,15 @@ class RemoteSessionCallsTest {
                 "it is forgotten",
                 () -> neighbours.current().session(session.id()).isEmpty());
         assertThat(neighbours.peerOf(session.id())).isEmpty();
-        lab.closeLater(
-                PeerServer.open(peerServer.address(), PeerServerLimits.DEFAULT, owner, this::admit, agent, server));
+        lab.closeLater(PeerServer.open(
+                peerServer.address(),
+                PeerServerLimits.DEFAULT,
+                owner,
+                this::admit,
+                agent,
+                server,
+                Optional.empty(),
+                OptionalInt.empty()));
         awaitReplicated(session);
     }
 

@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -39,7 +41,8 @@ public class ClusterKeyFixture implements AutoCloseable {
             ClusterTrust node, PeerServerLimits limits, Admission admission, Views views, PeerCallRegistry calls)
             throws IOException {
         InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        return closeLater(PeerServer.open(any, limits, node, admission, views, calls));
+        return closeLater(
+                PeerServer.open(any, limits, node, admission, views, calls, Optional.empty(), OptionalInt.empty()));
     }
 
     public ScheduledExecutorService newScheduler() {

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.carrel.cluster.PeerUrl;
 import org.carrel.cluster.transport.PeerCallRegistry;
@@ -32,7 +33,8 @@ record RemoteNodeFixture(ClusterTrust trust, PeerServer peerServer, PeerWebSocke
                 temp.resolve("key"), temp.resolve("node"), Set.of(Role.AGENT, Role.GATEWAY), InstantSource.system());
         InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         PeerCallRegistry none = _ -> Optional.empty();
-        PeerServer peerServer = PeerServer.open(any, PeerServerLimits.DEFAULT, trust, admission, views, none);
+        PeerServer peerServer = PeerServer.open(
+                any, PeerServerLimits.DEFAULT, trust, admission, views, none, Optional.empty(), OptionalInt.empty());
         return new RemoteNodeFixture(trust, peerServer, new PeerWebSocketEndpoint(peerServer));
     }
 

@@ -2,22 +2,16 @@ package org.carrel.feature.backup.service;
 
 import java.io.IOException;
 import java.util.List;
-import org.carrel.cluster.rpc.NodeMessageCodec;
+import org.carrel.base.json.RequiredFields;
 import org.carrel.cluster.rpc.NodeServer;
 
 /// The JSON messages for reading another node's backup data. A read failure is returned as a refusal, so that the
 /// caller can show its message to the user.
+@RequiredFields
 public final class BackupMessages {
     private BackupMessages() {}
 
     public record Content(String version, String settings, String state, boolean sharedHomes, List<String> parts) {
-        public Content {
-            NodeMessageCodec.requireField(version, "version");
-            NodeMessageCodec.requireField(settings, "settings");
-            NodeMessageCodec.requireField(state, "state");
-            NodeMessageCodec.requireField(parts, "parts");
-        }
-
         public static Content of(BackupService.Content content) {
             return new Content(
                     content.version(), content.settings(), content.state(), content.sharedHomes(), content.parts());
@@ -34,17 +28,9 @@ public final class BackupMessages {
         }
     }
 
-    public record Open(String part) {
-        public Open {
-            NodeMessageCodec.requireField(part, "part");
-        }
-    }
+    public record Open(String part) {}
 
     public record Opened(String name) {
-        public Opened {
-            NodeMessageCodec.requireField(name, "name");
-        }
-
         public static Opened of(NodeServer server, Open request) throws InterruptedException {
             try {
                 return new Opened(server.api(BackupService.class).open(request.part()));
@@ -54,20 +40,10 @@ public final class BackupMessages {
         }
     }
 
-    public record PieceRequest(String name, long number) {
-        public PieceRequest {
-            NodeMessageCodec.requireField(name, "name");
-        }
-    }
+    public record PieceRequest(String name, long number) {}
 
     /// @param bytes the data, which is base64-encoded in JSON
     public record Piece(byte[] bytes, boolean last, String sum, List<String> missing) {
-        public Piece {
-            NodeMessageCodec.requireField(bytes, "bytes");
-            NodeMessageCodec.requireField(sum, "sum");
-            NodeMessageCodec.requireField(missing, "missing");
-        }
-
         public static Piece of(NodeServer server, PieceRequest request) throws InterruptedException {
             try {
                 BackupService.Piece piece = server.api(BackupService.class).piece(request.name(), request.number());

@@ -164,10 +164,6 @@ public final class MaatPort implements AutoCloseable {
         }
     };
 
-    int port() {
-        return listener.address().getPort();
-    }
-
     @Override
     public void close() {
         listener.close();

@@ -115,8 +115,4 @@ final class PendingUsers {
     Instant lastChanged() {
         return lastChanged;
     }
-
-    Rules rules() {
-        return rules;
-    }
 }

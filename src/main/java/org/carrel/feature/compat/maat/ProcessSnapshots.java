@@ -46,10 +46,6 @@ final class ProcessSnapshots {
         this.time = time;
     }
 
-    String name() {
-        return name;
-    }
-
     Snapshot snapshot() throws IOException {
         lock.lock();
         try {

@@ -3,12 +3,9 @@ package org.carrel.feature.fronts.service;
 import static org.carrel.cluster.rpc.NodeCall.ANY;
 import static org.carrel.cluster.rpc.NodeCall.GATEWAYS;
 
-import java.io.IOException;
 import org.carrel.cluster.rpc.NodeCall;
 import org.carrel.cluster.rpc.NodeMessages.Nothing;
 import org.carrel.cluster.rpc.NodeProtocol;
-import org.carrel.cluster.rpc.NodeServer;
-import org.carrel.cluster.trust.Peer;
 
 /// The calls between nodes that list and end the connections of TCP fronts.
 public final class ConnectionCalls {
@@ -18,7 +15,8 @@ public final class ConnectionCalls {
             ANY,
             Nothing.class,
             ConnectionMessages.Answer.class,
-            ConnectionCalls::connections);
+            (server, _, _) -> ConnectionMessages.Answer.of(
+                    server.api(NodeConnections.class).connections()));
 
     public static final NodeCall<ConnectionMessages.End, ConnectionMessages.Ended> END_CONNECTION = new NodeCall<>(
             "/v1/end-connection",
@@ -26,22 +24,13 @@ public final class ConnectionCalls {
             ANY,
             ConnectionMessages.End.class,
             ConnectionMessages.Ended.class,
-            ConnectionCalls::endConnection);
+            (server, _, request) -> new ConnectionMessages.Ended(
+                    server.api(NodeConnections.class).endConnection(request.pid())));
 
     private ConnectionCalls() {}
 
     public static void addTo(NodeProtocol protocol) {
         protocol.add(CONNECTIONS, END_CONNECTION);
         protocol.addClient(NodeConnections.class, "fronts", RemoteNodeConnections::new);
-    }
-
-    private static ConnectionMessages.Answer connections(NodeServer server, Peer peer, Nothing request)
-            throws IOException, InterruptedException {
-        return ConnectionMessages.Answer.of(server.api(NodeConnections.class).connections());
-    }
-
-    private static ConnectionMessages.Ended endConnection(NodeServer server, Peer peer, ConnectionMessages.End request)
-            throws IOException, InterruptedException {
-        return new ConnectionMessages.Ended(server.api(NodeConnections.class).endConnection(request.pid()));
     }
 }

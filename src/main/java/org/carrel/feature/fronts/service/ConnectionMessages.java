@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import org.carrel.cluster.rpc.NodeMessageCodec;
+import org.carrel.base.json.RequiredFields;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.SessionId;
 import org.carrel.session.access.FrontClient;
@@ -15,6 +15,7 @@ import org.carrel.session.agent.FrontConnectionList.AtReplica;
 import org.jspecify.annotations.Nullable;
 
 /// The JSON messages for listing and terminating another node's front connections.
+@RequiredFields
 public final class ConnectionMessages {
     private ConnectionMessages() {}
 
@@ -23,11 +24,6 @@ public final class ConnectionMessages {
     public record Ended(boolean found) {}
 
     public record Answer(List<Front> fronts, List<Copy> copies) {
-        public Answer {
-            NodeMessageCodec.requireField(fronts, "fronts");
-            NodeMessageCodec.requireField(copies, "copies");
-        }
-
         public static Answer of(FrontConnectionList seen) {
             return new Answer(
                     seen.fronts().stream().map(Front::of).toList(),
@@ -55,12 +51,6 @@ public final class ConnectionMessages {
             @Nullable String session,
             long received,
             long sent) {
-        Front {
-            NodeMessageCodec.requireField(client, "client");
-            NodeMessageCodec.requireField(app, "app");
-            NodeMessageCodec.requireField(state, "state");
-        }
-
         static Front of(AtFront one) {
             return new Front(
                     one.client(),
@@ -94,11 +84,6 @@ public final class ConnectionMessages {
             int processes,
             @Nullable FrontClient client,
             boolean left) {
-        Copy {
-            NodeMessageCodec.requireField(session, "session");
-            NodeMessageCodec.requireField(app, "app");
-        }
-
         static Copy of(AtReplica one) {
             return new Copy(
                     one.session().value(),

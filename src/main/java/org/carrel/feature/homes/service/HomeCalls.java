@@ -16,7 +16,12 @@ import org.carrel.domain.user.Owner;
 /// The calls between nodes that locate and move home directories.
 public final class HomeCalls {
     public static final NodeCall<Nothing, HomeMessages.Locations> LOCATIONS = new NodeCall<>(
-            "/v1/home/locations", ANY, ANY, Nothing.class, HomeMessages.Locations.class, HomeCalls::locations);
+            "/v1/home/locations",
+            ANY,
+            ANY,
+            Nothing.class,
+            HomeMessages.Locations.class,
+            (server, _, _) -> HomeMessages.Locations.of(homes(server).locations()));
 
     public static final NodeCall<HomeMessages.Fetch, HomeMessages.MaybeMove> FETCH = new NodeCall<>(
             "/v1/home/fetch",
@@ -24,7 +29,8 @@ public final class HomeCalls {
             AGENTS,
             HomeMessages.Fetch.class,
             HomeMessages.MaybeMove.class,
-            HomeCalls::fetch);
+            (server, _, request) ->
+                    HomeMessages.MaybeMove.of(homes(server).fetch(Owner.parse(request.user()), request.files())));
 
     public static final NodeCall<HomeMessages.OfUser, HomeMessages.MaybeMove> LATEST = new NodeCall<>(
             "/v1/home/latest",
@@ -32,14 +38,25 @@ public final class HomeCalls {
             ANY,
             HomeMessages.OfUser.class,
             HomeMessages.MaybeMove.class,
-            HomeCalls::latest);
+            (server, _, request) -> HomeMessages.MaybeMove.of(homes(server).latest(Owner.parse(request.user()))));
 
     /// A user's new home node sends this call to the previous home node to start the transfer.
     public static final NodeCall<HomeMessages.Open, HomeMessages.Opened> OPEN = new NodeCall<>(
-            "/v1/home/open", AGENTS, ANY, HomeMessages.Open.class, HomeMessages.Opened.class, HomeCalls::open);
+            "/v1/home/open",
+            AGENTS,
+            ANY,
+            HomeMessages.Open.class,
+            HomeMessages.Opened.class,
+            (server, _, request) -> HomeMessages.Opened.of(
+                    homes(server).open(Owner.parse(request.user()), new NodeName(request.to()))));
 
     public static final NodeCall<HomeMessages.PieceRequest, HomeMessages.Piece> PIECE = new NodeCall<>(
-            "/v1/home/piece", AGENTS, ANY, HomeMessages.PieceRequest.class, HomeMessages.Piece.class, HomeCalls::piece);
+            "/v1/home/piece",
+            AGENTS,
+            ANY,
+            HomeMessages.PieceRequest.class,
+            HomeMessages.Piece.class,
+            (server, _, request) -> HomeMessages.Piece.of(homes(server), request));
 
     public static final NodeCall<HomeMessages.Cancel, Nothing> CANCEL =
             new NodeCall<>("/v1/home/cancel", AGENTS, ANY, HomeMessages.Cancel.class, Nothing.class, HomeCalls::cancel);
@@ -52,31 +69,6 @@ public final class HomeCalls {
     public static void addTo(NodeProtocol protocol) {
         protocol.add(LOCATIONS, FETCH, LATEST, OPEN, PIECE, CANCEL, ARRIVED);
         protocol.addClient(HomeService.class, "local home directories", RemoteHomes::new);
-    }
-
-    private static HomeMessages.Locations locations(NodeServer server, Peer peer, Nothing request)
-            throws IOException, InterruptedException {
-        return HomeMessages.Locations.of(homes(server).locations());
-    }
-
-    private static HomeMessages.MaybeMove fetch(NodeServer server, Peer peer, HomeMessages.Fetch request)
-            throws IOException, InterruptedException {
-        return HomeMessages.MaybeMove.of(homes(server).fetch(Owner.parse(request.user()), request.files()));
-    }
-
-    private static HomeMessages.MaybeMove latest(NodeServer server, Peer peer, HomeMessages.OfUser request)
-            throws IOException, InterruptedException {
-        return HomeMessages.MaybeMove.of(homes(server).latest(Owner.parse(request.user())));
-    }
-
-    private static HomeMessages.Opened open(NodeServer server, Peer peer, HomeMessages.Open request)
-            throws IOException, InterruptedException {
-        return HomeMessages.Opened.of(homes(server).open(Owner.parse(request.user()), new NodeName(request.to())));
-    }
-
-    private static HomeMessages.Piece piece(NodeServer server, Peer peer, HomeMessages.PieceRequest request)
-            throws InterruptedException {
-        return HomeMessages.Piece.of(homes(server), request);
     }
 
     private static Nothing cancel(NodeServer server, Peer peer, HomeMessages.Cancel request)

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.carrel.cluster.rpc.NodeMessageCodec;
+import org.carrel.base.json.RequiredFields;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.AccountId;
@@ -16,14 +16,11 @@ import org.carrel.feature.homes.service.HomeService.Answer;
 import org.jspecify.annotations.Nullable;
 
 /// The JSON messages for locating and moving home directories.
+@RequiredFields
 public final class HomeMessages {
     private HomeMessages() {}
 
     public record Locations(List<Line> homes) {
-        public Locations {
-            NodeMessageCodec.requireField(homes, "homes");
-        }
-
         public static Locations of(HomeLocations locations) {
             return new Locations(locations.entries().entrySet().stream()
                     .map(one -> Line.of(one.getKey(), one.getValue()))
@@ -45,11 +42,6 @@ public final class HomeMessages {
             String node,
             long version,
             @Nullable String account) {
-        public Line {
-            NodeMessageCodec.requireField(user, "user");
-            NodeMessageCodec.requireField(node, "node");
-        }
-
         static Line of(Owner user, HomeLocations.Entry entry) {
             return new Line(
                     user.value(),
@@ -64,24 +56,11 @@ public final class HomeMessages {
         }
     }
 
-    public record Fetch(String user, boolean files) {
-        public Fetch {
-            NodeMessageCodec.requireField(user, "user");
-        }
-    }
+    public record Fetch(String user, boolean files) {}
 
-    public record OfUser(String user) {
-        public OfUser {
-            NodeMessageCodec.requireField(user, "user");
-        }
-    }
+    public record OfUser(String user) {}
 
-    public record Open(String user, String to) {
-        public Open {
-            NodeMessageCodec.requireField(user, "user");
-            NodeMessageCodec.requireField(to, "to");
-        }
-    }
+    public record Open(String user, String to) {}
 
     /// @param refused the reason for a refusal, or null
     public record Opened(@Nullable String parcel, @Nullable String refused) {
@@ -93,24 +72,12 @@ public final class HomeMessages {
         }
     }
 
-    public record Cancel(String parcel) {
-        public Cancel {
-            NodeMessageCodec.requireField(parcel, "parcel");
-        }
-    }
+    public record Cancel(String parcel) {}
 
-    public record PieceRequest(String parcel, long number) {
-        public PieceRequest {
-            NodeMessageCodec.requireField(parcel, "parcel");
-        }
-    }
+    public record PieceRequest(String parcel, long number) {}
 
     /// @param bytes the data, which is base64-encoded in JSON
     public record Piece(byte[] bytes, @Nullable String sum) {
-        public Piece {
-            NodeMessageCodec.requireField(bytes, "bytes");
-        }
-
         public static Piece of(HomeService service, PieceRequest request) throws InterruptedException {
             try {
                 HomeService.Piece piece = service.piece(request.parcel(), request.number());
@@ -141,14 +108,6 @@ public final class HomeMessages {
     }
 
     record Move(String user, @Nullable String from, String to, String state, long bytes, String why, Instant since) {
-        Move {
-            NodeMessageCodec.requireField(user, "user");
-            NodeMessageCodec.requireField(to, "to");
-            NodeMessageCodec.requireField(state, "state");
-            NodeMessageCodec.requireField(why, "why");
-            NodeMessageCodec.requireField(since, "since");
-        }
-
         static Move of(HomeService.Move move) {
             return new Move(
                     move.user().value(),

@@ -15,7 +15,12 @@ import org.carrel.domain.user.Owner;
 /// The calls between nodes that send and restore replicas of home directories.
 public final class ReplicaCalls {
     public static final NodeCall<Nothing, ReplicaMessages.Kept> REPLICAS = new NodeCall<>(
-            "/v1/replica/kept", ANY, ANY, Nothing.class, ReplicaMessages.Kept.class, ReplicaCalls::replicas);
+            "/v1/replica/kept",
+            ANY,
+            ANY,
+            Nothing.class,
+            ReplicaMessages.Kept.class,
+            (server, _, _) -> run(server, service -> ReplicaMessages.Kept.of(service.inventory())));
 
     /// A home node sends this call to offer a replica to another node that may also run the user's sessions.
     public static final NodeCall<ReplicaMessages.Receive, ReplicaMessages.Receiving> RECEIVE = new NodeCall<>(
@@ -24,7 +29,8 @@ public final class ReplicaCalls {
             AGENTS,
             ReplicaMessages.Receive.class,
             ReplicaMessages.Receiving.class,
-            ReplicaCalls::receive);
+            (server, peer, request) -> run(
+                    server, service -> ReplicaMessages.Receiving.of(service.receive(request.offer(), peer.node()))));
 
     public static final NodeCall<ReplicaMessages.Write, Nothing> WRITE = new NodeCall<>(
             "/v1/replica/write", AGENTS, AGENTS, ReplicaMessages.Write.class, Nothing.class, ReplicaCalls::write);
@@ -35,7 +41,7 @@ public final class ReplicaCalls {
             AGENTS,
             ReplicaMessages.Read.class,
             ReplicaMessages.Piece.class,
-            ReplicaCalls::read);
+            (server, _, request) -> run(server, service -> ReplicaMessages.Piece.of(service, request)));
 
     public static final NodeCall<HomeMessages.OfUser, ReplicaMessages.Restored> RESTORE = new NodeCall<>(
             "/v1/replica/restore",
@@ -43,7 +49,8 @@ public final class ReplicaCalls {
             AGENTS,
             HomeMessages.OfUser.class,
             ReplicaMessages.Restored.class,
-            ReplicaCalls::restore);
+            (server, _, request) ->
+                    run(server, service -> ReplicaMessages.Restored.of(service.restore(Owner.parse(request.user())))));
 
     public static final NodeCall<HomeMessages.OfUser, ReplicaMessages.Restored> RECOVER = new NodeCall<>(
             "/v1/replica/recover",
@@ -51,7 +58,9 @@ public final class ReplicaCalls {
             AGENTS,
             HomeMessages.OfUser.class,
             ReplicaMessages.Restored.class,
-            ReplicaCalls::recover);
+            (server, peer, request) -> run(
+                    server,
+                    service -> ReplicaMessages.Restored.of(service.recover(Owner.parse(request.user()), peer.node()))));
 
     private ReplicaCalls() {}
 
@@ -60,39 +69,12 @@ public final class ReplicaCalls {
         protocol.addClient(ReplicaService.class, "replicas of home directories", RemoteReplicas::new);
     }
 
-    private static ReplicaMessages.Kept replicas(NodeServer server, Peer peer, Nothing request)
-            throws InterruptedException {
-        return run(server, service -> ReplicaMessages.Kept.of(service.inventory()));
-    }
-
-    private static ReplicaMessages.Receiving receive(NodeServer server, Peer peer, ReplicaMessages.Receive request)
-            throws InterruptedException {
-        return run(server, service -> ReplicaMessages.Receiving.of(service.receive(request.offer(), peer.node())));
-    }
-
     private static Nothing write(NodeServer server, Peer peer, ReplicaMessages.Write request)
             throws InterruptedException {
         return run(server, service -> {
             service.write(request.transfer(), request.bytes());
             return new Nothing();
         });
-    }
-
-    private static ReplicaMessages.Piece read(NodeServer server, Peer peer, ReplicaMessages.Read request)
-            throws InterruptedException {
-        return run(server, service -> ReplicaMessages.Piece.of(service, request));
-    }
-
-    private static ReplicaMessages.Restored restore(NodeServer server, Peer peer, HomeMessages.OfUser request)
-            throws InterruptedException {
-        return run(server, service -> ReplicaMessages.Restored.of(service.restore(Owner.parse(request.user()))));
-    }
-
-    private static ReplicaMessages.Restored recover(NodeServer server, Peer peer, HomeMessages.OfUser request)
-            throws InterruptedException {
-        return run(
-                server,
-                service -> ReplicaMessages.Restored.of(service.recover(Owner.parse(request.user()), peer.node())));
     }
 
     private interface Operation<T> {

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.base.AlertSource;
-import org.carrel.cluster.rpc.NodeMessageCodec;
+import org.carrel.base.json.RequiredFields;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
@@ -14,6 +14,7 @@ import org.carrel.feature.homes.service.HomeService.Answer;
 import org.jspecify.annotations.Nullable;
 
 /// Defines the JSON messages about replicas of home directories.
+@RequiredFields
 public final class ReplicaMessages {
     private ReplicaMessages() {}
 
@@ -25,13 +26,6 @@ public final class ReplicaMessages {
             String missing,
             @Nullable String label,
             boolean empty) {
-        Replica {
-            NodeMessageCodec.requireField(user, "user");
-            NodeMessageCodec.requireField(home, "home");
-            NodeMessageCodec.requireField(at, "at");
-            NodeMessageCodec.requireField(missing, "missing");
-        }
-
         static Replica of(ReplicaService.Replica replica) {
             return new Replica(
                     replica.user().value(),
@@ -49,13 +43,6 @@ public final class ReplicaMessages {
     }
 
     record Returned(String user, String from, Instant at, String folder) {
-        Returned {
-            NodeMessageCodec.requireField(user, "user");
-            NodeMessageCodec.requireField(from, "from");
-            NodeMessageCodec.requireField(at, "at");
-            NodeMessageCodec.requireField(folder, "folder");
-        }
-
         static Returned of(ReplicaService.Returned one) {
             return new Returned(one.user().value(), one.from().value(), one.at(), one.folder());
         }
@@ -73,12 +60,6 @@ public final class ReplicaMessages {
             List<Returned> returned,
             @Nullable String full,
             @Nullable List<Problem> problems) {
-        public Kept {
-            NodeMessageCodec.requireField(replicas, "replicas");
-            NodeMessageCodec.requireField(restored, "restored");
-            NodeMessageCodec.requireField(returned, "returned");
-        }
-
         public static Kept of(ReplicaService.Inventory kept) {
             return new Kept(
                     kept.replicas().stream().map(Replica::of).toList(),
@@ -107,12 +88,7 @@ public final class ReplicaMessages {
         }
     }
 
-    record Problem(String what, String next) {
-        Problem {
-            NodeMessageCodec.requireField(what, "what");
-            NodeMessageCodec.requireField(next, "next");
-        }
-    }
+    record Problem(String what, String next) {}
 
     private static HomeLabel labelOf(@Nullable String text) {
         return text == null ? HomeLabel.NONE : HomeLabel.parse(text);
@@ -122,10 +98,6 @@ public final class ReplicaMessages {
     /// @param label the label in the format of `HomeLabel.text`, or null if an earlier version sent the message
     public record Receive(
             String user, boolean rest, @Nullable String label) {
-        public Receive {
-            NodeMessageCodec.requireField(user, "user");
-        }
-
         static Receive of(ReplicaService.Offer offer) {
             return new Receive(
                     offer.user().value(), offer.isReturn(), offer.label().text());
@@ -148,27 +120,14 @@ public final class ReplicaMessages {
     }
 
     /// @param bytes the data, encoded as Base64 in JSON
-    public record Write(String transfer, byte[] bytes) {
-        public Write {
-            NodeMessageCodec.requireField(transfer, "transfer");
-            NodeMessageCodec.requireField(bytes, "bytes");
-        }
-    }
+    public record Write(String transfer, byte[] bytes) {}
 
-    public record Read(String transfer) {
-        public Read {
-            NodeMessageCodec.requireField(transfer, "transfer");
-        }
-    }
+    public record Read(String transfer) {}
 
     /// @param bytes the data, encoded as Base64 in JSON
     /// @param failed the error that ended the transfer, or null if there was no error
     public record Piece(
             byte[] bytes, boolean last, @Nullable String failed) {
-        public Piece {
-            NodeMessageCodec.requireField(bytes, "bytes");
-        }
-
         public static Piece of(ReplicaService service, Read request) throws InterruptedException {
             try {
                 ReplicaService.Piece piece = service.read(request.transfer());

@@ -1,7 +1,7 @@
 package org.carrel.feature.publishing.service;
 
 import java.util.Optional;
-import org.carrel.cluster.rpc.NodeMessageCodec;
+import org.carrel.base.json.RequiredFields;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.Digest;
 import org.carrel.feature.publishing.model.PublishedApp;
@@ -10,28 +10,18 @@ import org.carrel.feature.publishing.model.PublishedApp;
 public final class PublishMessages {
     private PublishMessages() {}
 
-    public record Build(PublishedApp app, Deployment deployment) {
-        public Build {
-            NodeMessageCodec.requireField(app, "app");
-            NodeMessageCodec.requireField(deployment, "deployment");
-        }
-    }
+    @RequiredFields
+    public record Build(PublishedApp app, Deployment deployment) {}
 
     public record BuildResponse(Optional<String> why) {}
 
-    public record StatusRequest(String deployment, int first, long waitMillis) {
-        public StatusRequest {
-            NodeMessageCodec.requireField(deployment, "deployment");
-        }
-    }
+    @RequiredFields
+    public record StatusRequest(String deployment, int first, long waitMillis) {}
 
     public record MaybeStatus(Optional<PublishService.BuildStatus> status) {}
 
-    public record ArchiveRequest(Digest archive, long offset) {
-        public ArchiveRequest {
-            NodeMessageCodec.requireField(archive, "archive");
-        }
-    }
+    @RequiredFields
+    public record ArchiveRequest(Digest archive, long offset) {}
 
     /// @param bytes a piece of the archive, encoded as Base64 in JSON
     public record MaybePiece(Optional<byte[]> bytes) {}

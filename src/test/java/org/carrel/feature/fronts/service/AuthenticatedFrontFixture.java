@@ -14,6 +14,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.auth.Account;
 import org.carrel.auth.Auth;
+import org.carrel.auth.Enrolments;
+import org.carrel.auth.ProxyClaims;
+import org.carrel.auth.identity.Accounts;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request;
@@ -49,8 +52,10 @@ final class AuthenticatedFrontFixture implements AutoCloseable {
         auth = Auth.open(
                 Files.createDirectory(state.resolve("auth")),
                 Stores.inMemory(InstantSource.system()),
+                Accounts.BY_NAME,
+                Optional.empty(),
                 user -> Optional.ofNullable(accounts.get(user)),
-                List.of(),
+                new Auth.SignInMethods(List.of(), Enrolments.NONE, ProxyClaims.NONE),
                 InstantSource.system(),
                 Audit.NONE);
         files = PemFiles.make(state, "portal");
