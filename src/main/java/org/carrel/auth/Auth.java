@@ -3,7 +3,6 @@ package org.carrel.auth;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +10,7 @@ import java.util.stream.Stream;
 import org.carrel.auth.RequestAuthenticator.VerifiedSignIn;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.base.audit.Audit;
+import org.carrel.base.file.FileModes;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.RequestHead;
 import org.carrel.cluster.store.ReplicatedStore;
@@ -94,9 +94,7 @@ public final class Auth {
             InstantSource clock,
             Audit audit)
             throws IOException {
-        if (!Files.isDirectory(directory))
-            Files.createDirectories(
-                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        if (!Files.isDirectory(directory)) Files.createDirectories(directory, FileModes.PRIVATE_DIRECTORY);
         return new Auth(directory, store, accounts, sharedKey, userDirectory, methods, clock, audit);
     }
 

@@ -16,12 +16,7 @@ public final class Require {
     public static String matching(Pattern pattern, String value, String description) {
         if (!pattern.matcher(value).matches())
             throw new IllegalArgumentException(
-                    description + " must match " + pattern + ", not \"" + forDisplay(value) + "\"");
+                    description + " must match " + pattern + ", not \"" + Excerpts.printable(value, 40) + "\"");
         return value;
-    }
-
-    private static String forDisplay(String value) {
-        String cut = value.length() > 40 ? value.substring(0, 40) + "…" : value;
-        return cut.replaceAll("\\p{Cntrl}", "?");
     }
 }

@@ -3,6 +3,7 @@ package org.carrel.auth.ldap;
 import com.unboundid.ldap.sdk.LDAPException;
 import com.unboundid.ldap.sdk.ResultCode;
 import java.util.regex.Pattern;
+import org.carrel.domain.Excerpts;
 
 /// Converts LDAP errors into messages that tell the administrator what failed and what to do.
 final class LdapFailures {
@@ -17,7 +18,7 @@ final class LdapFailures {
         String message = CONTROL.matcher(String.valueOf(failed.getMessage())).replaceAll(" ");
         String explanation = explain(failed.getResultCode(), message);
         String all = explanation.isEmpty() ? message : explanation + " (" + message + ")";
-        return all.length() > MAX_MESSAGE_LENGTH ? all.substring(0, MAX_MESSAGE_LENGTH) + "…" : all;
+        return Excerpts.of(all, MAX_MESSAGE_LENGTH);
     }
 
     private static String explain(ResultCode code, String message) {

@@ -8,10 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.carrel.base.file.FileModes;
 import org.jspecify.annotations.Nullable;
 
 /// Appends to `audit.jsonl` and rotates it. Nine older files are kept, of which `audit.jsonl.1` is the newest, for a
@@ -35,9 +35,7 @@ final class AuditFile implements AutoCloseable {
 
     /// @param maxBytes the file size in bytes at which the log is rotated
     static AuditFile open(Path directory, long maxBytes) throws IOException {
-        if (!Files.isDirectory(directory))
-            Files.createDirectories(
-                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        if (!Files.isDirectory(directory)) Files.createDirectories(directory, FileModes.PRIVATE_DIRECTORY);
         AuditFile audit = new AuditFile(directory, maxBytes);
         try {
             audit.ensureOpen();
@@ -91,7 +89,7 @@ final class AuditFile implements AutoCloseable {
         FileChannel fresh = FileChannel.open(
                 file,
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.APPEND),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                FileModes.PRIVATE_FILE);
         channel = fresh;
         length = fresh.size();
         if (length > 0 && !endsWithNewline()) length += fresh.write(ByteBuffer.wrap(new byte[] {'\n'}));

@@ -14,6 +14,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.carrel.base.Threads;
 import org.carrel.base.json.Json;
+import org.carrel.domain.Excerpts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -134,6 +135,6 @@ public final class AuditLog implements Audit, AutoCloseable {
     }
 
     private static String truncate(String text) {
-        return text.length() > MAX_VALUE_LENGTH ? text.substring(0, MAX_VALUE_LENGTH) + "…" : text;
+        return Excerpts.of(text, MAX_VALUE_LENGTH);
     }
 }

@@ -29,6 +29,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.carrel.domain.Excerpts;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 
@@ -228,7 +229,7 @@ public final class Json {
 
     private static String sanitize(String text) {
         String clean = text.replaceAll("\\p{Cntrl}", " ");
-        return clean.length() > 120 ? clean.substring(0, 120) + "…" : clean;
+        return Excerpts.of(clean, 120);
     }
 
     /// Signals an invalid request body. The message tells the sender what to correct.

@@ -2,6 +2,7 @@ package org.carrel.base.mail;
 
 import static org.carrel.domain.Require.require;
 
+import org.carrel.domain.Excerpts;
 import org.carrel.domain.user.MailAddress;
 
 /// A plain-text email. Control characters are replaced with spaces, so that untrusted text such as a name cannot inject
@@ -17,7 +18,7 @@ public record Mail(MailAddress to, String subject, String text) {
                 text.length() <= MAX_TEXT_LENGTH,
                 "an email can have at most " + MAX_TEXT_LENGTH + " characters, not " + text.length());
         String line = subject.replaceAll("\\p{Cc}+", " ").strip();
-        subject = line.length() > MAX_SUBJECT_LENGTH ? line.substring(0, MAX_SUBJECT_LENGTH) + "…" : line;
+        subject = Excerpts.of(line, MAX_SUBJECT_LENGTH);
         text = text.replaceAll("[\\p{Cc}&&[^\n\t]]", " ");
     }
 }

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.carrel.domain.Excerpts;
 
 /// The errors and warnings about a configuration, in file order.
 /// @param excerpts the lines of each source, which `pretty` quotes; a source may be missing
@@ -80,7 +81,7 @@ public record SettingsReport(List<Finding> findings, Map<String, List<String>> e
             if (position.column() > MAX_EXCERPT_LENGTH) continue;
             String number = String.format("%5d", position.line());
             text.append(number).append(" | ");
-            text.append(line.length() > MAX_EXCERPT_LENGTH ? line.substring(0, MAX_EXCERPT_LENGTH) + "…" : line);
+            text.append(Excerpts.of(line, MAX_EXCERPT_LENGTH));
             text.append("\n      | ").append(" ".repeat(position.column() - 1)).append("^\n");
         }
         return text.toString();

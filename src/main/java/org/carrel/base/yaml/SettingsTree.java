@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.domain.Excerpts;
 
 /// The syntax tree of a configuration, before validation. Every element records its source position.
 public sealed interface SettingsTree {
@@ -86,7 +87,6 @@ public sealed interface SettingsTree {
     /// Prepares a value for use in a message, by truncating it and replacing control characters that could affect a
     /// terminal.
     static String forDisplay(String value) {
-        String cut = value.length() > 60 ? value.substring(0, 60) + "…" : value;
-        return cut.replaceAll("\\p{Cntrl}", "?");
+        return Excerpts.printable(value, 60);
     }
 }

@@ -8,9 +8,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.carrel.base.file.AtomicFile;
+import org.carrel.base.file.FileModes;
 import org.carrel.base.file.OwnerOnlyFile;
 
 /// Keeps each record type in a file `NAME.jsonl` that only Carrel's own user can read.
@@ -48,9 +48,7 @@ public record DirectoryDisk(Path directory) implements Disk {
 
     @Override
     public void replace(String type, List<String> lines) throws IOException {
-        if (!Files.isDirectory(directory))
-            Files.createDirectories(
-                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        if (!Files.isDirectory(directory)) Files.createDirectories(directory, FileModes.PRIVATE_DIRECTORY);
         AtomicFile.replace(file(type), bytes(lines));
     }
 

@@ -16,6 +16,7 @@ import javax.net.ssl.SSLSocket;
 import org.carrel.base.json.Json;
 import org.carrel.cluster.trust.ClusterName;
 import org.carrel.cluster.trust.JoiningNode;
+import org.carrel.domain.Excerpts;
 import org.carrel.domain.membership.Candidate;
 
 /// A blocking client that joins a cluster by presenting a join token to the node that issued it.
@@ -111,7 +112,6 @@ public final class JoinClient {
     }
 
     private static String sanitize(String text) {
-        String cut = text.length() > 200 ? text.substring(0, 200) + "…" : text;
-        return cut.replaceAll("\\p{Cntrl}", "?");
+        return Excerpts.printable(text, 200);
     }
 }

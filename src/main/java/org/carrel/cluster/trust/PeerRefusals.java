@@ -4,6 +4,7 @@ import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import org.carrel.domain.Excerpts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,7 +73,7 @@ public final class PeerRefusals {
     }
 
     private static String sanitize(String subject) {
-        String cut = subject.length() > 80 ? subject.substring(0, 80) + "…" : subject;
+        String cut = Excerpts.of(subject, 80);
         return cut.replaceAll("[^ -~]|\"", "?");
     }
 }

@@ -3,6 +3,7 @@ package org.carrel.domain.membership;
 import static org.carrel.domain.Require.require;
 
 import java.util.regex.Pattern;
+import org.carrel.domain.Excerpts;
 
 /// An address at which another node's peer port may be listening. The address can come from an untrusted source, so it
 /// is only a hint about where to probe.
@@ -57,7 +58,6 @@ public record Candidate(String host, int port) implements Comparable<Candidate> 
     }
 
     private static String sanitize(String text) {
-        String cut = text.length() > 60 ? text.substring(0, 60) + "…" : text;
-        return cut.replaceAll("\\p{Cntrl}", "?");
+        return Excerpts.printable(text, 60);
     }
 }

@@ -4,9 +4,7 @@ import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -14,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.carrel.base.Threads;
+import org.carrel.base.file.FileStamp;
 import org.carrel.cluster.trust.ServerKey;
 import org.carrel.cluster.trust.ServerKey.UnusableException;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +29,6 @@ public final class ListenerCertificate implements AutoCloseable {
     private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(14);
     static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
-    /// The file attributes that change when a file is written or replaced, including through a symbolic link.
-    private record Stamp(Object file, long modified, long size) {}
-
     private record InUse(SslContext context, ServerKey pair) {}
 
     private final Path chain;
@@ -42,8 +38,8 @@ public final class ListenerCertificate implements AutoCloseable {
     private final Thread watcher;
     private volatile InUse inUse;
     private volatile @Nullable String reloadError;
-    private List<Optional<Stamp>> loadedStamps;
-    private List<Optional<Stamp>> lastStamps;
+    private List<Optional<FileStamp>> loadedStamps;
+    private List<Optional<FileStamp>> lastStamps;
 
     private ListenerCertificate(Path chain, Path key, InstantSource time, Duration pollInterval)
             throws UnusableException {
@@ -107,7 +103,7 @@ public final class ListenerCertificate implements AutoCloseable {
     /// Reloads the files once they are the same in two consecutive polls, because the certificate and the key are
     /// not replaced at the same moment.
     private void poll() {
-        List<Optional<Stamp>> now = stamps();
+        List<Optional<FileStamp>> now = stamps();
         boolean settled = now.equals(lastStamps);
         lastStamps = now;
         if (!settled || now.equals(loadedStamps)) return;
@@ -144,17 +140,8 @@ public final class ListenerCertificate implements AutoCloseable {
         }
     }
 
-    private List<Optional<Stamp>> stamps() {
-        return List.of(stamp(chain), stamp(key));
-    }
-
-    private static Optional<Stamp> stamp(Path file) {
-        try {
-            BasicFileAttributes it = Files.readAttributes(file, BasicFileAttributes.class);
-            return Optional.of(new Stamp(it.fileKey(), it.lastModifiedTime().toMillis(), it.size()));
-        } catch (IOException gone) {
-            return Optional.empty();
-        }
+    private List<Optional<FileStamp>> stamps() {
+        return List.of(FileStamp.of(chain), FileStamp.of(key));
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.carrel.base.Digests;
 import org.carrel.base.Threads;
+import org.carrel.domain.Excerpts;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.slf4j.Logger;
@@ -136,7 +137,7 @@ final class ServiceInstallation {
     private void captureOutput(BufferedReader reader, OutputStream logFile) throws IOException {
         long left = MAX_FILE_BYTES;
         for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-            String shown = line.length() > MAX_LINE_LENGTH ? line.substring(0, MAX_LINE_LENGTH) + "…" : line;
+            String shown = Excerpts.of(line, MAX_LINE_LENGTH);
             byte[] bytes = (shown + "\n").getBytes(StandardCharsets.UTF_8);
             if (bytes.length <= left) logFile.write(bytes);
             left -= bytes.length;

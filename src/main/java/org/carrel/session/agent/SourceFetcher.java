@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.carrel.base.Digests;
+import org.carrel.domain.Excerpts;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Source;
 import org.carrel.domain.machine.Endpoint;
@@ -188,8 +189,7 @@ final class SourceFetcher {
     }
 
     private static String sanitize(String line) {
-        String clean = line.strip().replaceAll("\\p{Cntrl}", "?");
-        return clean.length() > MAX_MESSAGE_LENGTH ? clean.substring(0, MAX_MESSAGE_LENGTH) + "…" : clean;
+        return Excerpts.printable(line.strip(), MAX_MESSAGE_LENGTH);
     }
 
     /// Returns the last lines of the output. Each progress update from a tool such as git counts as a separate

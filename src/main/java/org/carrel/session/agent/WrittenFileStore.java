@@ -10,7 +10,6 @@ import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
@@ -30,6 +29,7 @@ import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.ZipOutputStream;
 import org.carrel.base.file.AtomicFile;
+import org.carrel.base.file.FileModes;
 import org.carrel.base.json.Json;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -90,8 +90,7 @@ public record WrittenFileStore(Path directory, long maxBytes) implements Written
     }
 
     private void createDirectory() throws IOException {
-        Files.createDirectories(
-                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectories(directory, FileModes.PRIVATE_DIRECTORY);
     }
 
     private static WrittenFileArchive convert(Path collected, OutputStream zip) throws IOException {

@@ -20,6 +20,7 @@ import org.carrel.base.json.Json;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.ViewFollower;
 import org.carrel.cluster.view.Views;
+import org.carrel.domain.Excerpts;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.kind.KindId;
@@ -200,7 +201,7 @@ public final class SessionHistory implements AutoCloseable {
         }
 
         private static String truncate(String text) {
-            return text.length() > MAX_LINE_LENGTH ? text.substring(0, MAX_LINE_LENGTH) + "…" : text;
+            return Excerpts.of(text, MAX_LINE_LENGTH);
         }
 
         Session session() {

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import java.util.stream.Collectors;
 import org.carrel.auth.file.PasswordHash;
 import org.carrel.auth.file.UsersFileContent;
 import org.carrel.base.BackgroundTask;
+import org.carrel.base.file.FileModes;
 import org.carrel.base.file.TextFile;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.base.logging.Logging;
@@ -307,7 +307,7 @@ public final class DemoCommand implements Callable<Integer> {
         Path file = demo.settings().usersFile();
         Files.createDirectories(file.getParent());
         Files.deleteIfExists(file);
-        Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")));
+        Files.createFile(file, FileModes.of("rw-r-----"));
         Files.write(file, lines, StandardCharsets.UTF_8);
     }
 

@@ -7,7 +7,6 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -22,6 +21,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.carrel.auth.file.PasswordHash;
+import org.carrel.base.file.FileModes;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.cli.CarrelCommand;
 import org.carrel.cli.CommandEnvironment;
@@ -91,8 +91,7 @@ public final class WarmCommand implements Callable<Integer> {
     /// @param parent the parent of the temporary directory. The path must be short, because Unix sockets are
     ///     created under it
     int run(Path parent) throws IOException {
-        Path directory = Files.createTempDirectory(
-                parent, "cw", PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx--x--x")));
+        Path directory = Files.createTempDirectory(parent, "cw", FileModes.of("rwx--x--x"));
         try {
             if (starter == null) {
                 loadRootOnlyClasses();
@@ -135,8 +134,7 @@ public final class WarmCommand implements Callable<Integer> {
     /// a server in a temporary directory, requests a few pages, and stops the server. Failures are harmless.
     public static void warmUp(FeatureSet features) {
         try {
-            Path directory = Files.createTempDirectory(
-                    "cw", PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            Path directory = Files.createTempDirectory("cw", FileModes.PRIVATE_DIRECTORY);
             try {
                 withServer(features, directory, DemoNode.STANDALONE, Optional.empty(), server -> {
                     TrainingClient trainingClient = new TrainingClient(server.port(), "none");

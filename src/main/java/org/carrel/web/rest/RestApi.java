@@ -14,6 +14,7 @@ import org.carrel.base.http.Header;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.cluster.store.WriteRefused;
+import org.carrel.domain.Excerpts;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.access.Credential;
@@ -149,7 +150,6 @@ public final class RestApi implements Handler {
     }
 
     public static String sanitizeForDisplay(String text) {
-        String clean = text.replaceAll("\\p{Cntrl}", "?");
-        return clean.length() > 40 ? clean.substring(0, 40) + "…" : clean;
+        return Excerpts.printable(text, 40);
     }
 }

@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.carrel.base.file.FileModes;
 import org.carrel.base.json.Json;
 import org.carrel.cli.CommandEnvironment;
 import org.carrel.cli.CommandException;
@@ -138,8 +138,7 @@ public final class BackupCommand implements Callable<Integer> {
     private List<String> write(ApiClient client, AgeRecipient lock) throws IOException {
         Path unfinished = file.resolveSibling(file.getFileName() + ".part");
         Files.deleteIfExists(unfinished);
-        Files.createFile(
-                unfinished, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.createFile(unfinished, FileModes.PRIVATE_FILE);
         try {
             List<String> missing;
             try (AgeOutputStream archive =

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -20,6 +19,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.carrel.base.file.AtomicFile;
+import org.carrel.base.file.FileModes;
 import org.carrel.base.json.Json;
 import org.carrel.feature.backup.age.AgeOutputStream;
 import org.carrel.feature.backup.age.AgeRecipient;
@@ -70,8 +70,7 @@ record BackupDirectory(Path path) {
             throws IOException, InterruptedException {
         deleteUnfinished();
         Path unfinished = path.resolve(NAME.format(started) + UNFINISHED);
-        Files.createFile(
-                unfinished, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.createFile(unfinished, FileModes.PRIVATE_FILE);
         try {
             BackupOutcome outcome;
             try (OutputStream archive =

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -16,6 +15,7 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.carrel.base.file.FileModes;
 
 /// Restores the files of a `FilesPart` to their original paths. An existing file that differs is renamed, not
 /// overwritten.
@@ -80,11 +80,7 @@ public record FilesRestore(
     }
 
     private boolean restoreFile(TarArchiveEntry entry, Path path, InputStream content) throws IOException {
-        Path temporary = Files.createTempFile(
-                path.resolveSibling(""),
-                ".restore.",
-                null,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Path temporary = Files.createTempFile(path.resolveSibling(""), ".restore.", null, FileModes.PRIVATE_FILE);
         try {
             // Files.copy would recreate the file with default permissions, which could expose a secret to other users.
             try (OutputStream to = Files.newOutputStream(temporary)) {

@@ -5,12 +5,11 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.carrel.base.file.FileStamp;
 import org.carrel.cluster.trust.ServerKey;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,10 +20,7 @@ import org.slf4j.LoggerFactory;
 final class FrontTlsContext {
     private static final Logger log = LoggerFactory.getLogger(FrontTlsContext.class);
 
-    /// The file attributes that change when a file is modified or replaced.
-    private record Stamp(Object file, long modified, long size) {}
-
-    private record Source(ServerKey pair, Optional<Stamp> clients) {}
+    private record Source(ServerKey pair, Optional<FileStamp> clients) {}
 
     private record InUse(SslContext context, Source source) {}
 
@@ -39,7 +35,7 @@ final class FrontTlsContext {
     FrontTlsContext(Supplier<ServerKey> certificate, Optional<Path> clients) throws IOException {
         this.certificate = certificate;
         this.clients = clients;
-        this.inUse = build(new Source(certificate.get(), stamp()));
+        this.inUse = build(new Source(certificate.get(), clients.flatMap(FileStamp::of)));
     }
 
     /// Returns the context to use for a new connection.
@@ -50,7 +46,7 @@ final class FrontTlsContext {
     /// Reloads the certificates if they have changed, and keeps the current ones if the new ones are unusable. Must
     /// be called periodically.
     void reloadIfChanged() {
-        Source now = new Source(certificate.get(), stamp());
+        Source now = new Source(certificate.get(), clients.flatMap(FileStamp::of));
         if (now.equals(inUse.source) || now.equals(lastRejected)) return;
         try {
             inUse = build(now);
@@ -72,16 +68,5 @@ final class FrontTlsContext {
             builder.trustManager(ServerKey.certificates(clients.get()).toArray(X509Certificate[]::new))
                     .clientAuth(ClientAuth.OPTIONAL);
         return new InUse(builder.build(), of);
-    }
-
-    private Optional<Stamp> stamp() {
-        return clients.flatMap(file -> {
-            try {
-                BasicFileAttributes it = Files.readAttributes(file, BasicFileAttributes.class);
-                return Optional.of(new Stamp(it.fileKey(), it.lastModifiedTime().toMillis(), it.size()));
-            } catch (IOException gone) {
-                return Optional.empty();
-            }
-        });
     }
 }

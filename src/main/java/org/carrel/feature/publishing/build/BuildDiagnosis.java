@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.carrel.domain.Excerpts;
 
 /// Explains a build job's failure from its last lines of output. If a system dependency is missing, the explanation
 /// names its Debian package.
@@ -180,6 +181,6 @@ final class BuildDiagnosis {
     }
 
     private static String truncate(String text) {
-        return text.length() > MAX_SHOWN_LENGTH ? text.substring(0, MAX_SHOWN_LENGTH) + "…" : text;
+        return Excerpts.of(text, MAX_SHOWN_LENGTH);
     }
 }

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.carrel.domain.Excerpts;
 import org.carrel.domain.app.SecretValue;
 
 /// The log of a build, which the publisher can read while the build runs. The app's secrets are redacted. Program
@@ -53,7 +54,7 @@ public final class BuildLog {
 
     private void add(String line) {
         String shown = redact(line);
-        lines.add(shown.length() > MAX_LINE_LENGTH ? shown.substring(0, MAX_LINE_LENGTH) + "…" : shown);
+        lines.add(Excerpts.of(shown, MAX_LINE_LENGTH));
         characters += lines.getLast().length() + 1;
         notifyAll();
     }

@@ -1,0 +1,16 @@
+package org.carrel.domain;
+
+/// Shortens text of unknown length for messages and logs.
+public final class Excerpts {
+    private Excerpts() {}
+
+    /// Returns the first `maxLength` characters, followed by an ellipsis if the text is longer.
+    public static String of(String text, int maxLength) {
+        return text.length() > maxLength ? text.substring(0, maxLength) + "…" : text;
+    }
+
+    /// Also replaces ASCII control characters with `?`, so that they do not reach a terminal.
+    public static String printable(String text, int maxLength) {
+        return of(text, maxLength).replaceAll("\\p{Cntrl}", "?");
+    }
+}
