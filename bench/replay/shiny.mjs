@@ -1,4 +1,4 @@
-// What recorder and replayer know of the frames between a Shiny page and R: docs/adr/0010-a-page-survives-a-cut.md.
+// What recorder and replayer know of the frames between a Shiny page and R: docs/adr/0010-shiny-pages-reconnect.md.
 import { createHash } from 'node:crypto';
 
 export const digest = (bytes) => createHash('sha1').update(bytes).digest('hex');

@@ -1,5 +1,5 @@
 # The warm parent of a Shiny app: loads the app once, looks whether that can be forked, then forks an R for each session
-# that asks (child.pl). See docs/adr/0030-shiny-sessions-by-fork.md.
+# that asks (child.pl). See docs/adr/0030-forked-shiny-sessions.md.
 #
 # Two things R has no words for are asked of the C library itself: a session of its own (setsid), and a file that takes
 # the place of the closed standard output (creat; the file is there, so its mode means nothing).

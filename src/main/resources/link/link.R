@@ -1,6 +1,6 @@
 # The R end of a link: a WebSocket of a Shiny page that outlives the connections which carry it. Both ends number their
 # messages and keep what the other has not acknowledged; the page dials again after a cut, each says where it stands,
-# the rest is sent once. The wire is in docs/adr/0010-a-page-survives-a-cut.md. Nothing here knows Shiny (shiny.R does),
+# the rest is sent once. The wire is in docs/adr/0010-shiny-pages-reconnect.md. Nothing here knows Shiny (shiny.R does),
 # touches R's random numbers, or trusts what comes in.
 
 VERSION <- "1"

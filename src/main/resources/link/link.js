@@ -1,6 +1,6 @@
 // The page's end of a link: gives Shiny a socket that outlives the connections which carry it. Messages are numbered
 // and kept until the other end (link.R) has acknowledged them; after a cut the page dials again, both ends say where
-// they stand, and the rest is sent once. The wire is in docs/adr/0010-a-page-survives-a-cut.md.
+// they stand, and the rest is sent once. The wire is in docs/adr/0010-shiny-pages-reconnect.md.
 //
 // Says how it stands by an event `carrel:link` on document, detail {state, reason}, and in <html data-carrel-link>:
 // linked, cut (the session is safe, reconnecting), signed-out (it waits for its user to sign in again), resumed, gone

@@ -28,7 +28,7 @@ function confirmedElsewhere() {
   return given && keep(given);
 }
 
-/** The tab keeps it only if no app can read this origin's storage (ADR 61), and forgets it a minute before it expires. */
+/** The tab keeps it only if no app can read this origin's storage (ADR 12), and forgets it a minute before it expires. */
 function keep(given) {
   try {
     if (facts().isolated) sessionStorage.setItem("confirmation", JSON.stringify({ given, csrf: facts().me?.csrf, until: Date.now() + 29 * 60_000 }));

@@ -11,7 +11,7 @@ import org.carrel.base.http.RequestHead;
 /// gateway accepts it.
 ///
 /// If apps share the portal's origin, only the requesting page keeps the confirmation (ADR 12). On an isolated portal,
-/// the confirmation lasts longer and the browser tab keeps it (ADR 61).
+/// the confirmation lasts longer and the browser tab keeps it (ADR 12).
 public final class Confirmations {
     public static final Duration LIFETIME = Duration.ofMinutes(5);
     public static final Duration TAB_LIFETIME = Duration.ofMinutes(30);

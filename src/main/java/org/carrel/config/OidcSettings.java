@@ -20,7 +20,7 @@ import org.carrel.base.yaml.SectionReader;
 /// @param sessionTokens whether sessions receive an access token for their user
 /// @param caFile a PEM file with the CA of the provider's certificate, or empty to use the system trust store
 /// @param parameters additional parameters for each authorization request
-/// @param confirmBySignIn whether a new sign-in confirms a user's identity even without `auth_time` (ADR 61)
+/// @param confirmBySignIn whether a new sign-in confirms a user's identity even without `auth_time` (ADR 12)
 public record OidcSettings(
         URI issuer,
         String clientId,

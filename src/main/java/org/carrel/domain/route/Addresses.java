@@ -143,7 +143,7 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
         return contentDomain.isPresent() && !isIpAddress(portalHost);
     }
 
-    /// Whether only Carrel's own scripts run on the portal's origin (ADR 61).
+    /// Whether only Carrel's own scripts run on the portal's origin (ADR 12).
     public boolean isPortalIsolated(String authority) {
         return hasOwnOrigins(hostIn(authority)) && services.hosts().keySet().containsAll(services.trusted());
     }

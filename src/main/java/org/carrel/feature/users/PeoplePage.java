@@ -25,7 +25,7 @@ public record PeoplePage(
     /// @param password as in `AccountFacts`
     /// @param again the URL for re-authentication, to which the page appends the return path; null if the user
     ///     re-authenticates with a password
-    /// @param isolated whether the tab may keep a confirmation for other pages (ADR 61)
+    /// @param isolated whether the tab may keep a confirmation for other pages (ADR 12)
     record PeopleFacts(
             String title,
             Me me,

@@ -103,7 +103,7 @@ public interface PageFacts {
     ///     `elsewhere` (a provider) or `none` (not chosen yet)
     /// @param again the URL for re-authentication, to which the page appends the return path; null if the user
     ///     re-authenticates with a password
-    /// @param isolated whether the tab may keep a confirmation for other pages (ADR 61)
+    /// @param isolated whether the tab may keep a confirmation for other pages (ADR 12)
     /// @param publishes as in `HomeFacts`
     record AccountFacts(
             String title, Me me, String password, @Nullable String again, boolean isolated, boolean publishes)

@@ -11,7 +11,7 @@ import org.carrel.web.rest.PasswordChecker.Checked;
 
 /// Re-authenticates callers who create tokens or change users or published apps. The request must contain either the
 /// password or a confirmation that the page obtained in the last few minutes. See
-/// docs/adr/0012-a-password-again-for-tokens-and-users.md.
+/// docs/adr/0012-reauthentication.md.
 public final class Reauthenticator {
     private static final int MAX_CREDENTIALS_LENGTH = 1024;
 
