@@ -2,16 +2,12 @@ package org.carrel.cli;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import org.carrel.base.json.Json;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.AppInfo;
 import org.carrel.web.api.ChoiceInfo;
 import org.carrel.web.api.ChoiceInfo.OptionInfo;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// Implements `carrel apps`, which lists the available apps or the options of one app.
@@ -24,11 +20,7 @@ import picocli.CommandLine.Parameters;
             "  carrel apps --json",
             "  carrel apps notebook  list the app's options and their availability"
         })
-final class AppsCommand implements Callable<Integer> {
-    private final CommandEnvironment environment;
-
-    @Mixin
-    ServerOptions server = new ServerOptions();
+final class AppsCommand extends ApiCommand {
 
     @Parameters(
             arity = "0..1",
@@ -36,40 +28,31 @@ final class AppsCommand implements Callable<Integer> {
             description = "List the options that you can choose when you start this app.")
     Optional<String> app = Optional.empty();
 
-    AppsCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, CommandException {
         if (app.isPresent()) return listChoices(app.get());
-        List<AppInfo> apps = server.client(environment).list(ApiProtocol.APPS, AppInfo.class);
-        if (server.json) environment.out().println(Json.pretty(Map.of("items", apps)));
-        else if (apps.isEmpty()) environment.out().println("No apps are available to you.");
+        List<AppInfo> apps = client().list(ApiProtocol.APPS, AppInfo.class);
+        if (server.json) printJsonItems(apps);
+        else if (apps.isEmpty()) println("No apps are available to you.");
         else
-            Formatting.table(
-                            List.of("APP", "KIND", "TITLE", "USUAL START", "STATE"),
-                            apps.stream().map(AppsCommand::row).toList(),
-                            environment.colours())
-                    .forEach(environment.out()::println);
+            printTable(
+                    List.of("APP", "KIND", "TITLE", "USUAL START", "STATE"),
+                    apps.stream().map(AppsCommand::row).toList());
         return ExitCode.OK.code();
     }
 
     private int listChoices(String name) throws IOException, CommandException {
         if (!name.matches("[a-z0-9][a-z0-9_-]{0,39}"))
             throw new CommandException(ExitCode.USAGE, "\"" + Formatting.clean(name) + "\" is not a valid app name.");
-        List<ChoiceInfo> choices =
-                server.client(environment).list(ApiProtocol.APPS + "/" + name + "/choices", ChoiceInfo.class);
-        if (server.json) environment.out().println(Json.pretty(Map.of("items", choices)));
-        else if (choices.isEmpty()) environment.out().println("The app " + name + " has no options to choose from.");
+        List<ChoiceInfo> choices = client().list(ApiProtocol.APPS + "/" + name + "/choices", ChoiceInfo.class);
+        if (server.json) printJsonItems(choices);
+        else if (choices.isEmpty()) println("The app " + name + " has no options to choose from.");
         else
-            Formatting.table(
-                            List.of("CHOOSE", "TITLE", "CORES", "MEMORY", "GPUS", "NOW"),
-                            choices.stream()
-                                    .flatMap(choice -> choice.options().stream().map(option -> row(choice, option)))
-                                    .toList(),
-                            environment.colours())
-                    .forEach(environment.out()::println);
+            printTable(
+                    List.of("CHOOSE", "TITLE", "CORES", "MEMORY", "GPUS", "NOW"),
+                    choices.stream()
+                            .flatMap(choice -> choice.options().stream().map(option -> row(choice, option)))
+                            .toList());
         return ExitCode.OK.code();
     }
 

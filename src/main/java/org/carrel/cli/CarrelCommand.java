@@ -10,7 +10,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
-import picocli.CommandLine.Spec;
 
 /// The top-level `carrel` command. The `main` package adds the subcommands that need more than the REST API.
 @Command(
@@ -20,7 +19,7 @@ import picocli.CommandLine.Spec;
         versionProvider = CarrelCommand.Version.class,
         synopsisSubcommandLabel = "COMMAND",
         footer = {"", "Example:", "  carrel demo", "", "For help on a command, run: carrel COMMAND --help"})
-public final class CarrelCommand implements Runnable {
+public final class CarrelCommand extends CommandWithSubcommands {
     private static final List<Subcommand> CLIENT_COMMANDS = List.of(
             new Subcommand("apps", CommandGroup.USERS, 10, AppsCommand::new),
             new Subcommand("start", CommandGroup.USERS, 20, StartCommand::new),
@@ -39,10 +38,7 @@ public final class CarrelCommand implements Runnable {
             new Subcommand("launch", CommandGroup.ADMINISTRATORS, 90, LaunchCommand::new),
             new Subcommand("invite", CommandGroup.SERVER, 90, InviteCommand::new));
 
-    @Spec
-    CommandSpec spec = CommandSpec.create();
-
-    private final CommandEnvironment environment;
+    final CommandEnvironment environment;
 
     private CarrelCommand(CommandEnvironment environment) {
         this.environment = environment;
@@ -67,8 +63,8 @@ public final class CarrelCommand implements Runnable {
         for (Subcommand command : commands) {
             CommandLine parent = line.getSubcommands().get(command.firstWord());
             if (command.name().equals(command.firstWord()))
-                line.addSubcommand(command.name(), command.factory().apply(environment));
-            else if (parent != null) parent.addSubcommand(command.factory().apply(environment));
+                line.addSubcommand(command.name(), command.factory().get());
+            else if (parent != null) parent.addSubcommand(command.factory().get());
         }
         line.getSubcommands().values().forEach(CarrelCommand::configureHelp);
         line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, _ -> "");
@@ -81,11 +77,6 @@ public final class CarrelCommand implements Runnable {
         line.setParameterExceptionHandler((error, arguments) -> handleUsageError(error, environment));
         line.setExecutionExceptionHandler((thrown, command, parsed) -> handleFailure(thrown, command, environment));
         return line;
-    }
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(environment.out());
     }
 
     private static void configureHelp(CommandLine command) {

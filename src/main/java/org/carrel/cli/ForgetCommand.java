@@ -2,9 +2,6 @@ package org.carrel.cli;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Callable;
-import org.carrel.base.json.Json;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.ForgetRequest;
@@ -12,7 +9,6 @@ import org.carrel.web.api.NodeInfo;
 import org.carrel.web.api.ShutOutInfo;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -36,11 +32,7 @@ import picocli.CommandLine.Parameters;
             "  carrel forget --list",
             "  carrel forget n3 --undo"
         })
-final class ForgetCommand implements Callable<Integer> {
-    private final CommandEnvironment environment;
-
-    @Mixin
-    ServerOptions server = new ServerOptions();
+final class ForgetCommand extends ApiCommand {
 
     @Parameters(
             paramLabel = "NODE",
@@ -67,10 +59,6 @@ final class ForgetCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "Skip the confirmation prompt.")
     boolean yes;
 
-    ForgetCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, CommandException {
         if (mode.list != name.isEmpty())
@@ -81,7 +69,7 @@ final class ForgetCommand implements Callable<Integer> {
                             : "A node name is required. To list the nodes, run: carrel nodes");
         if (!mode.list && !name.matches("[a-z0-9-]{1,63}"))
             throw new CommandException(ExitCode.USAGE, "\"" + Formatting.clean(name) + "\" is not a valid node name.");
-        ApiClient client = server.client(environment);
+        ApiClient client = client();
         if (mode.list) list(client.list(ApiProtocol.REVOKED_NODES, ShutOutInfo.class));
         else if (mode.undo) undo(client.delete(ApiProtocol.REVOKED_NODES + "/" + name, ShutOutInfo.class));
         else forget(client);
@@ -93,59 +81,42 @@ final class ForgetCommand implements Callable<Integer> {
                 ? "Revoke node " + name + "? All other nodes will refuse its connections, and users"
                         + " will lose their sessions on that node. [y/N] "
                 : "Remove node " + name + "? Users will lose access to any sessions still running on that node. [y/N] ";
-        if (environment.terminal() && !yes && !confirm(question))
+        if (environment().terminal() && !yes && !environment().confirm(question))
             throw new CommandException(ExitCode.FAILED, "Canceled. The node was not removed.");
         NodeInfo node = client.post(
                 ApiProtocol.NODES + "/" + name + "/forget",
                 new ForgetRequest(mode.revoke ? Boolean.TRUE : null),
                 NodeInfo.class);
-        if (!environment.terminal() && !yes)
-            environment
-                    .err()
-                    .println((mode.revoke
-                                    ? "Users have lost their sessions on node "
-                                    : "Users have lost access to any sessions still running on node ")
-                            + Formatting.clean(node.name())
-                            + ". Use --yes to suppress this warning.");
-        if (server.json) environment.out().println(Json.pretty(node));
-        else if (!mode.revoke) environment.out().println("Removed node " + Formatting.clean(node.name()) + ".");
+        if (!environment().terminal() && !yes)
+            printlnError((mode.revoke
+                            ? "Users have lost their sessions on node "
+                            : "Users have lost access to any sessions still running on node ")
+                    + Formatting.clean(node.name())
+                    + ". Use --yes to suppress this warning.");
+        if (server.json) printJson(node);
+        else if (!mode.revoke) println("Removed node " + Formatting.clean(node.name()) + ".");
         else {
-            environment.out().println("Revoked node " + Formatting.clean(node.name()) + ".");
-            environment
-                    .err()
-                    .println("If the revoked node has a copy of the cluster key, it could rejoin under a"
-                            + " new identity. To prevent this, create a new key for the other nodes.");
+            println("Revoked node " + Formatting.clean(node.name()) + ".");
+            printlnError("If the revoked node has a copy of the cluster key, it could rejoin under a"
+                    + " new identity. To prevent this, create a new key for the other nodes.");
         }
     }
 
     private void undo(ShutOutInfo node) {
-        if (server.json) environment.out().println(Json.pretty(node));
+        if (server.json) printJson(node);
         else
-            environment
-                    .out()
-                    .println("Node " + Formatting.clean(node.name())
-                            + " is no longer revoked. Restart Carrel on that node so that it rejoins the cluster.");
+            println("Node " + Formatting.clean(node.name())
+                    + " is no longer revoked. Restart Carrel on that node so that it rejoins the cluster.");
     }
 
     private void list(List<ShutOutInfo> revoked) {
-        if (server.json) environment.out().println(Json.pretty(Map.of("items", revoked)));
+        if (server.json) printJsonItems(revoked);
         else
-            Formatting.table(
-                            List.of("NODE", "ID", "SINCE"),
-                            revoked.stream()
-                                    .map(one -> List.of(
-                                            one.name(), one.id(), one.since().toString()))
-                                    .toList(),
-                            environment.colours())
-                    .forEach(environment.out()::println);
-    }
-
-    private boolean confirm(String question) {
-        return environment
-                .prompt()
-                .apply(question)
-                .map(String::strip)
-                .filter(answer -> answer.equalsIgnoreCase("y") || answer.equalsIgnoreCase("yes"))
-                .isPresent();
+            printTable(
+                    List.of("NODE", "ID", "SINCE"),
+                    revoked.stream()
+                            .map(one ->
+                                    List.of(one.name(), one.id(), one.since().toString()))
+                            .toList());
     }
 }

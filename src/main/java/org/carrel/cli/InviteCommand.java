@@ -3,13 +3,10 @@ package org.carrel.cli;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import org.carrel.base.json.Json;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.InvitationAnswer;
 import org.carrel.web.api.InvitationRequest;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Implements `carrel invite`, which creates a token that lets a new node join the cluster.
@@ -21,11 +18,7 @@ import picocli.CommandLine.Option;
                     + " used only once. Run this command as root on a node that has the cluster key."
         },
         footer = {"", "Example:", "  sudo carrel invite", "Then, on the new node:", "  sudo carrel join"})
-final class InviteCommand implements Callable<Integer> {
-    private final CommandEnvironment environment;
-
-    @Mixin
-    ServerOptions server = new ServerOptions();
+final class InviteCommand extends ApiCommand {
 
     @Option(
             names = "--expires",
@@ -42,28 +35,22 @@ final class InviteCommand implements Callable<Integer> {
                     + " node with only the `agent` role cannot act on behalf of users.")
     List<String> roles = List.of();
 
-    InviteCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, CommandException {
-        InvitationAnswer invitation = server.localClient(environment, "carrel invite")
+        InvitationAnswer invitation = server.localClient(environment(), "carrel invite")
                 .post(
                         ApiProtocol.INVITATIONS,
                         new InvitationRequest(
                                 expires.map(TokenCommand::parseSeconds).orElse(null), roles.isEmpty() ? null : roles),
                         InvitationAnswer.class);
-        if (server.json) environment.out().println(Json.pretty(invitation));
+        if (server.json) printJson(invitation);
         else {
-            environment.out().println(invitation.token());
-            environment
-                    .err()
-                    .println("This token lets one node join as " + String.join(",", invitation.roles())
-                            + ". It expires at "
-                            + invitation.expires()
-                            + ". On the new node, run \"carrel join\" as root and paste the token at the prompt."
-                            + " Keep the token secret: anyone who has it can add a node to the cluster.");
+            println(invitation.token());
+            printlnError("This token lets one node join as " + String.join(",", invitation.roles())
+                    + ". It expires at "
+                    + invitation.expires()
+                    + ". On the new node, run \"carrel join\" as root and paste the token at the prompt."
+                    + " Keep the token secret: anyone who has it can add a node to the cluster.");
         }
         return ExitCode.OK.code();
     }

@@ -3,9 +3,7 @@ package org.carrel.cli;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.carrel.base.json.Json;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
@@ -14,7 +12,6 @@ import org.carrel.web.api.LaunchRequest;
 import org.carrel.web.api.LaunchStep;
 import org.carrel.web.api.ServiceInfo;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// Implements `carrel launch`, which lists the services or sets the number of replicas of a service.
@@ -27,11 +24,7 @@ import picocli.CommandLine.Parameters;
             "A replica that exits is restarted automatically." + " Without arguments, this command lists the services."
         },
         footer = {"", "Example:", "  carrel launch 2 nginx", "  carrel launch 0 nginx", "  carrel launch"})
-final class LaunchCommand implements Callable<Integer> {
-    private final CommandEnvironment environment;
-
-    @Mixin
-    ServerOptions server = new ServerOptions();
+final class LaunchCommand extends ApiCommand {
 
     @Parameters(
             index = "0",
@@ -47,13 +40,9 @@ final class LaunchCommand implements Callable<Integer> {
             description = "Name of the service (an app that has the setting `service: true`).")
     Optional<String> app = Optional.empty();
 
-    LaunchCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, CommandException {
-        if (replicas.isEmpty()) return list(server.client(environment));
+        if (replicas.isEmpty()) return list(client());
         String name = app.orElseThrow(() -> new CommandException(
                 ExitCode.USAGE, "A service name is required. Usage: carrel launch COPIES SERVICE"));
         if (!name.matches("[a-z0-9][a-z0-9_-]{0,39}"))
@@ -61,7 +50,7 @@ final class LaunchCommand implements Callable<Integer> {
                     ExitCode.USAGE, "\"" + Formatting.clean(name) + "\" is not a valid service name.");
         if (replicas.get() < 0 || replicas.get() > 1000)
             throw new CommandException(ExitCode.USAGE, "COPIES must be from 0 to 1000, not " + replicas.get());
-        return follow(server.client(environment), name);
+        return follow(client(), name);
     }
 
     private int follow(ApiClient client, String name) throws IOException, CommandException {
@@ -83,9 +72,9 @@ final class LaunchCommand implements Callable<Integer> {
     }
 
     private void show(LaunchStep step) {
-        if (server.json) environment.out().println(Json.text(step));
-        else environment.out().println(Formatting.clean(describe(step)));
-        environment.out().flush();
+        if (server.json) println(Json.text(step));
+        else println(Formatting.clean(describe(step)));
+        environment().out().flush();
     }
 
     private static String describe(LaunchStep step) {
@@ -95,13 +84,11 @@ final class LaunchCommand implements Callable<Integer> {
 
     private int list(ApiClient client) throws IOException {
         List<ServiceInfo> services = client.list(ApiProtocol.SERVICES, ServiceInfo.class);
-        if (server.json) environment.out().println(Json.pretty(Map.of("items", services)));
+        if (server.json) printJsonItems(services);
         else
-            Formatting.table(
-                            List.of("SERVICE", "COPIES", "NODES", "PATH"),
-                            services.stream().map(LaunchCommand::row).toList(),
-                            environment.colours())
-                    .forEach(environment.out()::println);
+            printTable(
+                    List.of("SERVICE", "COPIES", "NODES", "PATH"),
+                    services.stream().map(LaunchCommand::row).toList());
         return ExitCode.OK.code();
     }
 

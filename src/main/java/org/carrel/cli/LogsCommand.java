@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.carrel.base.json.Json;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
@@ -18,14 +17,9 @@ import picocli.CommandLine.Option;
         name = "logs",
         description = "Show the log of a session.",
         footer = {"", "Example:", "  carrel logs faithful -f -n 50"})
-final class LogsCommand implements Callable<Integer> {
+final class LogsCommand extends ApiCommand {
     private static final int MAX_LINES = 10_000;
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-
-    private final CommandEnvironment environment;
-
-    @Mixin
-    ServerOptions server = new ServerOptions();
 
     @Mixin
     SessionArgument sessionArgument = new SessionArgument();
@@ -41,20 +35,16 @@ final class LogsCommand implements Callable<Integer> {
             description = "Number of lines to show, from 1 to 10000 (default: 200).")
     int lines = 200;
 
-    LogsCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, CommandException, InterruptedException {
         if (lines < 1 || lines > MAX_LINES)
             throw new CommandException(ExitCode.USAGE, "-n must be from 1 to " + MAX_LINES);
-        ApiClient client = server.client(environment);
+        ApiClient client = client();
         SessionInfo session = sessionArgument.find(client, true);
         List<String> whole = read(client, session.id(), follow ? MAX_LINES : lines);
         List<String> shown = whole.subList(Math.max(0, whole.size() - lines), whole.size());
         if (server.json && !follow) {
-            environment.out().println(Json.pretty(Map.of("session", session.id(), "lines", shown)));
+            printJson(Map.of("session", session.id(), "lines", shown));
             return ExitCode.OK.code();
         }
         print(shown);
@@ -94,9 +84,9 @@ final class LogsCommand implements Callable<Integer> {
 
     private void print(List<String> some) {
         for (String line : some) {
-            if (server.json) environment.out().println(Json.text(Map.of("line", line)));
-            else environment.out().println(environment.terminal() ? Formatting.clean(line) : line);
+            if (server.json) println(Json.text(Map.of("line", line)));
+            else println(environment().terminal() ? Formatting.clean(line) : line);
         }
-        environment.out().flush();
+        environment().out().flush();
     }
 }

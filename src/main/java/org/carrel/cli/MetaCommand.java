@@ -6,15 +6,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import org.carrel.base.json.Json;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiException;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.MetadataInfo;
 import org.carrel.web.api.MetadataRequest;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -33,11 +30,7 @@ import picocli.CommandLine.Parameters;
             "  carrel meta n3 --remove rack",
             "  carrel meta n3"
         })
-final class MetaCommand implements Callable<Integer> {
-    private final CommandEnvironment environment;
-
-    @Mixin
-    ServerOptions server = new ServerOptions();
+final class MetaCommand extends ApiCommand {
 
     @Parameters(index = "0", paramLabel = "NODE", description = "Name of the node, as shown by `carrel nodes`.")
     String name = "";
@@ -53,25 +46,18 @@ final class MetaCommand implements Callable<Integer> {
     @Option(names = "--remove", paramLabel = "KEY", description = "Remove the entry with this key. Can be repeated.")
     List<String> removed = new ArrayList<>();
 
-    MetaCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, CommandException {
         if (!name.matches("[a-z0-9-]{1,63}"))
             throw new CommandException(ExitCode.USAGE, "\"" + Formatting.clean(name) + "\" is not a valid node name.");
         Map<String, String> set = parseEntries();
         String path = ApiProtocol.NODES + "/" + name + "/metadata";
-        ApiClient client = server.client(environment);
+        ApiClient client = client();
         MetadataInfo now =
                 set.isEmpty() && removed.isEmpty() ? client.get(path, MetadataInfo.class) : change(client, path, set);
-        if (server.json) environment.out().println(Json.pretty(now));
-        else if (now.metadata().isEmpty())
-            environment.out().println(Formatting.clean(now.node()) + " has no metadata.");
-        else
-            new TreeMap<>(now.metadata())
-                    .forEach((key, value) -> environment.out().println(Formatting.clean(key + "=" + value)));
+        if (server.json) printJson(now);
+        else if (now.metadata().isEmpty()) println(Formatting.clean(now.node()) + " has no metadata.");
+        else new TreeMap<>(now.metadata()).forEach((key, value) -> println(Formatting.clean(key + "=" + value)));
         return ExitCode.OK.code();
     }
 

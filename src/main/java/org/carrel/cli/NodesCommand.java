@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.carrel.base.ProgramVersion;
 import org.carrel.base.json.Json;
 import org.carrel.web.api.ApiClient;
@@ -14,7 +13,6 @@ import org.carrel.web.api.NodeInfo;
 import org.carrel.web.api.NodeList;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Implements `carrel nodes`, which lists the nodes as a table, as JSON or as an Ansible inventory.
@@ -34,11 +32,7 @@ import picocli.CommandLine.Option;
             "  carrel nodes --json",
             "  carrel nodes --ansible > carrel.yml && ansible -i carrel.yml carrel_up -m ping"
         })
-final class NodesCommand implements Callable<Integer> {
-    private final CommandEnvironment environment;
-
-    @Mixin
-    ServerOptions server = new ServerOptions();
+final class NodesCommand extends ApiCommand {
 
     @ArgGroup
     AnsibleOptions ansible = new AnsibleOptions();
@@ -58,39 +52,33 @@ final class NodesCommand implements Callable<Integer> {
         Optional<String> host = Optional.empty();
     }
 
-    NodesCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, CommandException {
-        ApiClient client = server.client(environment);
+        ApiClient client = client();
         NodeList list = client.get(ApiProtocol.NODES, NodeList.class);
         List<NodeInfo> nodes = list.items();
         Optional<String> warning = Optional.ofNullable(list.missing())
                 .filter(missing -> !missing.isEmpty())
                 .map(missing -> "warning: the list is incomplete because these nodes have not been seen since Carrel"
                         + " started: " + Formatting.clean(String.join(", ", missing)));
-        warning.ifPresent(environment.err()::println);
+        warning.ifPresent(environment().err()::println);
         if (ansible.inventory || ansible.list || ansible.host.isPresent())
-            environment.out().print(inventory(nodes, client.isLocal(), warning));
-        else if (server.json) environment.out().println(Json.pretty(list));
+            environment().out().print(inventory(nodes, client.isLocal(), warning));
+        else if (server.json) printJson(list);
         else
-            Formatting.table(
-                            List.of(
-                                    "NODE",
-                                    "STATE",
-                                    "ADDRESS",
-                                    "PHI",
-                                    "HEARTBEAT",
-                                    "SESSIONS",
-                                    "CPU",
-                                    "MEMORY",
-                                    "LOAD",
-                                    "VERSION"),
-                            nodes.stream().map(NodesCommand::row).toList(),
-                            environment.colours())
-                    .forEach(environment.out()::println);
+            printTable(
+                    List.of(
+                            "NODE",
+                            "STATE",
+                            "ADDRESS",
+                            "PHI",
+                            "HEARTBEAT",
+                            "SESSIONS",
+                            "CPU",
+                            "MEMORY",
+                            "LOAD",
+                            "VERSION"),
+                    nodes.stream().map(NodesCommand::row).toList());
         return ExitCode.OK.code();
     }
 

@@ -7,17 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.carrel.base.json.Json;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.GrantRequest;
 import org.carrel.web.api.Me;
 import org.carrel.web.api.QuotaInfo;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -38,15 +35,10 @@ import picocli.CommandLine.Parameters;
             "  carrel quota grant ada +2                 allow 2 more sessions at a time",
             "  carrel quota end ada 1f00ba4d             end a temporary increase early"
         })
-final class QuotaCommand implements Callable<Integer> {
+final class QuotaCommand extends ApiCommand {
     private static final Pattern INCREASE = Pattern.compile("\\+(\\d{1,4})([mhd]?)");
     private static final String USAGE = "Use one of: carrel quota, carrel quota USER, carrel"
             + " quota grant USER +10h, carrel quota end USER GRANT";
-
-    private final CommandEnvironment environment;
-
-    @Mixin
-    ServerOptions server = new ServerOptions();
 
     @Parameters(
             paramLabel = "[USER | grant USER +TIME|+SESSIONS | end USER GRANT]",
@@ -67,13 +59,9 @@ final class QuotaCommand implements Callable<Integer> {
             description = "How long the quota increase lasts, such as 12h or 7d (default: 7d).")
     Optional<String> expires = Optional.empty();
 
-    QuotaCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, CommandException {
-        ApiClient client = server.client(environment);
+        ApiClient client = client();
         if ((all || client.isLocal()) && arguments.isEmpty())
             return show(client.list(ApiProtocol.QUOTAS, QuotaInfo.class));
         if (arguments.isEmpty())
@@ -82,7 +70,7 @@ final class QuotaCommand implements Callable<Integer> {
         if (arguments.size() >= 3 && arguments.getFirst().equals("grant")) return grant(client, arguments.get(1));
         if (arguments.size() == 3 && arguments.getFirst().equals("end")) {
             client.delete(path(arguments.get(1)) + "/grants/" + checkGrantId(arguments.get(2)));
-            environment.err().println("Ended the temporary quota increase.");
+            printlnError("Ended the temporary quota increase.");
             return ExitCode.OK.code();
         }
         throw new CommandException(ExitCode.USAGE, USAGE);
@@ -135,29 +123,23 @@ final class QuotaCommand implements Callable<Integer> {
 
     private int show(List<QuotaInfo> quotas) {
         if (server.json) {
-            environment
-                    .out()
-                    .println(Json.pretty(quotas.size() == 1 && !all ? quotas.getFirst() : Map.of("items", quotas)));
+            printJson(quotas.size() == 1 && !all ? quotas.getFirst() : Map.of("items", quotas));
             return ExitCode.OK.code();
         }
         List<List<String>> rows = new ArrayList<>();
         for (QuotaInfo quota : quotas) rows.addAll(rows(quota));
-        if (rows.isEmpty()) environment.err().println("No quotas apply.");
-        else
-            Formatting.table(List.of("USER", "WHAT", "USED", "MOST", ""), rows, environment.colours())
-                    .forEach(environment.out()::println);
+        if (rows.isEmpty()) printlnError("No quotas apply.");
+        else printTable(List.of("USER", "WHAT", "USED", "MOST", ""), rows);
         quotas.stream()
                 .flatMap(quota -> quota.silent().stream())
                 .distinct()
-                .forEach(node -> environment
-                        .err()
-                        .println(
-                                Formatting.clean(node) + " did not respond, so usage on that server is not included."));
+                .forEach(node -> printlnError(
+                        Formatting.clean(node) + " did not respond, so usage on that server is not included."));
         return ExitCode.OK.code();
     }
 
     private List<List<String>> rows(QuotaInfo quota) {
-        Instant now = environment.clock().instant();
+        Instant now = now();
         List<List<String>> rows = new ArrayList<>();
         for (QuotaInfo.LimitInfo limit : quota.sessions()) {
             String label = switch (limit.of()) {

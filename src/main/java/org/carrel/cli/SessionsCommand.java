@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.carrel.base.json.Json;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
@@ -20,7 +19,6 @@ import org.carrel.web.api.SessionGone;
 import org.carrel.web.api.SessionInfo;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Implements `carrel sessions`, which lists or watches sessions.
@@ -28,13 +26,8 @@ import picocli.CommandLine.Option;
         name = "sessions",
         description = "List your sessions.",
         footer = {"", "Example:", "  carrel sessions --app faithful --watch"})
-final class SessionsCommand implements Callable<Integer> {
+final class SessionsCommand extends ApiCommand {
     private static final String CLEAR_SCREEN = "\u001b[H\u001b[2J";
-
-    private final CommandEnvironment environment;
-
-    @Mixin
-    ServerOptions server = new ServerOptions();
 
     @Option(names = "--all", description = "List the sessions of all users (administrators only).")
     boolean all;
@@ -48,14 +41,10 @@ final class SessionsCommand implements Callable<Integer> {
     @Option(names = "--watch", description = "Keep updating the list until you press Ctrl-C.")
     boolean watch;
 
-    SessionsCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, CommandException {
-        ApiClient client = server.client(environment);
-        if (all && !server.canSeeAllUsers(client, environment))
+        ApiClient client = client();
+        if (all && !server.canSeeAllUsers(client, environment()))
             throw new CommandException(
                     ExitCode.NOT_SIGNED_IN,
                     "Only administrators can list the sessions of all users."
@@ -66,7 +55,7 @@ final class SessionsCommand implements Callable<Integer> {
                 client.list(ApiProtocol.SESSIONS + (all ? "?all=true" : ""), SessionInfo.class).stream()
                         .filter(this::matchesFilter)
                         .toList();
-        if (server.json) environment.out().println(Json.pretty(Map.of("items", sessions)));
+        if (server.json) printJsonItems(sessions);
         else {
             print(sessions, client);
             if (all) printGuests(client.list(ApiProtocol.GUESTS, GuestInfo.class));
@@ -77,21 +66,19 @@ final class SessionsCommand implements Callable<Integer> {
     /// Prints the users who signed in to RStudio Server directly. They consume capacity but have no Carrel session.
     private void printGuests(List<GuestInfo> guests) {
         if (guests.isEmpty()) return;
-        Instant now = environment.clock().instant();
-        environment.out().println("\nUsers who signed in to RStudio Server directly, outside Carrel:");
-        Formatting.table(
-                        List.of("ACCOUNT", "NODE", "SINCE", "CPU", "MEMORY", "PROJECT"),
-                        guests.stream()
-                                .map(guest -> List.of(
-                                        guest.account(),
-                                        guest.node(),
-                                        Formatting.ago(guest.since(), now),
-                                        percent(guest.cpuPercent()),
-                                        Formatting.bytes(guest.memoryBytes()),
-                                        Optional.ofNullable(guest.project()).orElse("-")))
-                                .toList(),
-                        environment.colours())
-                .forEach(environment.out()::println);
+        Instant now = now();
+        println("\nUsers who signed in to RStudio Server directly, outside Carrel:");
+        printTable(
+                List.of("ACCOUNT", "NODE", "SINCE", "CPU", "MEMORY", "PROJECT"),
+                guests.stream()
+                        .map(guest -> List.of(
+                                guest.account(),
+                                guest.node(),
+                                Formatting.ago(guest.since(), now),
+                                percent(guest.cpuPercent()),
+                                Formatting.bytes(guest.memoryBytes()),
+                                Optional.ofNullable(guest.project()).orElse("-")))
+                        .toList());
     }
 
     private int follow(ApiClient client) throws IOException {
@@ -110,12 +97,10 @@ final class SessionsCommand implements Callable<Integer> {
                     default -> {} // Ignore node events and unknown events from newer servers.
                 }
                 if (server.json)
-                    environment
-                            .out()
-                            .println("{\"event\":\"" + event.get().name() + "\",\"data\":"
-                                    + event.get().data() + "}");
+                    println("{\"event\":\"" + event.get().name() + "\",\"data\":"
+                            + event.get().data() + "}");
                 else redraw(sessions, client);
-                environment.out().flush();
+                environment().out().flush();
             }
         }
         throw new IOException("The server closed the event stream.");
@@ -126,7 +111,7 @@ final class SessionsCommand implements Callable<Integer> {
                 .filter(this::matchesFilter)
                 .sorted(Comparator.comparing(SessionInfo::since).reversed())
                 .toList();
-        environment.out().print(environment.terminal() ? CLEAR_SCREEN : "\n");
+        environment().out().print(environment().terminal() ? CLEAR_SCREEN : "\n");
         print(wanted, client);
     }
 
@@ -137,10 +122,10 @@ final class SessionsCommand implements Callable<Integer> {
 
     private void print(List<SessionInfo> sessions, ApiClient client) {
         if (sessions.isEmpty()) {
-            environment.out().println("No sessions. To start one, run: carrel start APP");
+            println("No sessions. To start one, run: carrel start APP");
             return;
         }
-        Instant now = environment.clock().instant();
+        Instant now = now();
         List<String> titles = new ArrayList<>(
                 List.of("ID", "APP", "NAME", "STATE", "SINCE", "CPU", "MEMORY", "LAST USE", "NODE", "ADDRESS"));
         if (all) titles.add(1, "OWNER");
@@ -166,7 +151,7 @@ final class SessionsCommand implements Callable<Integer> {
             if (all) row.add(1, session.owner());
             rows.add(row);
         }
-        Formatting.table(titles, rows, environment.colours()).forEach(environment.out()::println);
+        printTable(titles, rows);
         sessions.stream()
                 .filter(session -> "warn".equals(session.verdict()))
                 .forEach(session -> warnOfPendingStop(session, now));
@@ -178,20 +163,16 @@ final class SessionsCommand implements Callable<Integer> {
         Instant since = session.silentSince();
         String name = session.name().equals("default") ? "" : " --name " + session.name();
         if (since != null)
-            environment
-                    .err()
-                    .println(session.id() + ": server " + session.node() + " last responded "
-                            + Formatting.ago(since, now)
-                            + (session.successor() == null
-                                    ? ". To restart the session on another server, run: carrel start " + session.app()
-                                            + name + " --elsewhere"
-                                    : ". Session " + session.successor() + " has replaced this session."));
+            printlnError(session.id() + ": server " + session.node() + " last responded "
+                    + Formatting.ago(since, now)
+                    + (session.successor() == null
+                            ? ". To restart the session on another server, run: carrel start " + session.app() + name
+                                    + " --elsewhere"
+                            : ". Session " + session.successor() + " has replaced this session."));
         else if (session.successor() != null)
-            environment
-                    .err()
-                    .println(session.id() + ": this session is reachable again on server " + session.node()
-                            + ". Its replacement, session " + session.successor()
-                            + ", is also running. To stop the session that you do not need, run: carrel stop ID");
+            printlnError(session.id() + ": this session is reachable again on server " + session.node()
+                    + ". Its replacement, session " + session.successor()
+                    + ", is also running. To stop the session that you do not need, run: carrel stop ID");
     }
 
     private void warnOfPendingStop(SessionInfo session, Instant now) {
@@ -202,7 +183,7 @@ final class SessionsCommand implements Callable<Integer> {
         String next = Boolean.TRUE.equals(session.stopsAnyway())
                 ? "Save your work."
                 : "To keep the session running, run: carrel extend " + session.id();
-        environment.err().println(what + ". " + next);
+        printlnError(what + ". " + next);
     }
 
     private static String percent(@Nullable Double value) {

@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import org.carrel.base.json.Json;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.ParticipantInfo;
@@ -26,11 +24,7 @@ import picocli.CommandLine.Option;
                     + " reading and changing your files. For view-only access, use --look."
         },
         footer = {"", "Example:", "  carrel share faithful --look --for 2h"})
-final class ShareCommand implements Callable<Integer> {
-    private final CommandEnvironment environment;
-
-    @Mixin
-    ServerOptions server = new ServerOptions();
+final class ShareCommand extends ApiCommand {
 
     @Mixin
     SessionArgument sessionArgument = new SessionArgument();
@@ -60,13 +54,9 @@ final class ShareCommand implements Callable<Integer> {
     @Option(names = "--end", description = "Stop sharing the session: revoke all links and remove all participants.")
     boolean end;
 
-    ShareCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, CommandException {
-        ApiClient client = server.client(environment);
+        ApiClient client = client();
         SessionInfo session = sessionArgument.find(client, false);
         String sharing = ApiProtocol.SESSIONS + "/" + session.id() + "/sharing";
         if (list) return show(client.get(sharing, SharingInfo.class));
@@ -76,14 +66,14 @@ final class ShareCommand implements Callable<Integer> {
                 .orElse(null);
         ShareRequest request = new ShareRequest(viewOnly ? "view" : "work", minutes, maxParticipants.orElse(null));
         ShareLinkInfo link = client.post(sharing + "/links", request, ShareLinkInfo.class);
-        if (server.json) environment.out().println(Json.pretty(link));
-        else environment.out().println(link.url());
+        if (server.json) printJson(link);
+        else println(link.url());
         return ExitCode.OK.code();
     }
 
     private int show(SharingInfo sharing) {
         if (server.json) {
-            environment.out().println(Json.pretty(sharing));
+            printJson(sharing);
             return ExitCode.OK.code();
         }
         List<List<String>> rows = new ArrayList<>();
@@ -93,10 +83,8 @@ final class ShareCommand implements Callable<Integer> {
             rows.add(List.of(each.user(), each.role(), each.until().toString(), "asks"));
         for (ShareLinkInfo each : sharing.links())
             rows.add(List.of("(link)", each.role(), each.until().toString(), each.came() + " of " + each.people()));
-        if (rows.isEmpty()) environment.out().println("This session is not shared with anyone.");
-        else
-            Formatting.table(List.of("WHO", "MAY", "UNTIL", ""), rows, environment.colours())
-                    .forEach(environment.out()::println);
+        if (rows.isEmpty()) println("This session is not shared with anyone.");
+        else printTable(List.of("WHO", "MAY", "UNTIL", ""), rows);
         return ExitCode.OK.code();
     }
 }

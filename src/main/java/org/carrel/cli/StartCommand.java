@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.carrel.base.json.Json;
 import org.carrel.web.api.ApiClient;
@@ -25,7 +24,6 @@ import org.carrel.web.api.StartRequest;
 import org.carrel.web.api.WaitInfo;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -45,14 +43,9 @@ import picocli.CommandLine.Parameters;
             "  carrel start faithful --on n2 --queue     wait for capacity on server n2",
             "  carrel start faithful --instead notebook  stop your notebook session first"
         })
-final class StartCommand implements Callable<Integer> {
+final class StartCommand extends ApiCommand {
     private static final String HOLDER_UNREACHABLE = "urn:carrel:holder-silent";
     private static final String HOME_UNAVAILABLE = "urn:carrel:home-away";
-
-    private final CommandEnvironment environment;
-
-    @Mixin
-    ServerOptions server = new ServerOptions();
 
     @Parameters(paramLabel = "APP", description = "Name of the app, as shown by `carrel apps`.")
     String app = "";
@@ -93,14 +86,10 @@ final class StartCommand implements Callable<Integer> {
     @Option(names = "--no-wait", description = "Do not wait until the session is ready.")
     boolean noWait;
 
-    StartCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, CommandException, InterruptedException {
-        ApiClient client = server.client(environment);
-        Instant requestedAt = environment.clock().instant();
+        ApiClient client = client();
+        Instant requestedAt = now();
         if (instead.isPresent()) stopOtherSession(client, instead.get());
         SessionInfo session = requestStart(client);
         if (session.state().equals("ready"))
@@ -110,9 +99,7 @@ final class StartCommand implements Callable<Integer> {
         SessionInfo current = client.get(ApiProtocol.SESSIONS + "/" + session.id(), SessionInfo.class);
         if (current.state().equals("ended")) throw failure(Optional.ofNullable(current.reason()), current.log());
         printProgress("Ready after "
-                + Formatting.seconds(
-                        Duration.between(requestedAt, environment.clock().instant())
-                                .toMillis()) + ".");
+                + Formatting.seconds(Duration.between(requestedAt, now()).toMillis()) + ".");
         return printResult(current, client);
     }
 
@@ -144,7 +131,7 @@ final class StartCommand implements Callable<Integer> {
                     .append(Formatting.clean(session.app()))
                     .append(session.name().equals("default") ? "" : " · " + Formatting.clean(session.name()))
                     .append(", started ")
-                    .append(Formatting.ago(session.since(), environment.clock().instant()));
+                    .append(Formatting.ago(session.since(), now()));
         text.append("\nTo stop one of these sessions and start the new one, run: carrel start ")
                 .append(app)
                 .append(" --instead ID");
@@ -222,9 +209,7 @@ final class StartCommand implements Callable<Integer> {
     }
 
     private int printResult(SessionInfo session, ApiClient client) {
-        environment
-                .out()
-                .println(server.json ? Json.pretty(session) : client.address().absolute(session.url()));
+        println(server.json ? Json.pretty(session) : client.address().absolute(session.url()));
         return ExitCode.OK.code();
     }
 
@@ -272,6 +257,6 @@ final class StartCommand implements Callable<Integer> {
 
     /// Prints a progress message to standard error, so that standard output contains only the session's URL.
     private void printProgress(String message) {
-        environment.err().println(message);
+        printlnError(message);
     }
 }

@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import org.carrel.base.json.Json;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.EventReader;
@@ -19,11 +17,7 @@ import picocli.CommandLine.Option;
         name = "stop",
         description = "Stop a session. Unsaved work is lost.",
         footer = {"", "Example:", "  carrel stop faithful --yes"})
-final class StopCommand implements Callable<Integer> {
-    private final CommandEnvironment environment;
-
-    @Mixin
-    ServerOptions server = new ServerOptions();
+final class StopCommand extends ApiCommand {
 
     @Mixin
     SessionArgument sessionArgument = new SessionArgument();
@@ -40,26 +34,19 @@ final class StopCommand implements Callable<Integer> {
     @Option(names = "--no-wait", description = "Do not wait until the session has stopped.")
     boolean noWait;
 
-    StopCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, CommandException {
-        ApiClient client = server.client(environment);
+        ApiClient client = client();
         SessionInfo session = sessionArgument.find(client, false);
-        if (environment.terminal() && !yes && !confirm(session))
+        if (environment().terminal() && !yes && !environment().confirm("Stop " + describe(session) + "? [y/N] "))
             throw new CommandException(ExitCode.FAILED, "Canceled. The session was not stopped.");
         String query = reason.map(it -> "?reason=" + URLEncoder.encode(it, StandardCharsets.UTF_8))
                 .orElse("");
         SessionInfo current = client.delete(ApiProtocol.SESSIONS + "/" + session.id() + query, SessionInfo.class);
-        if (!environment.terminal() && !yes) environment.err().println(dataLossWarning(session));
+        if (!environment().terminal() && !yes) printlnError(dataLossWarning(session));
         if (!noWait && !current.state().equals("ended")) current = waitForEnd(session.id(), client);
-        if (server.json) environment.out().println(Json.pretty(current));
-        else
-            environment
-                    .out()
-                    .println((current.state().equals("ended") ? "Stopped " : "Stopping ") + title(session) + ".");
+        if (server.json) printJson(current);
+        else println((current.state().equals("ended") ? "Stopped " : "Stopping ") + title(session) + ".");
         return ExitCode.OK.code();
     }
 
@@ -71,17 +58,7 @@ final class StopCommand implements Callable<Integer> {
 
     private String describe(SessionInfo session) {
         return Formatting.clean(session.owner()) + "'s session " + title(session) + ", started "
-                + Formatting.ago(session.since(), environment.clock().instant());
-    }
-
-    private boolean confirm(SessionInfo session) {
-        String question = "Stop " + describe(session) + "? [y/N] ";
-        return environment
-                .prompt()
-                .apply(question)
-                .map(String::strip)
-                .filter(answer -> answer.equalsIgnoreCase("y") || answer.equalsIgnoreCase("yes"))
-                .isPresent();
+                + Formatting.ago(session.since(), now());
     }
 
     private static SessionInfo waitForEnd(String id, ApiClient client) throws IOException {

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.base.json.Json;
@@ -19,7 +18,6 @@ import org.carrel.web.api.TokenAnswer;
 import org.carrel.web.api.TokenInfo;
 import org.carrel.web.api.TokenRequest;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Implements `carrel token`, which creates, lists and revokes API tokens.
@@ -32,11 +30,7 @@ import picocli.CommandLine.Option;
                     + " Alternatively, use --browser to approve the request in your browser."
         },
         footer = {"", "Example:", "  carrel token --user ada --expires 30d --save"})
-public final class TokenCommand implements Callable<Integer> {
-    private final CommandEnvironment environment;
-
-    @Mixin
-    ServerOptions server = new ServerOptions();
+public final class TokenCommand extends ApiCommand {
 
     @Option(
             names = "--user",
@@ -75,40 +69,36 @@ public final class TokenCommand implements Callable<Integer> {
     @Option(names = "--revoke", paramLabel = "ID", description = "Revoke the token with this ID.")
     Optional<String> revoke = Optional.empty();
 
-    public TokenCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, CommandException, InterruptedException {
         if (list) return list();
         if (revoke.isPresent()) return revoke(revoke.get());
-        ServerAddress address = server.address(environment);
-        ServerOptions.warnIfUnencrypted(address, environment);
+        ServerAddress address = server.address(environment());
+        ServerOptions.warnIfUnencrypted(address, environment());
         TokenRequest request = new TokenRequest(
                 scopes.isEmpty() ? null : scopes,
                 expires.map(TokenCommand::parseSeconds).orElse(null),
                 null);
         TokenAnswer created = browser
-                ? new BrowserTokenFlow(server, environment).requestToken(address, request)
+                ? new BrowserTokenFlow(server, environment()).requestToken(address, request)
                 : createWithPassword(address, request);
-        if (!save) environment.out().println(server.json ? Json.pretty(created) : created.token());
+        if (!save) println(server.json ? Json.pretty(created) : created.token());
         else save(created);
         return ExitCode.OK.code();
     }
 
     private TokenAnswer createWithPassword(ServerAddress address, TokenRequest request)
             throws IOException, CommandException {
-        String name = user.or(() -> environment.variable("USER"))
+        String name = user.or(() -> environment().variable("USER"))
                 .orElseThrow(() -> new CommandException(
                         ExitCode.USAGE, "Could not determine your user name. Specify it with --user."));
-        String password = environment
+        String password = environment()
                 .promptSecret()
                 .apply("Password for " + name + ": ")
                 .filter(text -> !text.isEmpty())
                 .orElseThrow(() -> new CommandException(ExitCode.USAGE, "A password is required."));
         ApiClient client =
-                server.configureTrust(ApiClient.withPassword(address, name, password.toCharArray()), environment);
+                server.configureTrust(ApiClient.withPassword(address, name, password.toCharArray()), environment());
         try {
             return client.post(ApiProtocol.TOKENS, request, TokenAnswer.class);
         } catch (ApiException refused) {
@@ -123,29 +113,23 @@ public final class TokenCommand implements Callable<Integer> {
     }
 
     private void save(TokenAnswer created) throws IOException {
-        Path file = ServerOptions.tokenFile(environment);
+        Path file = ServerOptions.tokenFile(environment());
         Path directory = file.toAbsolutePath().getParent();
         if (directory == null) throw new IOException("Could not determine the parent directory of " + file);
         Files.createDirectories(directory);
         AtomicFile.replace(file, (created.token() + "\n").getBytes(StandardCharsets.US_ASCII));
-        if (server.json)
-            environment.out().println(Json.pretty(Map.of("file", file.toString(), "expires", created.expires())));
-        else
-            environment
-                    .out()
-                    .println("Saved the token to " + file + ". The token expires at " + created.expires() + ".");
+        if (server.json) printJson(Map.of("file", file.toString(), "expires", created.expires()));
+        else println("Saved the token to " + file + ". The token expires at " + created.expires() + ".");
     }
 
     private int list() throws IOException {
-        List<TokenInfo> tokens = server.client(environment).list(ApiProtocol.TOKENS, TokenInfo.class);
-        if (server.json) environment.out().println(Json.pretty(Map.of("items", tokens)));
-        else if (tokens.isEmpty()) environment.out().println("You have no tokens.");
+        List<TokenInfo> tokens = client().list(ApiProtocol.TOKENS, TokenInfo.class);
+        if (server.json) printJsonItems(tokens);
+        else if (tokens.isEmpty()) println("You have no tokens.");
         else
-            Formatting.table(
-                            List.of("ID", "SCOPES", "MADE", "EXPIRES"),
-                            tokens.stream().map(this::row).toList(),
-                            environment.colours())
-                    .forEach(environment.out()::println);
+            printTable(
+                    List.of("ID", "SCOPES", "MADE", "EXPIRES"),
+                    tokens.stream().map(this::row).toList());
         return ExitCode.OK.code();
     }
 
@@ -153,16 +137,16 @@ public final class TokenCommand implements Callable<Integer> {
         return List.of(
                 token.id(),
                 String.join(",", token.scopes()),
-                Formatting.ago(token.created(), environment.clock().instant()),
-                Formatting.ago(token.expires(), environment.clock().instant()));
+                Formatting.ago(token.created(), now()),
+                Formatting.ago(token.expires(), now()));
     }
 
     private int revoke(String id) throws IOException, CommandException {
         if (!id.matches("[a-zA-Z0-9_-]{1,64}"))
             throw new CommandException(
                     ExitCode.USAGE, "Invalid token ID. To list your tokens, run: carrel token --list");
-        server.client(environment).delete(ApiProtocol.TOKENS + "/" + id);
-        if (!server.json) environment.out().println("Revoked the token.");
+        client().delete(ApiProtocol.TOKENS + "/" + id);
+        if (!server.json) println("Revoked the token.");
         return ExitCode.OK.code();
     }
 

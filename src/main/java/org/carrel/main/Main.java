@@ -46,17 +46,17 @@ public final class Main {
         FeatureSet features = Features.ALL;
         Runnable warmUp = () -> WarmCommand.warmUp(features);
         List<Subcommand> commands = new ArrayList<>(List.of(
-                new Subcommand("demo", CommandGroup.SERVER, 10, _ -> new DemoCommand(features, warmUp)),
-                new Subcommand("check", CommandGroup.SERVER, 20, _ -> new CheckCommand(features)),
-                new Subcommand("up", CommandGroup.SERVER, 30, _ -> new UpCommand(features, ahead, warmUp)),
-                new Subcommand("service", CommandGroup.SERVER, 40, _ -> new ServiceCommand()),
-                new Subcommand("upgrade", CommandGroup.SERVER, 50, _ -> new UpgradeCommand(features)),
-                new Subcommand("init", CommandGroup.SERVER, 80, _ -> new InitCommand()),
-                new Subcommand("join", CommandGroup.SERVER, 100, _ -> new JoinCommand(features)),
-                new Subcommand("accounts", CommandGroup.SERVER, 110, _ -> new AccountsCommand(features)),
-                new Subcommand("import", CommandGroup.SERVER, 120, _ -> new ImportCommand()),
-                Subcommand.unlisted("simulate", _ -> new SimulateCommand()),
-                Subcommand.unlisted("warm", _ -> new WarmCommand(features, commands(Optional.empty())))));
+                new Subcommand("demo", CommandGroup.SERVER, 10, () -> new DemoCommand(features, warmUp)),
+                new Subcommand("check", CommandGroup.SERVER, 20, () -> new CheckCommand(features)),
+                new Subcommand("up", CommandGroup.SERVER, 30, () -> new UpCommand(features, ahead, warmUp)),
+                new Subcommand("service", CommandGroup.SERVER, 40, ServiceCommand::new),
+                new Subcommand("upgrade", CommandGroup.SERVER, 50, () -> new UpgradeCommand(features)),
+                new Subcommand("init", CommandGroup.SERVER, 80, InitCommand::new),
+                new Subcommand("join", CommandGroup.SERVER, 100, () -> new JoinCommand(features)),
+                new Subcommand("accounts", CommandGroup.SERVER, 110, () -> new AccountsCommand(features)),
+                new Subcommand("import", CommandGroup.SERVER, 120, ImportCommand::new),
+                Subcommand.unlisted("simulate", SimulateCommand::new),
+                Subcommand.unlisted("warm", () -> new WarmCommand(features, commands(Optional.empty())))));
         commands.addAll(features.commands());
         return commands;
     }

@@ -59,7 +59,7 @@ final class EntryPoints {
             String... arguments)
             throws ReflectiveOperationException {
         List<Subcommand> commands = new ArrayList<>(Main.commands(Optional.empty()));
-        extra.forEach((name, command) -> commands.add(Subcommand.unlisted(name, _ -> command.get())));
+        extra.forEach((name, command) -> commands.add(Subcommand.unlisted(name, command)));
         CommandEnvironment environment = new CommandEnvironment(
                 output,
                 output,

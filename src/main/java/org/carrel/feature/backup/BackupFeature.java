@@ -44,7 +44,7 @@ public final class BackupFeature implements Feature {
     public List<Subcommand> commands(FeatureSet features) {
         return List.of(
                 new Subcommand("backup", CommandGroup.SERVER, 60, BackupCommand::new),
-                new Subcommand("restore", CommandGroup.SERVER, 70, _ -> new RestoreCommand(features)));
+                new Subcommand("restore", CommandGroup.SERVER, 70, () -> new RestoreCommand(features)));
     }
 
     @Override

@@ -7,20 +7,15 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import org.carrel.base.json.Json;
-import org.carrel.cli.CommandEnvironment;
+import org.carrel.cli.ApiCommand;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
-import org.carrel.cli.ServerOptions;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -38,11 +33,7 @@ import picocli.CommandLine.Parameters;
             "  carrel notice \"Maintenance today at 18:00. Please save your work.\" --until 20:00 --warning",
             "  carrel notice --end"
         })
-public final class NoticeCommand implements Callable<Integer> {
-    private final CommandEnvironment environment;
-
-    @Mixin
-    ServerOptions server = new ServerOptions();
+public final class NoticeCommand extends ApiCommand {
 
     @Parameters(paramLabel = "TEXT", arity = "0..1", description = "Text of the notice, up to 400 characters.")
     String text = "";
@@ -63,10 +54,6 @@ public final class NoticeCommand implements Callable<Integer> {
                     + " defined in the settings file are not affected.")
     boolean end;
 
-    public NoticeCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, CommandException {
         if (text.isBlank() && (warning || !until.isEmpty()) || end && !text.isBlank())
@@ -75,7 +62,7 @@ public final class NoticeCommand implements Callable<Integer> {
                     end
                             ? "--end cannot be used with a notice text."
                             : "--until and --warning require the text of the notice.");
-        ApiClient client = server.client(environment);
+        ApiClient client = client();
         if (end) end(client);
         else if (text.isBlank()) list(client.list(ApiProtocol.NOTICES, NoticeInfo.class));
         else announce(client);
@@ -85,21 +72,19 @@ public final class NoticeCommand implements Callable<Integer> {
     private void announce(ApiClient client) throws IOException, CommandException {
         NoticeInfo notice = new NoticeInfo(text.strip(), null, warning ? "warning" : "info", null, parseUntil());
         NoticeInfo response = client.post(ApiProtocol.NOTICES, notice, NoticeInfo.class);
-        if (server.json) environment.out().println(Json.pretty(response));
-        else environment.out().println("The notice is now shown to all users" + expirySuffix(response) + ".");
+        if (server.json) printJson(response);
+        else println("The notice is now shown to all users" + expirySuffix(response) + ".");
     }
 
     private void end(ApiClient client) throws IOException {
         client.delete(ApiProtocol.NOTICES);
-        if (!server.json) environment.out().println("Removed the notice.");
+        if (!server.json) println("Removed the notice.");
     }
 
     private void list(List<NoticeInfo> notices) {
-        if (server.json) environment.out().println(Json.pretty(Map.of("items", notices)));
-        else if (notices.isEmpty()) environment.out().println("There are no active notices.");
-        else
-            for (NoticeInfo notice : notices)
-                environment.out().println(Formatting.clean(notice.text()) + expirySuffix(notice));
+        if (server.json) printJsonItems(notices);
+        else if (notices.isEmpty()) println("There are no active notices.");
+        else for (NoticeInfo notice : notices) println(Formatting.clean(notice.text()) + expirySuffix(notice));
     }
 
     private static String expirySuffix(NoticeInfo notice) {
@@ -111,7 +96,7 @@ public final class NoticeCommand implements Callable<Integer> {
     /// Parses the `--until` option. A time without a date means the next occurrence of that time.
     private @Nullable Instant parseUntil() throws CommandException {
         if (until.isEmpty()) return null;
-        LocalDateTime now = LocalDateTime.ofInstant(environment.clock().instant(), ZoneId.systemDefault());
+        LocalDateTime now = LocalDateTime.ofInstant(now(), ZoneId.systemDefault());
         try {
             LocalDateTime end = until.length() > 5
                     ? LocalDateTime.parse(until.replace(' ', 'T'))

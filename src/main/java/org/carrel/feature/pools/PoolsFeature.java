@@ -57,9 +57,9 @@ public final class PoolsFeature implements Feature {
     public List<Subcommand> commands(FeatureSet features) {
         return List.of(
                 new Subcommand("pools", CommandGroup.ADMINISTRATORS, 110, PoolsCommand::new),
-                new Subcommand("pool", CommandGroup.ADMINISTRATORS, 120, PoolCommand::buildCommandLine),
-                Subcommand.unlisted("inside", _ -> new InsideCommand()),
-                Subcommand.unlisted("import pool-env", _ -> new ImportPoolEnvCommand()));
+                new Subcommand("pool", CommandGroup.ADMINISTRATORS, 120, PoolCommand::new),
+                Subcommand.unlisted("inside", InsideCommand::new),
+                Subcommand.unlisted("import pool-env", ImportPoolEnvCommand::new));
     }
 
     @Override

@@ -34,7 +34,7 @@ public final class PublishingFeature implements Feature {
     public List<Subcommand> commands(FeatureSet features) {
         return List.of(
                 new Subcommand("publish", CommandGroup.PUBLISHERS, 10, PublishCommand::new),
-                new Subcommand("published", CommandGroup.PUBLISHERS, 20, PublishedCommand::commandLine));
+                new Subcommand("published", CommandGroup.PUBLISHERS, 20, PublishedCommand::new));
     }
 
     @Override

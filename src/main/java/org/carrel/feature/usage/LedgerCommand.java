@@ -11,18 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import org.carrel.base.json.Json;
-import org.carrel.cli.CommandEnvironment;
+import org.carrel.cli.ApiCommand;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
-import org.carrel.cli.ServerOptions;
 import org.carrel.feature.usage.UsageInfo.Line;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Implements `carrel ledger`, which prints a usage report.
@@ -39,16 +35,11 @@ import picocli.CommandLine.Option;
             "  carrel ledger --by group --from 2026-11-01 --to 2026-11-30",
             "  carrel ledger --by user --step month --from 2026-01-01 --csv > year.csv"
         })
-public final class LedgerCommand implements Callable<Integer> {
+public final class LedgerCommand extends ApiCommand {
     private static final String CSV_HEADER =
             "name,from,until,waiting_seconds,booting_seconds,warm_seconds,used_seconds,"
                     + "idle_seconds,cpu_seconds,memory_gib_hours,money,starts,waited_seconds";
     private static final DateTimeFormatter DAY = DateTimeFormatter.ofPattern("yyyy-MM-dd", Locale.ROOT);
-
-    private final CommandEnvironment environment;
-
-    @Mixin
-    ServerOptions server = new ServerOptions();
 
     @Option(
             names = "--by",
@@ -87,24 +78,18 @@ public final class LedgerCommand implements Callable<Integer> {
     @Option(names = "--csv", description = "Print the report as CSV.")
     boolean csv;
 
-    public LedgerCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, CommandException {
         if (csv && server.json) throw new CommandException(ExitCode.USAGE, "--csv and --json cannot be used together.");
-        ApiClient client = server.client(environment);
-        boolean ownOnly = user.isEmpty() && !server.canSeeAllUsers(client, environment);
+        ApiClient client = client();
+        boolean ownOnly = user.isEmpty() && !server.canSeeAllUsers(client, environment());
         UsageInfo usage = client.get(ApiProtocol.USAGE + parameters(), UsageInfo.class);
-        if (server.json) environment.out().println(Json.pretty(usage));
-        else if (csv) printCsv(usage, environment.out());
+        if (server.json) printJson(usage);
+        else if (csv) printCsv(usage, environment().out());
         else printTable(usage, ownOnly ? "You have no usage in this period." : "No usage was recorded in this period.");
         if (!usage.silent().isEmpty())
-            environment
-                    .err()
-                    .println("warning: the report is incomplete because these nodes did not respond: "
-                            + Formatting.clean(String.join(", ", usage.silent())));
+            printlnError("warning: the report is incomplete because these nodes did not respond: "
+                    + Formatting.clean(String.join(", ", usage.silent())));
         return ExitCode.OK.code();
     }
 
@@ -136,11 +121,9 @@ public final class LedgerCommand implements Callable<Integer> {
         List<List<String>> rows = new ArrayList<>();
         ZoneId zone = ZoneId.of(usage.zone());
         for (Line line : usage.items()) rows.add(row(line, zone, hasSteps, hasMoney));
-        environment
-                .out()
-                .println(day(usage.from(), zone) + " to " + day(usage.until().minusMillis(1), zone));
-        if (rows.isEmpty()) environment.out().println(emptyMessage);
-        else Formatting.table(titles, rows, false).forEach(environment.out()::println);
+        println(day(usage.from(), zone) + " to " + day(usage.until().minusMillis(1), zone));
+        if (rows.isEmpty()) println(emptyMessage);
+        else Formatting.table(titles, rows, false).forEach(environment().out()::println);
     }
 
     private static List<String> row(Line line, ZoneId zone, boolean hasSteps, boolean hasMoney) {

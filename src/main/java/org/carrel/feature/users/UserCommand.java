@@ -6,24 +6,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.carrel.base.json.Json;
+import org.carrel.cli.ApiCommand;
 import org.carrel.cli.CommandEnvironment;
 import org.carrel.cli.CommandException;
+import org.carrel.cli.CommandWithSubcommands;
+import org.carrel.cli.ConsoleCommand;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
-import org.carrel.cli.ServerOptions;
 import org.carrel.cli.TokenCommand;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.PasswordRequest;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// Implements `carrel user` and its subcommands, which manage the user registry.
 @Command(
@@ -32,6 +30,20 @@ import picocli.CommandLine.Spec;
             "Manage users.",
             "These commands change the user registry, which is shared by all"
                     + " nodes of the cluster. They do not edit the users file."
+        },
+        subcommands = {
+            UserCommand.Listing.class,
+            UserCommand.Add.class,
+            UserImportCommand.class,
+            UserLinksCommand.class,
+            UserCommand.Invite.class,
+            UserCommand.Groups.class,
+            UserCommand.Password.class,
+            UserCommand.SignOut.class,
+            UserCommand.Disable.class,
+            UserCommand.Enable.class,
+            UserCommand.Remove.class,
+            UserCommand.HandOver.class
         },
         synopsisSubcommandLabel = "COMMAND",
         footer = {
@@ -42,36 +54,7 @@ import picocli.CommandLine.Spec;
             "",
             "For help on a command, run: carrel user COMMAND --help"
         })
-public final class UserCommand implements Runnable {
-    @Spec
-    CommandSpec spec = CommandSpec.create();
-
-    private final CommandEnvironment environment;
-
-    private UserCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
-    public static CommandLine commandLine(CommandEnvironment environment) {
-        return new CommandLine(new UserCommand(environment))
-                .addSubcommand("list", new Listing(environment))
-                .addSubcommand("add", new Add(environment))
-                .addSubcommand("import", new UserImportCommand(environment))
-                .addSubcommand("links", new UserLinksCommand(environment))
-                .addSubcommand("invite", new Invite(environment))
-                .addSubcommand("groups", new Groups(environment))
-                .addSubcommand("password", new Password(environment))
-                .addSubcommand("sign-out", new SignOut(environment))
-                .addSubcommand("disable", new Disable(environment))
-                .addSubcommand("enable", new Enable(environment))
-                .addSubcommand("remove", new Remove(environment))
-                .addSubcommand("hand-over", new HandOver(environment));
-    }
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(environment.out());
-    }
+public final class UserCommand extends CommandWithSubcommands {
 
     private static String path(String user) throws CommandException {
         if (!user.matches("[a-z0-9_][a-z0-9_.@-]{0,63}"))
@@ -102,33 +85,21 @@ public final class UserCommand implements Runnable {
             name = "list",
             description = "List all users, including disabled users.",
             footer = {"", "Example:", "  carrel user list"})
-    static final class Listing implements Callable<Integer> {
-        private final CommandEnvironment environment;
-
-        @Mixin
-        ServerOptions server = new ServerOptions();
-
-        Listing(CommandEnvironment environment) {
-            this.environment = environment;
-        }
+    static final class Listing extends ApiCommand {
 
         @Override
         public Integer call() throws IOException {
-            List<UserInfo> users = server.client(environment).list(ApiProtocol.USERS, UserInfo.class);
-            if (server.json) environment.out().println(Json.pretty(Map.of("items", users)));
+            List<UserInfo> users = client().list(ApiProtocol.USERS, UserInfo.class);
+            if (server.json) printJsonItems(users);
             else
-                Formatting.table(
-                                List.of("USER", "STATE", "FROM", "GROUPS", "LAST SEEN", "NAME"),
-                                users.stream().map(this::row).toList(),
-                                environment.colours())
-                        .forEach(environment.out()::println);
+                printTable(
+                        List.of("USER", "STATE", "FROM", "GROUPS", "LAST SEEN", "NAME"),
+                        users.stream().map(this::row).toList());
             return ExitCode.OK.code();
         }
 
         private List<String> row(UserInfo user) {
-            String seen = user.seen() == null
-                    ? ""
-                    : Formatting.ago(user.seen(), environment.clock().instant());
+            String seen = user.seen() == null ? "" : Formatting.ago(user.seen(), now());
             return List.of(
                     user.user(),
                     user.state(),
@@ -140,37 +111,30 @@ public final class UserCommand implements Runnable {
     }
 
     /// The base class of the subcommands that modify users and therefore require the caller's password.
-    abstract static class Change implements Callable<Integer> {
-        final CommandEnvironment environment;
+    abstract static class Change extends ConsoleCommand {
 
         @Mixin
         PasswordAuthOptions server = new PasswordAuthOptions();
 
-        Change(CommandEnvironment environment) {
-            this.environment = environment;
-        }
-
         /// Prints the response as JSON if `--json` is set, and the human-readable message otherwise.
         void printResult(Object response, String message) {
-            environment.out().println(server.options.json ? Json.pretty(response) : Formatting.clean(message));
+            println(server.options.json ? Json.pretty(response) : Formatting.clean(message));
         }
 
         void printInvitation(UserInvitation invitation, String summary) {
-            if (server.options.json) environment.out().println(Json.pretty(invitation));
-            else if (invitation.link() == null) environment.out().println(summary + ".");
+            if (server.options.json) printJson(invitation);
+            else if (invitation.link() == null) println(summary + ".");
             else {
-                environment.out().println(invitation.link());
-                environment
-                        .err()
-                        .println(summary + ". Send this link to "
-                                + invitation.user().user()
-                                + " so that they can set a password. The link expires at " + invitation.expires()
-                                + ". Anyone who has the link can sign in as this user.");
+                println(invitation.link());
+                printlnError(summary + ". Send this link to "
+                        + invitation.user().user()
+                        + " so that they can set a password. The link expires at " + invitation.expires()
+                        + ". Anyone who has the link can sign in as this user.");
             }
         }
 
         <T> T send(PasswordAuthOptions.Request<T> request) throws IOException, CommandException {
-            return server.send(environment, true, request);
+            return server.send(environment(), true, request);
         }
     }
 
@@ -178,10 +142,6 @@ public final class UserCommand implements Runnable {
     abstract static class SingleUserChange extends Change {
         @Parameters(index = "0", paramLabel = "USER", description = "User name, as shown by `carrel user list`.")
         String user = "";
-
-        SingleUserChange(CommandEnvironment environment) {
-            super(environment);
-        }
     }
 
     @Command(
@@ -202,14 +162,10 @@ public final class UserCommand implements Runnable {
                         + " password is read from the prompt or from standard input.")
         boolean password;
 
-        Add(CommandEnvironment environment) {
-            super(environment);
-        }
-
         @Override
         public Integer call() throws IOException, CommandException {
             path(user);
-            String chosen = password ? promptNewPassword(environment, user) : null;
+            String chosen = password ? promptNewPassword(environment(), user) : null;
             UserInvitation invitation = send(client ->
                     client.post(ApiProtocol.USERS, new NewUserRequest(user, groups, chosen), UserInvitation.class));
             printInvitation(invitation, "Added " + user);
@@ -261,10 +217,6 @@ public final class UserCommand implements Runnable {
         @Option(names = "--end", description = "Revoke all existing sign-up links for the group.")
         boolean end;
 
-        Invite(CommandEnvironment environment) {
-            super(environment);
-        }
-
         @Override
         public Integer call() throws IOException, CommandException {
             if (user.isEmpty() == group.isEmpty())
@@ -286,12 +238,10 @@ public final class UserCommand implements Runnable {
                     send(client -> client.post(ApiProtocol.OPEN_INVITATIONS, request, OpenInvitation.class));
             printResult(invitation, invitation.link());
             if (!server.options.json)
-                environment
-                        .err()
-                        .println("Anyone who has this link can create an account in the group " + group
-                                + ". The link expires at " + invitation.expires() + ", or as soon as the group has "
-                                + maxMembers
-                                + " members.");
+                printlnError("Anyone who has this link can create an account in the group " + group
+                        + ". The link expires at " + invitation.expires() + ", or as soon as the group has "
+                        + maxMembers
+                        + " members.");
             return ExitCode.OK.code();
         }
 
@@ -327,14 +277,10 @@ public final class UserCommand implements Runnable {
                 description = "Remove the user from this group. Can be repeated.")
         List<String> remove = List.of();
 
-        Groups(CommandEnvironment environment) {
-            super(environment);
-        }
-
         @Override
         public Integer call() throws IOException, CommandException {
             String path = path(user) + "/groups";
-            UserInfo current = findUser(server.options.client(environment));
+            UserInfo current = findUser(server.options.client(environment()));
             if (!add.isEmpty() || !remove.isEmpty()) {
                 GroupsRequest request = new GroupsRequest(add, remove);
                 current = send(client -> client.post(path, request, UserInfo.class));
@@ -368,17 +314,13 @@ public final class UserCommand implements Runnable {
                 description = "User whose password you want to change (default: yourself).")
         String user = "";
 
-        Password(CommandEnvironment environment) {
-            super(environment);
-        }
-
         @Override
         public Integer call() throws IOException, CommandException {
             if (user.isEmpty()) {
-                server.send(environment, false, client -> {
+                server.send(environment(), false, client -> {
                     client.post(
                             ApiProtocol.OWN_PASSWORD,
-                            new PasswordRequest(promptNewPassword(environment, "your account")));
+                            new PasswordRequest(promptNewPassword(environment(), "your account")));
                     return user;
                 });
                 printResult(
@@ -388,7 +330,7 @@ public final class UserCommand implements Runnable {
             }
             String path = path(user) + "/password";
             UserInfo current = send(client ->
-                    client.post(path, new PasswordRequest(promptNewPassword(environment, user)), UserInfo.class));
+                    client.post(path, new PasswordRequest(promptNewPassword(environment(), user)), UserInfo.class));
             printResult(current, "Changed the password. " + user + " is now signed out of all browsers.");
             return ExitCode.OK.code();
         }
@@ -400,9 +342,6 @@ public final class UserCommand implements Runnable {
                     + " tokens and running app sessions are not affected.",
             footer = {"", "Example:", "  carrel user sign-out ada"})
     static final class SignOut extends SingleUserChange {
-        SignOut(CommandEnvironment environment) {
-            super(environment);
-        }
 
         @Override
         public Integer call() throws IOException, CommandException {
@@ -421,9 +360,6 @@ public final class UserCommand implements Runnable {
             description = "Disable a user immediately. The user's app sessions keep running.",
             footer = {"", "Example:", "  carrel user disable ada"})
     static final class Disable extends SingleUserChange {
-        Disable(CommandEnvironment environment) {
-            super(environment);
-        }
 
         @Override
         public Integer call() throws IOException, CommandException {
@@ -440,9 +376,6 @@ public final class UserCommand implements Runnable {
             description = "Enable a disabled user.",
             footer = {"", "Example:", "  carrel user enable ada"})
     static final class Enable extends SingleUserChange {
-        Enable(CommandEnvironment environment) {
-            super(environment);
-        }
 
         @Override
         public Integer call() throws IOException, CommandException {
@@ -471,16 +404,12 @@ public final class UserCommand implements Runnable {
         @Option(names = "--yes", description = "Skip the confirmation prompt.")
         boolean yes;
 
-        Remove(CommandEnvironment environment) {
-            super(environment);
-        }
-
         @Override
         public Integer call() throws IOException, CommandException {
             List<String> paths = new ArrayList<>();
             for (String user : users) paths.add(path(user));
             String names = String.join(", ", users);
-            if (!yes && !environment.confirm("Remove " + names + "? Removed users can no longer sign in. [y/N] "))
+            if (!yes && !environment().confirm("Remove " + names + "? Removed users can no longer sign in. [y/N] "))
                 throw new CommandException(
                         ExitCode.FAILED, "No users were removed. To skip the confirmation prompt, use --yes.");
             send(client -> {
@@ -510,10 +439,6 @@ public final class UserCommand implements Runnable {
 
         @Parameters(index = "1", paramLabel = "USER", description = "The user who receives the files and apps.")
         String recipient = "";
-
-        HandOver(CommandEnvironment environment) {
-            super(environment);
-        }
 
         @Override
         public Integer call() throws IOException, CommandException {

@@ -10,10 +10,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Callable;
-import org.carrel.base.json.Json;
-import org.carrel.cli.CommandEnvironment;
 import org.carrel.cli.CommandException;
+import org.carrel.cli.ConsoleCommand;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.feature.users.roster.RosterInfo;
@@ -39,10 +37,8 @@ import picocli.CommandLine.Parameters;
             "  carrel user import class.csv --group stats",
             "  carrel user import class.csv --yes --csv > links.csv"
         })
-final class UserImportCommand implements Callable<Integer> {
+final class UserImportCommand extends ConsoleCommand {
     private static final int MAX_FILE_BYTES = 1 << 20;
-
-    private final CommandEnvironment environment;
 
     @Mixin
     PasswordAuthOptions server = new PasswordAuthOptions();
@@ -68,30 +64,27 @@ final class UserImportCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "Skip the confirmation prompt.")
     boolean yes;
 
-    UserImportCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, CommandException {
         byte[] content = read(file);
-        return server.send(environment, true, client -> previewAndImport(client, content));
+        return server.send(environment(), true, client -> previewAndImport(client, content));
     }
 
     private int previewAndImport(ApiClient client, byte[] content) throws IOException, CommandException {
         RosterInfo plan = send(client, content, "");
         RosterPreview preview = new RosterPreview(plan);
-        if (!server.options.json) preview.lines(environment.colours()).forEach(environment.err()::println);
+        if (!server.options.json)
+            preview.lines(environment().colours()).forEach(environment().err()::println);
         if (preview.changes() == 0 && !(preview.invited() > 0 && confirm("Create new invitation links?"))) {
-            if (server.options.json) environment.out().println(Json.pretty(plan));
-            else environment.err().println("There are no changes to import.");
+            if (server.options.json) printJson(plan);
+            else printlnError("There are no changes to import.");
             return ExitCode.OK.code();
         }
         if (preview.changes() > 0 && !confirm("Import these users?"))
             throw new CommandException(
                     ExitCode.FAILED, "No users were imported. To skip the confirmation prompt, use --yes.");
         RosterInfo result = apply(client, content);
-        if (server.options.json) environment.out().println(Json.pretty(result));
+        if (server.options.json) printJson(result);
         else report(plan, result);
         return ExitCode.OK.code();
     }
@@ -104,17 +97,14 @@ final class UserImportCommand implements Callable<Integer> {
     }
 
     private boolean confirm(String question) {
-        return yes || environment.confirm(question + " [y/N] ");
+        return yes || environment().confirm(question + " [y/N] ");
     }
 
     private RosterInfo apply(ApiClient client, byte[] content) throws IOException {
         try {
             return mail ? applyAndMail(client, content) : send(client, content, "apply=true");
         } catch (IOException interrupted) {
-            environment
-                    .err()
-                    .println(
-                            "The import may be incomplete. Run the same command again to finish it and to get the links.");
+            printlnError("The import may be incomplete. Run the same command again to finish it and to get the links.");
             throw interrupted;
         }
     }
@@ -126,7 +116,7 @@ final class UserImportCommand implements Callable<Integer> {
         RosterInfo last = first;
         Set<String> mailed = new HashSet<>();
         while (mailed.addAll(usersWithLink(last, true)) && Objects.requireNonNullElse(last.unsent(), 0) > 0) {
-            environment.err().println("Emails left to send: " + last.unsent() + ".");
+            printlnError("Emails left to send: " + last.unsent() + ".");
             last = send(client, content, "apply=true&mail=true");
         }
         List<RosterLine> lines = first.items().stream()
@@ -150,24 +140,18 @@ final class UserImportCommand implements Callable<Integer> {
                         .map(it -> new InvitationLink(it.user(), it.name(), it.link(), it.email(), it.expires()))
                         .toList(),
                 csv,
-                environment);
+                environment());
         Set<RosterLine> announced = Set.copyOf(plan.items());
         for (RosterLine line : result.items())
             if (line.why() != null && !announced.contains(line))
-                environment
-                        .err()
-                        .println(Formatting.clean("Line " + line.line() + " was skipped: " + line.why() + "."));
+                printlnError(Formatting.clean("Line " + line.line() + " was skipped: " + line.why() + "."));
         if (!mail) return;
-        environment
-                .err()
-                .println("Links emailed now or in the last hour: "
-                        + usersWithLink(result, true).size() + ".");
+        printlnError("Links emailed now or in the last hour: "
+                + usersWithLink(result, true).size() + ".");
         List<String> unsent = usersWithLink(result, false);
         if (!unsent.isEmpty())
-            environment
-                    .err()
-                    .println(Formatting.clean("Links that could not be emailed: " + unsent.size() + " ("
-                            + String.join(", ", unsent) + "). Run the command again, or send these links yourself."));
+            printlnError(Formatting.clean("Links that could not be emailed: " + unsent.size() + " ("
+                    + String.join(", ", unsent) + "). Run the command again, or send these links yourself."));
     }
 
     private static byte[] read(Path file) throws IOException, CommandException {

@@ -6,10 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import org.carrel.base.json.Json;
-import org.carrel.cli.CommandEnvironment;
 import org.carrel.cli.CommandException;
+import org.carrel.cli.ConsoleCommand;
 import org.carrel.cli.ExitCode;
 import org.carrel.web.api.ApiProtocol;
 import picocli.CommandLine.Command;
@@ -24,8 +22,7 @@ import picocli.CommandLine.Option;
             "Administrators are left out. Earlier links stay valid."
         },
         footer = {"", "Example:", "  carrel user links --group stats --csv > links.csv"})
-final class UserLinksCommand implements Callable<Integer> {
-    private final CommandEnvironment environment;
+final class UserLinksCommand extends ConsoleCommand {
 
     @Mixin
     PasswordAuthOptions server = new PasswordAuthOptions();
@@ -38,23 +35,19 @@ final class UserLinksCommand implements Callable<Integer> {
 
     record Response(List<UserInvitation> items) {}
 
-    UserLinksCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, CommandException {
         String query = group.map(name -> "?group=" + URLEncoder.encode(name, StandardCharsets.UTF_8))
                 .orElse("");
         Response response = server.send(
-                environment,
+                environment(),
                 true,
                 client -> client.post(ApiProtocol.INVITATION_LINKS + query, Map.of(), Response.class));
-        if (server.options.json) environment.out().println(Json.pretty(response));
+        if (server.options.json) printJson(response);
         else
             InvitationLink.print(
-                    response.items().stream().map(UserLinksCommand::link).toList(), csv, environment);
-        if (response.items().isEmpty()) environment.err().println("No users are waiting for an invitation.");
+                    response.items().stream().map(UserLinksCommand::link).toList(), csv, environment());
+        if (response.items().isEmpty()) printlnError("No users are waiting for an invitation.");
         return ExitCode.OK.code();
     }
 

@@ -16,7 +16,7 @@ import org.carrel.server.WebServices;
 public final class UsersFeature implements Feature {
     @Override
     public List<Subcommand> commands(FeatureSet features) {
-        return List.of(new Subcommand("user", CommandGroup.ADMINISTRATORS, 10, UserCommand::commandLine));
+        return List.of(new Subcommand("user", CommandGroup.ADMINISTRATORS, 10, UserCommand::new));
     }
 
     @Override

@@ -16,6 +16,7 @@ import org.carrel.server.Privileges;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/// Implements `carrel accounts`, which transfers users' files to their Linux accounts.
 @Command(
         name = "accounts",
         description = {
@@ -69,21 +70,12 @@ public final class AccountsCommand implements Callable<Integer> {
                     "Next: run `carrel accounts --adopt` to transfer these files to the accounts listed above.");
             return 0;
         }
-        if (!yes && !confirm(CommandEnvironment.ofThisProcess(List::of)))
+        String question = "Transfer these files to the accounts listed above? [y/N] ";
+        if (!yes && !CommandEnvironment.ofThisProcess(List::of).confirm(question))
             throw new IOException("nothing was changed because the transfer was not"
                     + " confirmed; use --yes to skip the confirmation");
         for (Change change : pending) handover.apply(change);
         System.out.println("Files transferred. New sessions of these users will run under their Linux accounts.");
         return 0;
-    }
-
-    private static boolean confirm(CommandEnvironment environment) {
-        return environment.terminal()
-                && environment
-                        .prompt()
-                        .apply("Transfer these files to the accounts listed above? [y/N] ")
-                        .map(String::strip)
-                        .filter(answer -> answer.equalsIgnoreCase("y") || answer.equalsIgnoreCase("yes"))
-                        .isPresent();
     }
 }

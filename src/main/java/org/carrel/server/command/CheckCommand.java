@@ -41,6 +41,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/// Implements `carrel check`. It supplies the checks of this machine to [SettingsCheck].
 @Command(
         name = "check",
         description = "Check the settings without starting Carrel. The exit"

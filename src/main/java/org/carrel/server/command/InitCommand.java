@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/// Implements `carrel init`, which creates a cluster key.
 @Command(
         name = "init",
         description = {

@@ -27,6 +27,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/// Implements `carrel join`, which adds this machine to a cluster.
 @Command(
         name = "join",
         description = {

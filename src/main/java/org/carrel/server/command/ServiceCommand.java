@@ -5,27 +5,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.carrel.cli.CommandWithSubcommands;
 import org.carrel.server.Privileges;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
+/// Implements `carrel service`, which manages the systemd service.
 @Command(
         name = "service",
         description = "Start Carrel at boot, with systemd or an init script.",
         subcommands = {ServiceCommand.Install.class, ServiceCommand.Uninstall.class},
         footer = {"", "Example:", "  sudo carrel service install"})
-public final class ServiceCommand implements Runnable {
-    @Spec
-    private @Nullable CommandSpec spec;
-
-    @Override
-    public void run() {
-        if (spec != null) spec.commandLine().usage(System.out);
-    }
+public final class ServiceCommand extends CommandWithSubcommands {
 
     enum Init {
         systemd,

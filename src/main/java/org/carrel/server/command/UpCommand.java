@@ -24,6 +24,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/// Implements `carrel up`, which runs the server.
 @Command(
         name = "up",
         description = "Start Carrel on this machine with the settings in carrel.yaml.",

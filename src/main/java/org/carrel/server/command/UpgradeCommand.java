@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/// Implements `carrel upgrade`, which starts a new process that takes over from the running one.
 @Command(
         name = "upgrade",
         description = {

@@ -41,6 +41,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/// Implements `carrel demo`, which runs one or more nodes with generated settings.
 @Command(
         name = "demo",
         description = {
@@ -189,7 +190,7 @@ public final class DemoCommand implements Callable<Integer> {
         if (me.isFirst() && !from.hasPredecessor()) rserve = rserve.checkPort(DemoCommand::print);
         demo = rserve.applyTo(demo, me);
         if (rserve.requested() && me.isFirst()) rserveProblem(demo, kinds).ifPresent(DemoCommand::print);
-        demo = new DemoSettings(adjustSettings(demo.settings(), kinds), demo.accounts(), demo.password());
+        demo = new DemoSettings(adjustSettings(demo.settings(), kinds), demo.password());
         Optional<Path> home = CarrelInstallation.home();
         if (home.isPresent() && me.isFirst()) demo.copyApps(home.get().resolve("demo/apps"));
         DemoNodes others = new DemoNodes(

@@ -44,8 +44,7 @@ import org.carrel.domain.user.UserId;
 ///
 /// The Shiny apps are copied to the demo's own `apps/` directory, so that sessions can read them regardless of the
 /// checkout's permissions. A directory that the user adds to `apps/` also becomes an app.
-/// @param accounts the demo accounts, which all use `password`
-public record DemoSettings(Settings settings, List<Account> accounts, String password) {
+public record DemoSettings(Settings settings, String password) {
     /// The node whose directory holds the files that all nodes share.
     private static final String FIRST_NODE = "n1";
 
@@ -69,8 +68,11 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
     /// loopback and throttles sign-in attempts.
     private static final int PASSWORD_WORD_COUNT = 4;
 
-    public DemoSettings {
-        accounts = List.copyOf(accounts);
+    public List<Account> accounts() {
+        return List.of(
+                new Account(new UserId("ada"), Set.of("users")),
+                new Account(new UserId("ben"), Set.of("users")),
+                new Account(new UserId("admin"), Set.of("users", "admin")));
     }
 
     /// Returns a copy that runs Rserve on each node. Only the first node opens the TCP front, because all nodes
@@ -88,14 +90,14 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
                         List.of(),
                         500L << 20)
                 .asService(new Service(List.of(), false, List.of(), false, 1, front)));
-        return new DemoSettings(settings.withApps(apps), accounts, password);
+        return new DemoSettings(settings.withApps(apps), password);
     }
 
     /// Returns a copy with the demo settings of all features.
     public DemoSettings withFeatures(SettingsSchema schema, DemoNode node) {
         Settings all = settings;
         for (SettingsSection<?> section : schema.sections()) all = section.addToDemo(all, node.isFirst());
-        return new DemoSettings(all, accounts, password);
+        return new DemoSettings(all, password);
     }
 
     /// Returns the app that `withRserve` added, if any.
@@ -156,13 +158,7 @@ public record DemoSettings(Settings settings, List<Account> accounts, String pas
                         Duration.ofSeconds(5), Settings.DEFAULT_UPGRADE_DRAIN, LogFormat.PLAIN, Optional.empty()),
                 new Settings.Catalog(apps, List.of(), GroupRules.NONE, Branding.DEFAULT),
                 Map.of());
-        return new DemoSettings(
-                settings,
-                List.of(
-                        new Account(new UserId("ada"), Set.of("users")),
-                        new Account(new UserId("ben"), Set.of("users")),
-                        new Account(new UserId("admin"), Set.of("users", "admin"))),
-                secret);
+        return new DemoSettings(settings, secret);
     }
 
     /// @param defaultPaths the current user's default paths

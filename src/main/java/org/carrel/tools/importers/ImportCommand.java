@@ -1,9 +1,7 @@
 package org.carrel.tools.importers;
 
-import org.jspecify.annotations.Nullable;
+import org.carrel.cli.CommandWithSubcommands;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /// Implements `carrel import`, which has a subcommand for each system whose configuration Carrel can convert.
 @Command(
@@ -18,12 +16,4 @@ import picocli.CommandLine.Spec;
             "  carrel import shiny-server /etc/shiny-server/shiny-server.conf -o carrel.yaml",
             "  carrel import pool-env .env"
         })
-public final class ImportCommand implements Runnable {
-    @Spec
-    private @Nullable CommandSpec spec;
-
-    @Override
-    public void run() {
-        if (spec != null) spec.commandLine().usage(System.out);
-    }
-}
+public final class ImportCommand extends CommandWithSubcommands {}

@@ -10,6 +10,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/// Implements `carrel import shinyproxy`. [ShinyProxyImporter] does the conversion.
 @Command(
         name = "shinyproxy",
         description = {

@@ -8,6 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+/// Implements `carrel import shiny-server`. [ShinyServerImporter] does the conversion.
 @Command(
         name = "shiny-server",
         description = {

@@ -189,7 +189,7 @@ public final class WarmCommand implements Callable<Integer> {
         DemoSettings defaults = DemoSettings.of(node, 0, Optional.of(PASSWORD), defaultPaths, machineSize, false)
                 .withFeatures(features.schema(), node);
         Settings settings = withTrainingAddresses(DemoCommand.withRunnableApps(defaults.settings(), kinds), node);
-        DemoSettings demo = new DemoSettings(settings, defaults.accounts(), defaults.password());
+        DemoSettings demo = new DemoSettings(settings, defaults.password());
         DemoCommand.writeUsers(demo, PasswordHash.of(PASSWORD));
         try (Launchers oneUid = Launchers.ofOneUid(settings);
                 Server server = new Server(

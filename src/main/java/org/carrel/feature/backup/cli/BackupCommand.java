@@ -8,14 +8,11 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.carrel.base.file.FileModes;
-import org.carrel.base.json.Json;
-import org.carrel.cli.CommandEnvironment;
+import org.carrel.cli.ApiCommand;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
-import org.carrel.cli.ServerOptions;
 import org.carrel.feature.backup.age.AgeOutputStream;
 import org.carrel.feature.backup.age.AgeRecipient;
 import org.carrel.feature.backup.service.BackupArchive;
@@ -24,7 +21,6 @@ import org.carrel.feature.backup.web.BackupPiece;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -48,14 +44,9 @@ import picocli.CommandLine.Parameters;
             "  sudo carrel backup lab.age --recipient age1qy8…",
             "  carrel backup --verify lab.age"
         })
-public final class BackupCommand implements Callable<Integer> {
+public final class BackupCommand extends ApiCommand {
     /// The number of bytes between two progress messages.
     private static final long PROGRESS_BYTES = 256L << 20;
-
-    private final CommandEnvironment environment;
-
-    @Mixin
-    ServerOptions server = new ServerOptions();
 
     @Parameters(
             paramLabel = "FILE",
@@ -87,14 +78,10 @@ public final class BackupCommand implements Callable<Integer> {
                     + " verify a backup that was made with --recipient.")
     Optional<Path> key = Optional.empty();
 
-    public BackupCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, InterruptedException, CommandException {
         List<String> missing = verify ? verify() : create();
-        for (String what : missing) environment.err().println("missing: " + Formatting.clean(what));
+        for (String what : missing) printlnError("missing: " + Formatting.clean(what));
         return missing.isEmpty() ? ExitCode.OK.code() : ExitCode.UNAVAILABLE.code();
     }
 
@@ -102,10 +89,10 @@ public final class BackupCommand implements Callable<Integer> {
         if (recipient.isPresent())
             throw new CommandException(
                     ExitCode.USAGE, "--verify needs the private key. Use --key FILE instead of --recipient.");
-        try (BackupFile backup = BackupFile.open(file, key, passphrase, environment)) {
+        try (BackupFile backup = BackupFile.open(file, key, passphrase, environment())) {
             BackupArchive.Checked archive = backup.verify();
-            if (server.json) printJson(archive.end().missing());
-            else BackupFile.describe(archive, environment.out());
+            if (server.json) printSummaryAsJson(archive.end().missing());
+            else BackupFile.describe(archive, environment().out());
             return archive.end().missing();
         }
     }
@@ -118,20 +105,18 @@ public final class BackupCommand implements Callable<Integer> {
             throw new CommandException(ExitCode.USAGE, "--recipient and --passphrase-file cannot be used together.");
         if (Files.exists(file))
             throw new CommandException(ExitCode.USAGE, file + " already exists. Choose another file name.");
-        ApiClient client = server.localClient(environment, "carrel backup");
+        ApiClient client = server.localClient(environment(), "carrel backup");
         AgeRecipient lock = recipient.isPresent()
                 ? AgeRecipient.of(recipient.get())
-                : AgeRecipient.ofPassphrase(Passphrase.choose(passphrase, environment));
+                : AgeRecipient.ofPassphrase(Passphrase.choose(passphrase, environment()));
         List<String> missing = write(client, lock);
-        if (server.json) printJson(missing);
-        else environment.out().println("Wrote " + file + " (" + Formatting.bytes(Files.size(file)) + ").");
+        if (server.json) printSummaryAsJson(missing);
+        else println("Wrote " + file + " (" + Formatting.bytes(Files.size(file)) + ").");
         return missing;
     }
 
-    private void printJson(List<String> missing) throws IOException {
-        environment
-                .out()
-                .println(Json.pretty(Map.of("file", file.toString(), "bytes", Files.size(file), "missing", missing)));
+    private void printSummaryAsJson(List<String> missing) throws IOException {
+        printJson(Map.of("file", file.toString(), "bytes", Files.size(file), "missing", missing));
     }
 
     /// The file gets its final name only when it is complete.
@@ -161,8 +146,8 @@ public final class BackupCommand implements Callable<Integer> {
             archive.write(piece.bytes());
             bytes += piece.bytes().length;
             if (piece.last()) return piece.missing();
-            if (environment.terminal() && bytes % PROGRESS_BYTES == 0 && piece.bytes().length > 0)
-                environment.err().println(Formatting.bytes(bytes) + " written so far");
+            if (environment().terminal() && bytes % PROGRESS_BYTES == 0 && piece.bytes().length > 0)
+                printlnError(Formatting.bytes(bytes) + " written so far");
         }
     }
 }

@@ -19,6 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/// Implements `carrel restore`, which restores one node from a backup.
 @Command(
         name = "restore",
         description = {
@@ -97,7 +98,7 @@ public final class RestoreCommand implements Callable<Integer> {
         NodeRestore.requireStopped(node);
         String question = "Restore node " + node.name() + " on this machine from the backup dated "
                 + archive.manifest().made() + "? [y/N] ";
-        if (!yes && !(environment.terminal() && confirm(environment, question)))
+        if (!yes && !environment.confirm(question))
             throw new IOException("nothing was restored because the restore was not"
                     + " confirmed; use --yes to skip the confirmation");
         try (NodeRestore restore = new NodeRestore(archive, node, also, keepSettings, features)) {
@@ -149,14 +150,5 @@ public final class RestoreCommand implements Callable<Integer> {
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
                         "the backup has no node named " + name.get() + "; it contains: " + names));
-    }
-
-    private static boolean confirm(CommandEnvironment environment, String question) {
-        return environment
-                .prompt()
-                .apply(question)
-                .map(String::strip)
-                .filter(answer -> answer.equalsIgnoreCase("y") || answer.equalsIgnoreCase("yes"))
-                .isPresent();
     }
 }

@@ -5,20 +5,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import org.carrel.base.json.Json;
-import org.carrel.cli.CommandEnvironment;
+import org.carrel.cli.ApiCommand;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
-import org.carrel.cli.ServerOptions;
 import org.carrel.feature.fronts.web.ConnectionInfo;
 import org.carrel.feature.fronts.web.ConnectionsInfo;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Implements `carrel rserve`, which lists or closes Rserve connections.
@@ -31,13 +27,8 @@ import picocli.CommandLine.Option;
                     + " the client has disconnected but R is still computing."
         },
         footer = {"", "Example:", "  carrel rserve", "  carrel rserve --end n2-4711"})
-public final class RserveCommand implements Callable<Integer> {
+public final class RserveCommand extends ApiCommand {
     private static final String UNKNOWN = "-";
-
-    private final CommandEnvironment environment;
-
-    @Mixin
-    ServerOptions server = new ServerOptions();
 
     @Option(names = "--end", paramLabel = "ID", description = "Close this connection by stopping its R process.")
     Optional<String> end = Optional.empty();
@@ -45,13 +36,9 @@ public final class RserveCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "Skip the confirmation prompt.")
     boolean yes;
 
-    public RserveCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, CommandException {
-        ApiClient client = server.client(environment);
+        ApiClient client = client();
         ConnectionsInfo connections = client.get(ApiProtocol.CONNECTIONS, ConnectionsInfo.class);
         if (end.isPresent()) closeConnection(client, connections, end.get());
         else list(connections);
@@ -60,30 +47,15 @@ public final class RserveCommand implements Callable<Integer> {
 
     private void list(ConnectionsInfo connections) {
         if (server.json) {
-            environment.out().println(Json.pretty(connections));
+            printJson(connections);
             return;
         }
-        Formatting.table(
-                        List.of(
-                                "ID",
-                                "APP",
-                                "CLIENT",
-                                "GATEWAY",
-                                "NODE",
-                                "STATE",
-                                "AGE",
-                                "RECEIVED",
-                                "SENT",
-                                "CPU",
-                                "MEMORY"),
-                        connections.items().stream().map(RserveCommand::row).toList(),
-                        environment.colours())
-                .forEach(environment.out()::println);
+        printTable(
+                List.of("ID", "APP", "CLIENT", "GATEWAY", "NODE", "STATE", "AGE", "RECEIVED", "SENT", "CPU", "MEMORY"),
+                connections.items().stream().map(RserveCommand::row).toList());
         for (String node : connections.silent())
-            environment
-                    .err()
-                    .println(Formatting.clean(node)
-                            + " is not responding. Connections on that node may be missing from the list.");
+            printlnError(Formatting.clean(node)
+                    + " is not responding. Connections on that node may be missing from the list.");
     }
 
     private static List<String> row(ConnectionInfo connection) {
@@ -125,20 +97,17 @@ public final class RserveCommand implements Callable<Integer> {
         String description = "the R process of " + Formatting.clean(orUnknown(connection.client())) + " ("
                 + Formatting.clean(connection.app()) + ", " + connection.state() + ", "
                 + Formatting.duration(Duration.ofSeconds(connection.ageSeconds())) + ")";
-        if (environment.terminal() && !yes && !confirm(id, description))
+        if (environment().terminal() && !yes && !confirm(id, description))
             throw new CommandException(ExitCode.FAILED, "Canceled. The R process was not stopped.");
         ConnectionInfo ended = client.delete(ApiProtocol.CONNECTIONS + "/" + id, ConnectionInfo.class);
-        if (!environment.terminal() && !yes)
-            environment
-                    .err()
-                    .println("Unsaved results in " + description
-                            + " have been lost. Use --yes to suppress this warning.");
-        if (server.json) environment.out().println(Json.pretty(ended));
-        else environment.out().println("Stopped " + description + ".");
+        if (!environment().terminal() && !yes)
+            printlnError("Unsaved results in " + description + " have been lost. Use --yes to suppress this warning.");
+        if (server.json) printJson(ended);
+        else println("Stopped " + description + ".");
     }
 
     private boolean confirm(String id, String description) {
-        return environment
+        return environment()
                 .prompt()
                 .apply("Stop " + description + "? Unsaved results will be lost. To confirm, type "
                         + Formatting.clean(id) + ": ")

@@ -7,12 +7,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.carrel.base.file.CaFile;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.base.http.client.WebProxy;
-import org.carrel.cli.CommandEnvironment;
 import org.carrel.cli.CommandException;
+import org.carrel.cli.ConsoleCommand;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.cli.ServerOptions;
@@ -38,10 +37,9 @@ import picocli.CommandLine.Parameters;
             "  carrel tunnel rserve --to https://r.lab.example",
             "Then, in R: RSclient::RS.connect(\"127.0.0.1\", 6311)"
         })
-public final class TunnelCommand implements Callable<Integer> {
+public final class TunnelCommand extends ConsoleCommand {
     private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
 
-    private final CommandEnvironment environment;
     private String lastReason = "";
     private Instant lastReportedAt = Instant.MIN;
 
@@ -88,10 +86,6 @@ public final class TunnelCommand implements Callable<Integer> {
                     + " variables `https_proxy` and `no_proxy` select the proxy.")
     Optional<String> proxy = Optional.empty();
 
-    public TunnelCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, CommandException {
         InetSocketAddress listenAddress = parseAddress(listen);
@@ -103,17 +97,11 @@ public final class TunnelCommand implements Callable<Integer> {
         }
         try (Tunnel tunnel = new Tunnel(listenAddress, remote, this::reportRefusal)) {
             if (!tunnel.address().getAddress().isLoopbackAddress())
-                environment
-                        .err()
-                        .println("warning: anyone who can connect to " + formatAddress(tunnel.address())
-                                + " can run R code as you");
-            environment
-                    .out()
-                    .println("Forwarding " + formatAddress(tunnel.address()) + " to "
-                            + remote.gateway().text() + remote.path()
-                            + remote.proxy()
-                                    .map(it -> " through the proxy " + it)
-                                    .orElse("") + ". Press Ctrl-C to stop.");
+                printlnError("warning: anyone who can connect to " + formatAddress(tunnel.address())
+                        + " can run R code as you");
+            println("Forwarding " + formatAddress(tunnel.address()) + " to "
+                    + remote.gateway().text() + remote.path()
+                    + remote.proxy().map(it -> " through the proxy " + it).orElse("") + ". Press Ctrl-C to stop.");
             tunnel.run();
         }
         return ExitCode.OK.code();
@@ -123,28 +111,28 @@ public final class TunnelCommand implements Callable<Integer> {
         if (!app.matches("[a-z0-9][a-z0-9_-]{0,39}"))
             throw new CommandException(ExitCode.USAGE, "\"" + Formatting.clean(app) + "\" is not a valid app name.");
         ServerAddress address = ServerAddress.parse(
-                url.or(() -> environment.variable("CARREL_URL")).orElse(ServerOptions.DEFAULT_URL));
+                url.or(() -> environment().variable("CARREL_URL")).orElse(ServerOptions.DEFAULT_URL));
         if (!(address instanceof ServerAddress.Web gateway))
             throw new CommandException(ExitCode.USAGE, "A tunnel requires an http:// or https:// address.");
-        ServerOptions.warnIfUnencrypted(gateway, environment);
+        ServerOptions.warnIfUnencrypted(gateway, environment());
         Optional<WebProxy> webProxy = proxy.isEmpty()
-                ? WebProxy.ofEnvironment(environment::variable, gateway)
+                ? WebProxy.ofEnvironment(environment()::variable, gateway)
                 : proxy.filter(it -> !it.equals("none")).map(WebProxy::parse);
         return new RemoteFront(
                 gateway,
                 "/rserve/" + app,
                 token(gateway),
                 webProxy,
-                CaFile.trusting(ServerOptions.caFile(caFile, environment)));
+                CaFile.trusting(ServerOptions.caFile(caFile, environment())));
     }
 
     private RemoteFront.TokenSource token(ServerAddress.Web gateway) throws IOException, CommandException {
-        Optional<Path> file = ServerOptions.tokenFile(environment, tokenFile);
+        Optional<Path> file = ServerOptions.tokenFile(environment(), tokenFile);
         if (file.isPresent()) {
-            ServerOptions.readToken(file.get(), environment); // This warns if other users can read the file.
+            ServerOptions.readToken(file.get(), environment()); // This warns if other users can read the file.
             return () -> ServerOptions.readToken(file.get());
         }
-        String fixed = environment
+        String fixed = environment()
                 .variable("CARREL_TOKEN")
                 .orElseThrow(() -> new CommandException(
                         ExitCode.NOT_SIGNED_IN,
@@ -155,11 +143,11 @@ public final class TunnelCommand implements Callable<Integer> {
     /// Prints the reason why a connection was refused. Repeats are suppressed for `REPEAT_INTERVAL`, because
     /// clients that retry would fill the screen.
     private synchronized void reportRefusal(String reason) {
-        Instant now = environment.clock().instant();
+        Instant now = now();
         if (reason.equals(lastReason) && now.isBefore(lastReportedAt.plus(REPEAT_INTERVAL))) return;
         lastReason = reason;
         lastReportedAt = now;
-        environment.err().println("Refused a client connection: " + Formatting.clean(reason));
+        printlnError("Refused a client connection: " + Formatting.clean(reason));
     }
 
     private static InetSocketAddress parseAddress(String text) throws IOException, CommandException {

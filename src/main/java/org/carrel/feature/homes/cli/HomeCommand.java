@@ -2,23 +2,19 @@ package org.carrel.feature.homes.cli;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.carrel.base.json.Json;
-import org.carrel.cli.CommandEnvironment;
+import org.carrel.cli.ApiCommand;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
-import org.carrel.cli.ServerOptions;
 import org.carrel.feature.homes.web.HomeInfo;
 import org.carrel.feature.homes.web.HomeMoveRequest;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -45,11 +41,7 @@ import picocli.CommandLine.Parameters;
             "After a move, the old node keeps its copy of the home"
                     + " directory and renames the copy to .aside.USER.TIME."
         })
-public final class HomeCommand implements Callable<Integer> {
-    private final CommandEnvironment environment;
-
-    @Mixin
-    ServerOptions server = new ServerOptions();
+public final class HomeCommand extends ApiCommand {
 
     @Option(
             names = "--of",
@@ -73,14 +65,10 @@ public final class HomeCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "Skip the confirmation prompt.")
     boolean yes;
 
-    public HomeCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, CommandException, InterruptedException {
-        ApiClient client = server.client(environment);
-        HomeReplicaActions replicas = new HomeReplicaActions(environment, client, server.json);
+        ApiClient client = client();
+        HomeReplicaActions replicas = new HomeReplicaActions(environment(), client, server.json);
         if (arguments.size() == 1 && arguments.getFirst().equals("restore") && sourceNode.isPresent())
             return replicas.restore(replicas.homesOn(sourceNode.get()), yes);
         if (sourceNode.isPresent())
@@ -106,29 +94,23 @@ public final class HomeCommand implements Callable<Integer> {
 
     private int list(ApiClient client) throws IOException {
         List<HomeInfo> homes = client.list(ApiProtocol.HOMES, HomeInfo.class);
-        if (server.json) environment.out().println(Json.pretty(Map.of("items", homes)));
+        if (server.json) printJsonItems(homes);
         else if (homes.isEmpty())
-            environment
-                    .err()
-                    .println(
-                            "No home directories to list. Either no user has one yet, or the nodes use shared storage.");
+            printlnError("No home directories to list. Either no user has one yet, or the nodes use shared storage.");
         else
-            Formatting.table(
-                            List.of("USER", "NODE", "COPY"),
-                            homes.stream()
-                                    .map(home -> List.of(
-                                            Formatting.clean(home.user()),
-                                            Formatting.clean(Objects.requireNonNullElse(home.node(), "-")),
-                                            HomeReplicaActions.describeNewest(home)
-                                                    .orElse("-")))
-                                    .toList(),
-                            environment.colours())
-                    .forEach(environment.out()::println);
+            printTable(
+                    List.of("USER", "NODE", "COPY"),
+                    homes.stream()
+                            .map(home -> List.of(
+                                    Formatting.clean(home.user()),
+                                    Formatting.clean(Objects.requireNonNullElse(home.node(), "-")),
+                                    HomeReplicaActions.describeNewest(home).orElse("-")))
+                            .toList());
         return ExitCode.OK.code();
     }
 
     private int show(HomeInfo home) {
-        environment.out().println(server.json ? Json.pretty(home) : describe(home));
+        println(server.json ? Json.pretty(home) : describe(home));
         return ExitCode.OK.code();
     }
 
@@ -151,25 +133,22 @@ public final class HomeCommand implements Callable<Integer> {
             throws IOException, CommandException, InterruptedException {
         String question = "Give " + Formatting.clean(user) + " an empty home directory on node " + Formatting.clean(to)
                 + " without copying their files? [y/N] ";
-        if (withoutFiles && environment.terminal() && !yes && !confirm(question))
+        if (withoutFiles && environment().terminal() && !yes && !environment().confirm(question))
             throw new CommandException(ExitCode.FAILED, "Canceled. The home directory was not moved.");
         HomeInfo home = client.post(path(user) + "/move", new HomeMoveRequest(to, !withoutFiles), HomeInfo.class);
-        if (withoutFiles && !environment.terminal() && !yes)
-            environment
-                    .err()
-                    .println("The files of " + Formatting.clean(user) + " were not copied"
-                            + (home.moveFrom() == null ? "" : " from " + Formatting.clean(home.moveFrom()))
-                            + ", and the new home directory is empty. Use --yes to suppress this warning.");
+        if (withoutFiles && !environment().terminal() && !yes)
+            printlnError("The files of " + Formatting.clean(user) + " were not copied"
+                    + (home.moveFrom() == null ? "" : " from " + Formatting.clean(home.moveFrom()))
+                    + ", and the new home directory is empty. Use --yes to suppress this warning.");
         String lastProgress = "";
         while (state(home).equals("copying")) {
             String progress = "Copying: " + bytes(home) + ".";
-            if (!progress.equals(lastProgress) && !server.json)
-                environment.err().println(progress);
+            if (!progress.equals(lastProgress) && !server.json) printlnError(progress);
             lastProgress = progress;
             TimeUnit.MILLISECONDS.sleep(500);
             home = client.get(path(user), HomeInfo.class);
         }
-        if (server.json) environment.out().println(Json.pretty(home));
+        if (server.json) printJson(home);
         if (!state(home).equals("done"))
             throw new CommandException(
                     ExitCode.FAILED,
@@ -177,10 +156,8 @@ public final class HomeCommand implements Callable<Integer> {
                             + Formatting.clean(
                                     Objects.requireNonNullElse(home.moveProblem(), "no reason was reported")));
         if (!server.json)
-            environment
-                    .out()
-                    .println("The home directory of " + Formatting.clean(user) + " is now on " + Formatting.clean(to)
-                            + " (" + bytes(home) + ").");
+            println("The home directory of " + Formatting.clean(user) + " is now on " + Formatting.clean(to) + " ("
+                    + bytes(home) + ").");
         return ExitCode.OK.code();
     }
 
@@ -196,14 +173,5 @@ public final class HomeCommand implements Callable<Integer> {
 
     private static String bytes(HomeInfo home) {
         return Formatting.bytes(Objects.requireNonNullElse(home.moveBytes(), 0L));
-    }
-
-    private boolean confirm(String question) {
-        return environment
-                .prompt()
-                .apply(question)
-                .map(String::strip)
-                .filter(answer -> answer.equalsIgnoreCase("y") || answer.equalsIgnoreCase("yes"))
-                .isPresent();
     }
 }

@@ -39,7 +39,7 @@ public record HomeReplicaActions(CommandEnvironment environment, ApiClient clien
                             + describeNewest(home)
                                     .map(replica -> "replica on " + replica)
                                     .orElse("no replica"));
-        if (environment.terminal() && !yes && !confirm())
+        if (environment.terminal() && !yes && !environment.confirm("Restore from the replicas listed above? [y/N] "))
             throw new CommandException(ExitCode.FAILED, "Canceled. No home directory was restored.");
         List<HomeInfo> restored = new ArrayList<>();
         for (HomeInfo home : homes)
@@ -56,14 +56,5 @@ public record HomeReplicaActions(CommandEnvironment environment, ApiClient clien
                         .println("The home directory of " + Formatting.clean(home.user()) + " is now on "
                                 + Formatting.clean(Objects.requireNonNullElse(home.node(), "-")) + ".");
         return restored.size() == homes.size() ? ExitCode.OK.code() : ExitCode.FAILED.code();
-    }
-
-    private boolean confirm() {
-        return environment
-                .prompt()
-                .apply("Restore from the replicas listed above? [y/N] ")
-                .map(String::strip)
-                .filter(answer -> answer.equalsIgnoreCase("y") || answer.equalsIgnoreCase("yes"))
-                .isPresent();
     }
 }

@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/// Implements `carrel import pool-env`, which converts the settings of the older pool service.
 @Command(
         name = "pool-env",
         description = {

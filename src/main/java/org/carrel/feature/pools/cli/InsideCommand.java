@@ -23,6 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+/// Implements `carrel inside`, the agent that runs on each machine of a pool.
 @Command(
         name = "inside",
         hidden = true,

@@ -3,31 +3,31 @@ package org.carrel.feature.pools.cli;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import org.carrel.base.json.Json;
-import org.carrel.cli.CommandEnvironment;
+import org.carrel.cli.ApiCommand;
 import org.carrel.cli.CommandException;
+import org.carrel.cli.CommandWithSubcommands;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
-import org.carrel.cli.ServerOptions;
 import org.carrel.feature.pools.web.PoolInfo;
 import org.carrel.feature.pools.web.PoolSizeRequest;
 import org.carrel.feature.pools.web.RetireRequest;
 import org.carrel.feature.pools.web.SlotInfo;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// Implements `carrel pool`, whose subcommands resize, drain and undrain a pool, and retire its machines.
 @Command(
         name = "pool",
         description = {"Manage a pool of cloud instances.", "To list the pools, run `carrel pools`."},
+        subcommands = {
+            PoolCommand.Resize.class,
+            PoolCommand.Drain.class,
+            PoolCommand.Undrain.class,
+            PoolCommand.Retire.class
+        },
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
@@ -36,28 +36,7 @@ import picocli.CommandLine.Spec;
             "",
             "For help on a command, run: carrel pool COMMAND --help"
         })
-public final class PoolCommand implements Runnable {
-    @Spec
-    CommandSpec spec = CommandSpec.create();
-
-    private final CommandEnvironment environment;
-
-    private PoolCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
-    public static CommandLine buildCommandLine(CommandEnvironment environment) {
-        return new CommandLine(new PoolCommand(environment))
-                .addSubcommand("resize", new Resize(environment))
-                .addSubcommand("drain", new Drain(environment))
-                .addSubcommand("undrain", new Undrain(environment))
-                .addSubcommand("retire", new Retire(environment));
-    }
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(environment.out());
-    }
+public final class PoolCommand extends CommandWithSubcommands {
 
     static String path(String pool) throws CommandException {
         if (!pool.matches("[a-z0-9][a-z0-9-]{0,63}"))
@@ -66,26 +45,18 @@ public final class PoolCommand implements Runnable {
     }
 
     /// The base class of the subcommands that change a pool.
-    abstract static class Change implements Callable<Integer> {
-        final CommandEnvironment environment;
-
-        @Mixin
-        ServerOptions serverOptions = new ServerOptions();
+    abstract static class Change extends ApiCommand {
 
         @Parameters(index = "0", paramLabel = "POOL", description = "Name of the pool, as shown by `carrel pools`.")
         String name = "";
 
-        Change(CommandEnvironment environment) {
-            this.environment = environment;
-        }
-
         @Override
         public Integer call() throws IOException, CommandException {
             String path = path(name);
-            ApiClient client = serverOptions.client(environment);
+            ApiClient client = client();
             PoolInfo now = sendRequest(client, path);
-            if (serverOptions.json) environment.out().println(Json.pretty(now));
-            else environment.out().println(Formatting.clean(successMessage(now)));
+            if (server.json) printJson(now);
+            else println(Formatting.clean(successMessage(now)));
             return ExitCode.OK.code();
         }
 
@@ -121,10 +92,6 @@ public final class PoolCommand implements Runnable {
                 description = "Maximum number of machines, from 1 to 1000 (default: unchanged).")
         Optional<Integer> max = Optional.empty();
 
-        Resize(CommandEnvironment environment) {
-            super(environment);
-        }
-
         @Override
         PoolInfo sendRequest(ApiClient client, String path) throws IOException, CommandException {
             if (minFree.isEmpty() && max.isEmpty())
@@ -146,9 +113,6 @@ public final class PoolCommand implements Runnable {
                     + " machine is terminated when it is no longer in use.",
             footer = {"", "Example:", "  carrel pool drain rstudio"})
     static final class Drain extends Change {
-        Drain(CommandEnvironment environment) {
-            super(environment);
-        }
 
         @Override
         PoolInfo sendRequest(ApiClient client, String path) throws IOException {
@@ -167,9 +131,6 @@ public final class PoolCommand implements Runnable {
             description = "Resume assigning a drained pool's machines to users.",
             footer = {"", "Example:", "  carrel pool undrain rstudio"})
     static final class Undrain extends Change {
-        Undrain(CommandEnvironment environment) {
-            super(environment);
-        }
 
         @Override
         PoolInfo sendRequest(ApiClient client, String path) throws IOException {
@@ -199,10 +160,6 @@ public final class PoolCommand implements Runnable {
         @Option(names = "--yes", description = "Skip the confirmation prompt.")
         boolean yes;
 
-        Retire(CommandEnvironment environment) {
-            super(environment);
-        }
-
         @Override
         PoolInfo sendRequest(ApiClient client, String path) throws IOException, CommandException {
             SlotInfo slot = client.get(path, PoolInfo.class).slots().stream()
@@ -222,7 +179,7 @@ public final class PoolCommand implements Runnable {
         private boolean confirm(String user) {
             String question = "This machine is assigned to " + Formatting.clean(user)
                     + ". Terminate it now? Unsaved work will be lost. [y/N] ";
-            return environment.confirm(question);
+            return environment().confirm(question);
         }
 
         @Override

@@ -5,20 +5,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import org.carrel.base.json.Json;
-import org.carrel.cli.CommandEnvironment;
+import org.carrel.cli.ApiCommand;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
-import org.carrel.cli.ServerOptions;
 import org.carrel.feature.pools.web.PoolInfo;
 import org.carrel.feature.pools.web.PoolsInfo;
 import org.carrel.feature.pools.web.SlotInfo;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// Implements `carrel pools [POOL]`, which lists the pools or the machines in one pool.
@@ -31,31 +27,23 @@ import picocli.CommandLine.Parameters;
                     + " can use this command. To change a pool, use `carrel pool`."
         },
         footer = {"", "Example:", "  carrel pools", "  carrel pools rstudio"})
-public final class PoolsCommand implements Callable<Integer> {
-    private final CommandEnvironment environment;
-
-    @Mixin
-    ServerOptions server = new ServerOptions();
+public final class PoolsCommand extends ApiCommand {
 
     @Parameters(paramLabel = "POOL", arity = "0..1", description = "List the machines in this pool.")
     Optional<String> name = Optional.empty();
 
-    public PoolsCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, CommandException {
-        ApiClient client = server.client(environment);
+        ApiClient client = client();
         if (name.isPresent()) printPool(client.get(PoolCommand.path(name.get()), PoolInfo.class));
         else printPools(client.get(ApiProtocol.POOLS, PoolsInfo.class));
         return ExitCode.OK.code();
     }
 
     private void printPools(PoolsInfo pools) {
-        if (server.json) environment.out().println(Json.pretty(pools));
+        if (server.json) printJson(pools);
         else if (pools.items().isEmpty())
-            environment.err().println("No pools are configured. Define pools under \"pools:\" in carrel.yaml.");
+            printlnError("No pools are configured. Define pools under \"pools:\" in carrel.yaml.");
         else
             printTable(
                     List.of("POOL", "STATE", "WAITING", "IN USE", "MIN-FREE", "MAX", "THIS MONTH"),
@@ -70,21 +58,19 @@ public final class PoolsCommand implements Callable<Integer> {
                                     cost(pool)))
                             .toList());
         for (String node : pools.silent())
-            environment
-                    .err()
-                    .println(Formatting.clean(node)
-                            + " is not responding. The pools managed by that node are missing from the list.");
+            printlnError(Formatting.clean(node)
+                    + " is not responding. The pools managed by that node are missing from the list.");
     }
 
     private void printPool(PoolInfo pool) {
         if (server.json) {
-            environment.out().println(Json.pretty(pool));
+            printJson(pool);
             return;
         }
-        environment.out().println(Formatting.clean(pool.plan()) + ".");
-        environment.out().println("Cost this month: " + cost(pool) + ".");
-        if (pool.draining()) environment.out().println("The pool is draining and does not assign machines to users.");
-        environment.out().println();
+        println(Formatting.clean(pool.plan()) + ".");
+        println("Cost this month: " + cost(pool) + ".");
+        if (pool.draining()) println("The pool is draining and does not assign machines to users.");
+        println("");
         printTable(
                 List.of("SLOT", "STATE", "USER", "SINCE", "MACHINE", "TYPE", "WHY"),
                 pool.slots().stream().map(this::row).toList());
@@ -96,15 +82,11 @@ public final class PoolsCommand implements Callable<Integer> {
                 slot.state(),
                 Objects.requireNonNullElse(slot.user(), "-"),
                 Optional.ofNullable(slot.since())
-                        .map(since -> Formatting.ago(since, environment.clock().instant()))
+                        .map(since -> Formatting.ago(since, now()))
                         .orElse("-"),
                 Objects.requireNonNullElse(slot.machine(), "-"),
                 Objects.requireNonNullElse(slot.type(), "-"),
                 Objects.requireNonNullElse(slot.why(), "-"));
-    }
-
-    private void printTable(List<String> titles, List<List<String>> rows) {
-        Formatting.table(titles, rows, environment.colours()).forEach(environment.out()::println);
     }
 
     private static String cost(PoolInfo pool) {

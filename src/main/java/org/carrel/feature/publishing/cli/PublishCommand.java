@@ -9,14 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import org.carrel.base.json.Json;
-import org.carrel.cli.CommandEnvironment;
+import org.carrel.cli.ApiCommand;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
-import org.carrel.cli.ServerOptions;
 import org.carrel.config.detection.Bundle;
 import org.carrel.config.detection.BundleKind;
 import org.carrel.config.detection.UnpublishableException;
@@ -24,7 +21,6 @@ import org.carrel.feature.publishing.web.PublishedInfo;
 import org.carrel.feature.publishing.web.PublishedVersion;
 import org.carrel.web.api.ApiClient;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -47,14 +43,9 @@ import picocli.CommandLine.Parameters;
             "  carrel publish tides --dry-run",
             "  carrel publish tides --title \"Tides of the bay\" --env DB_PASSWORD"
         })
-public final class PublishCommand implements Callable<Integer> {
+public final class PublishCommand extends ApiCommand {
     /// The maximum number of excluded files that the summary lists. A dry run lists all of them.
     private static final int MAX_EXCLUSIONS_SHOWN = 8;
-
-    private final CommandEnvironment environment;
-
-    @Mixin
-    ServerOptions server = new ServerOptions();
 
     @Parameters(
             paramLabel = "DIRECTORY",
@@ -113,10 +104,6 @@ public final class PublishCommand implements Callable<Integer> {
             description = "Show which app would be published and which files would be uploaded. Nothing is changed.")
     boolean dryRun;
 
-    public PublishCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
     @Override
     public Integer call() throws IOException, CommandException, InterruptedException {
         if (name.isPresent() && app.isPresent())
@@ -125,13 +112,13 @@ public final class PublishCommand implements Callable<Integer> {
         Bundle bundle = bundle();
         if (!dryRun) summarize(bundle.contents());
         else if (!server.json) listFiles(bundle.contents());
-        ApiClient client = server.publishingClient(environment);
+        ApiClient client = server.publishingClient(environment());
         if (client.isLocal())
             throw new CommandException(
                     ExitCode.NOT_SIGNED_IN,
                     "Publishing requires a token, because every app must"
                             + " be owned by a user.\nTo get a token, run: "
-                            + server.errorContext(environment).tokenCommand());
+                            + server.errorContext(environment()).tokenCommand());
         Optional<PublishedInfo> existing = findExistingApp(client);
         if (dryRun) reportDryRun(bundle.contents(), existing, client);
         else publish(bundle, values, existing, client);
@@ -148,7 +135,7 @@ public final class PublishCommand implements Callable<Integer> {
                         ExitCode.USAGE,
                         "--env accepts only a variable name, not a value, because other users of this"
                                 + " computer can see your command line. Export the variable, then use --env NAME.");
-            String value = environment.environment().get(variable);
+            String value = environment().environment().get(variable);
             if (value == null)
                 throw new CommandException(
                         ExitCode.USAGE,
@@ -189,14 +176,14 @@ public final class PublishCommand implements Callable<Integer> {
 
     private void publish(Bundle bundle, Map<String, String> values, Optional<PublishedInfo> existing, ApiClient client)
             throws IOException, CommandException, InterruptedException {
-        printLine(environment.err(), "Publishing " + describeTarget(existing, client) + ".");
+        printLine(environment().err(), "Publishing " + describeTarget(existing, client) + ".");
         ConnectApiClient calls = new ConnectApiClient(client);
         String guid = existing.isPresent()
                 ? existing.get().guid()
                 : calls.create(name(), title.orElse("")).guid();
         String uploaded;
         try (UploadProgress progress =
-                new UploadProgress(environment, bundle.contents().bytes())) {
+                new UploadProgress(environment(), bundle.contents().bytes())) {
             uploaded = calls.upload(guid, out -> bundle.writeTo(out, progress));
         } catch (IOException refused) {
             if (existing.isEmpty()) calls.discard(guid);
@@ -205,7 +192,7 @@ public final class PublishCommand implements Callable<Integer> {
         if (existing.isPresent() && title.isPresent()) calls.setTitle(guid, title.get());
         if (!values.isEmpty()) calls.setVariables(guid, values);
         String deployment = calls.deploy(guid, uploaded, !preview);
-        calls.await(deployment, environment.err()::println);
+        calls.await(deployment, environment().err()::println);
         report(PublishedCommand.find(client, guid), deployment, client);
     }
 
@@ -224,19 +211,16 @@ public final class PublishCommand implements Callable<Integer> {
                 .absolute(preview && version.previewUrl() != null ? version.previewUrl() : published.url());
         if (preview)
             printLine(
-                    environment.err(),
+                    environment().err(),
                     "To make this version live, run: carrel published use " + published.app() + " " + version.number());
         else if (PublishedCommand.isOwnersOnly(published.permissions()))
             printLine(
-                    environment.err(),
+                    environment().err(),
                     "Only the app's owners can open the app. To give"
                             + " another user access, run: carrel published allow " + published.app() + " USER");
         if (server.json)
-            environment
-                    .out()
-                    .println(Json.pretty(
-                            new Result(published.app(), published.guid(), version.number(), version.live(), url)));
-        else printLine(environment.out(), url);
+            printJson(new Result(published.app(), published.guid(), version.number(), version.live(), url));
+        else printLine(environment().out(), url);
     }
 
     private record Result(String app, String guid, int version, boolean live, String url) {}
@@ -251,7 +235,8 @@ public final class PublishCommand implements Callable<Integer> {
                             + " MiB. Remove large files, or ask an administrator to raise `publishing.size`.");
         if (!server.json) {
             printLine(
-                    environment.out(), "Would publish " + describeTarget(existing, client) + ". Nothing was uploaded.");
+                    environment().out(),
+                    "Would publish " + describeTarget(existing, client) + ". Nothing was uploaded.");
             return;
         }
         Map<String, Object> plan = new LinkedHashMap<>();
@@ -260,7 +245,7 @@ public final class PublishCommand implements Callable<Integer> {
         existing.ifPresent(it -> plan.put("app", it.app()));
         plan.put("variables", variables);
         plan.put("bundle", contents);
-        environment.out().println(Json.pretty(plan));
+        printJson(plan);
     }
 
     private String describeTarget(Optional<PublishedInfo> existing, ApiClient client) throws CommandException {
@@ -270,16 +255,16 @@ public final class PublishCommand implements Callable<Integer> {
     }
 
     private void summarize(Bundle.Contents contents) {
-        describe(environment.err(), contents);
+        describe(environment().err(), contents);
         int more = contents.leftOut().size() - MAX_EXCLUSIONS_SHOWN;
         String first =
                 contents.leftOut().keySet().stream().limit(MAX_EXCLUSIONS_SHOWN).collect(Collectors.joining(", "));
         if (!first.isEmpty())
-            printLine(environment.err(), "Excluded:  " + first + (more > 0 ? " and " + more + " more" : ""));
+            printLine(environment().err(), "Excluded:  " + first + (more > 0 ? " and " + more + " more" : ""));
     }
 
     private void listFiles(Bundle.Contents contents) {
-        PrintStream out = environment.out();
+        PrintStream out = environment().out();
         describe(out, contents);
         contents.files().forEach((path, bytes) -> printLine(out, "  " + path + " (" + Formatting.bytes(bytes) + ")"));
         if (!contents.leftOut().isEmpty()) out.println("Excluded:");

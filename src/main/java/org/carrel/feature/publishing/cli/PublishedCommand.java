@@ -4,15 +4,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.carrel.base.json.Items;
-import org.carrel.base.json.Json;
-import org.carrel.cli.CommandEnvironment;
+import org.carrel.cli.ApiCommand;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
-import org.carrel.cli.ServerOptions;
 import org.carrel.config.detection.BundleKind;
 import org.carrel.feature.publishing.web.PublishedDeployment;
 import org.carrel.feature.publishing.web.PublishedDeploymentRequest;
@@ -26,7 +23,6 @@ import org.carrel.web.api.ApiProtocol;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -34,6 +30,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "published",
         description = {"List and manage your published apps.", "Administrators see the published apps of all users."},
+        subcommands = {
+            PublishedCommand.Versions.class,
+            PublishedCommand.Use.class,
+            PublishedCommand.Back.class,
+            PublishedCommand.Allow.class,
+            PublishedCommand.Disallow.class,
+            PublishedCommand.Delete.class
+        },
         synopsisSubcommandLabel = "[COMMAND]",
         footer = {
             "",
@@ -43,39 +47,20 @@ import picocli.CommandLine.Parameters;
             "",
             "For help on a command, run: carrel published COMMAND --help"
         })
-public final class PublishedCommand implements Callable<Integer> {
-    private final CommandEnvironment environment;
-
-    @Mixin
-    ServerOptions server = new ServerOptions();
-
-    private PublishedCommand(CommandEnvironment environment) {
-        this.environment = environment;
-    }
-
-    public static CommandLine commandLine(CommandEnvironment environment) {
-        return new CommandLine(new PublishedCommand(environment))
-                .addSubcommand("versions", new Versions(environment))
-                .addSubcommand("use", new Use(environment))
-                .addSubcommand("back", new Back(environment))
-                .addSubcommand("allow", new Allow(environment))
-                .addSubcommand("disallow", new Disallow(environment))
-                .addSubcommand("delete", new Delete(environment));
-    }
+public final class PublishedCommand extends ApiCommand {
 
     @Override
     public Integer call() throws IOException {
         List<PublishedSummary> apps =
-                server.publishingClient(environment).list(ApiProtocol.PUBLISHED, PublishedSummary.class);
-        if (server.json) environment.out().println(Json.pretty(new Items<>(apps)));
-        else if (apps.isEmpty())
-            environment.out().println("You have no published apps. To publish one, run: carrel publish DIRECTORY");
+                server.publishingClient(environment()).list(ApiProtocol.PUBLISHED, PublishedSummary.class);
+        if (server.json) printJson(new Items<>(apps));
+        else if (apps.isEmpty()) println("You have no published apps. To publish one, run: carrel publish DIRECTORY");
         else
             Formatting.table(
                             List.of("APP", "TITLE", "LIVE", "CHANGED", "OWNERS", "OPEN TO"),
                             apps.stream().map(this::row).toList(),
                             false)
-                    .forEach(environment.out()::println);
+                    .forEach(environment().out()::println);
         return ExitCode.OK.code();
     }
 
@@ -84,7 +69,7 @@ public final class PublishedCommand implements Callable<Integer> {
                 app.app(),
                 app.title(),
                 Objects.toString(app.live(), "-") + (app.building() ? " (building)" : ""),
-                Formatting.ago(app.changed(), environment.clock().instant()),
+                Formatting.ago(app.changed(), now()),
                 String.join(", ", app.permissions().owners()),
                 audience(app.permissions())
                         + (app.heldBack() ? " (once an administrator marks the app as trusted)" : ""));
@@ -119,11 +104,7 @@ public final class PublishedCommand implements Callable<Integer> {
     }
 
     /// The base class of the subcommands that operate on a single app.
-    abstract static class AppSubcommand implements Callable<Integer> {
-        final CommandEnvironment environment;
-
-        @Mixin
-        ServerOptions server = new ServerOptions();
+    abstract static class AppSubcommand extends ApiCommand {
 
         @CommandLine.ParentCommand
         @Nullable
@@ -132,17 +113,13 @@ public final class PublishedCommand implements Callable<Integer> {
         @Parameters(index = "0", paramLabel = "APP", description = "Name of the app, as shown by `carrel published`.")
         String name = "";
 
-        AppSubcommand(CommandEnvironment environment) {
-            this.environment = environment;
-        }
-
         @Override
         public Integer call() throws IOException, CommandException, InterruptedException {
             if (parent != null) server.inherit(parent.server);
-            ApiClient client = server.publishingClient(environment);
+            ApiClient client = server.publishingClient(environment());
             PublishedInfo updated = execute(client, find(client, name));
-            if (server.json) environment.out().println(Json.pretty(updated));
-            else outputLines(updated).forEach(line -> environment.out().println(Formatting.clean(line)));
+            if (server.json) printJson(updated);
+            else outputLines(updated).forEach(line -> println(Formatting.clean(line)));
             return ExitCode.OK.code();
         }
 
@@ -161,9 +138,6 @@ public final class PublishedCommand implements Callable<Integer> {
             description = "List the versions of an app, newest first.",
             footer = {"", "Example:", "  carrel published versions tides"})
     static final class Versions extends AppSubcommand {
-        Versions(CommandEnvironment environment) {
-            super(environment);
-        }
 
         @Override
         PublishedInfo execute(ApiClient client, PublishedInfo app) {
@@ -184,7 +158,7 @@ public final class PublishedCommand implements Callable<Integer> {
                     version.live() ? "live" : version.state(),
                     BundleKind.optionNameFor(version.kind()),
                     version.by(),
-                    Formatting.ago(version.at(), environment.clock().instant()),
+                    Formatting.ago(version.at(), now()),
                     Formatting.bytes(version.bytes()),
                     Objects.toString(version.previewUrl(), "-"));
         }
@@ -192,9 +166,6 @@ public final class PublishedCommand implements Callable<Integer> {
 
     /// The base class of the subcommands that make a version live.
     abstract static class SwitchVersion extends AppSubcommand {
-        SwitchVersion(CommandEnvironment environment) {
-            super(environment);
-        }
 
         abstract int version(PublishedInfo app) throws CommandException;
 
@@ -206,7 +177,8 @@ public final class PublishedCommand implements Callable<Integer> {
                     new PublishedDeploymentRequest(version(app), false),
                     PublishedDeployment.class);
             if (!deployment.state().equals(PublishedDeployment.SUCCEEDED))
-                new ConnectApiClient(client).await(deployment.id(), environment.err()::println);
+                new ConnectApiClient(client)
+                        .await(deployment.id(), environment().err()::println);
             return find(client, app.guid());
         }
 
@@ -228,10 +200,6 @@ public final class PublishedCommand implements Callable<Integer> {
                 description = "Version number, as shown by `carrel published versions`.")
         int number;
 
-        Use(CommandEnvironment environment) {
-            super(environment);
-        }
-
         @Override
         int version(PublishedInfo app) {
             return number;
@@ -246,9 +214,6 @@ public final class PublishedCommand implements Callable<Integer> {
             },
             footer = {"", "Example:", "  carrel published back tides"})
     static final class Back extends SwitchVersion {
-        Back(CommandEnvironment environment) {
-            super(environment);
-        }
 
         @Override
         int version(PublishedInfo app) throws CommandException {
@@ -285,10 +250,6 @@ public final class PublishedCommand implements Callable<Integer> {
                 split = ",",
                 description = "Add or remove this user as an owner of the app. Owners can deploy and modify the app.")
         List<String> owners = new ArrayList<>();
-
-        ChangePermissions(CommandEnvironment environment) {
-            super(environment);
-        }
 
         abstract List<String> applyChange(List<String> old, List<String> names) throws CommandException;
 
@@ -333,9 +294,6 @@ public final class PublishedCommand implements Callable<Integer> {
                 "  carrel published allow tides --owner eva"
             })
     static final class Allow extends ChangePermissions {
-        Allow(CommandEnvironment environment) {
-            super(environment);
-        }
 
         @Override
         List<String> applyChange(List<String> old, List<String> names) {
@@ -353,9 +311,6 @@ public final class PublishedCommand implements Callable<Integer> {
             description = "Remove users' access to an app, or remove owners.",
             footer = {"", "Example:", "  carrel published disallow tides --everybody"})
     static final class Disallow extends ChangePermissions {
-        Disallow(CommandEnvironment environment) {
-            super(environment);
-        }
 
         /// Fails if a name is not in the current list, so that a typo does not look like a successful removal
         /// of access.
@@ -386,14 +341,10 @@ public final class PublishedCommand implements Callable<Integer> {
         @Option(names = "--yes", description = "Skip the confirmation prompt.")
         boolean yes;
 
-        Delete(CommandEnvironment environment) {
-            super(environment);
-        }
-
         @Override
         PublishedInfo execute(ApiClient client, PublishedInfo app) throws IOException, CommandException {
             String question = "Delete \"" + app.title() + "\" with all its versions, and stop its sessions? [y/N] ";
-            if (!yes && !environment.confirm(Formatting.clean(question)))
+            if (!yes && !environment().confirm(Formatting.clean(question)))
                 throw new CommandException(
                         ExitCode.FAILED, "The app was not deleted. To skip the confirmation prompt, use --yes.");
             client.delete(path(app));
