@@ -184,6 +184,9 @@ scenario_package() { need_dist && script src/test/package/run "$CACHE/debian" ${
 # Run the commands of docs/guide/tutorial.md on a fresh Debian 12.
 scenario_tutorial() { need_dist && script src/test/package/tutorial "$CACHE/debian"; }
 
+# Build Carrel without courses, without pools and without notices, and run each demo.
+scenario_feature_removal() { junit FeatureRemovalTest; }
+
 # Record this commit's interfaces and stored state for the compatibility tests. Supply release=NAME.
 scenario_record_release() {
     need_root

@@ -47,14 +47,16 @@ class CrossUserAccessTest {
                             new RawWebSocket(carrel.port, way[0], way[1], stranger, "Origin: http://" + way[0])) {
                         assertDenied(socket.statusLine, stranger + " by WebSocket");
                     }
-                assertDenied(
-                        status(
-                                carrel.port,
-                                "localhost:" + carrel.port,
-                                "GET",
-                                "/api/v1/sessions/" + id + "/logs",
-                                "X: 1"),
-                        stranger + " by the log");
+                // Administrators may read logs.
+                if (!stranger.endsWith(carrel.token("admin")))
+                    assertDenied(
+                            status(
+                                    carrel.port,
+                                    "localhost:" + carrel.port,
+                                    "GET",
+                                    "/api/v1/sessions/" + id + "/logs",
+                                    stranger),
+                            stranger + " by the log");
             }
             assertThat(carrel.send("ben", "GET", "/api/v1/sessions/" + id, "").statusCode())
                     .isEqualTo(404);

@@ -106,7 +106,7 @@ public final class RunningCarrel implements AutoCloseable {
         return carrel;
     }
 
-    private static RunningCarrel preparedDemo(int port, String... extraArguments) throws Exception {
+    static RunningCarrel preparedDemo(int port, String... extraArguments) throws Exception {
         Path directory = newDirectory();
         List<String> arguments =
                 new ArrayList<>(List.of("demo", "--port", Integer.toString(port), "--password", PASSWORD));

@@ -82,7 +82,11 @@ class ServicesTest {
         Set<Long> processes = new HashSet<>();
         for (RunningCarrel gateway : List.of(one, two)) {
             Set<Long> through = new HashSet<>();
-            RunningCarrel.await("both copies answer", () -> through.add(process(gateway)) && through.size() == 2);
+            RunningCarrel.await("both copies answer", () -> {
+                through.add(process(gateway));
+                through.remove(-1L);
+                return through.size() == 2;
+            });
             processes.addAll(through);
         }
         assertThat(processes).hasSize(2);
@@ -94,7 +98,7 @@ class ServicesTest {
         Set<Long> after = new HashSet<>();
         RunningCarrel.await("it is back, and everything was answered", () -> {
             after.add(process(one));
-            after.remove(victim);
+            after.removeAll(Set.of(victim, -1L));
             return after.size() == 2;
         });
         Map<String, String> again = awaitReplicas(Set.of("n1", "n2"), Map.of());

@@ -334,7 +334,7 @@ public final class PeerSessionViews implements Views, AutoCloseable {
                         NodeCalls.SESSIONS.send(calls, peer, request, NodeMessages.LONG_POLL_TIMEOUT.plusSeconds(5));
                 if (new NodeId(updates.nodeId()).equals(me)) return false;
                 if (mark.isEmpty())
-                    log.info("connected to peer door={} node_id={} node={}", peer, updates.nodeId(), updates.node());
+                    log.info("connected to peer peer={} node_id={} node={}", peer, updates.nodeId(), updates.node());
                 if (samples) sampled = System.nanoTime();
                 if (samples || !updates.mark().equals(mark.orElse(null))) applyReport(peer, updates);
                 mark = Optional.of(updates.mark());

@@ -41,7 +41,7 @@ public final class ReachabilityLog {
         PeerState peer = peers.computeIfAbsent(address, _ -> new PeerState());
         peer.reached = true;
         if (peer.failing.remove(feed) && peer.failing.isEmpty() && peer.warned)
-            log.info("peer is reachable again door={}", address);
+            log.info("peer is reachable again peer={}", address);
     }
 
     public synchronized void failed(SocketAddress address, String feed, PeerUnreachableException cause) {
@@ -53,12 +53,12 @@ public final class ReachabilityLog {
             peer.grace = peer.reached ? RECONNECT_GRACE : START_GRACE;
             if (peer.reached)
                 log.info(
-                        "lost contact with a peer (Carrel will retry) door={} cause=\"{}\"",
+                        "lost contact with a peer (Carrel will retry) peer={} cause=\"{}\"",
                         address,
                         cause.getMessage());
             else
                 log.info(
-                        "waiting for a peer that has not started yet door={} cause=\"{}\"",
+                        "waiting for a peer that has not started yet peer={} cause=\"{}\"",
                         address,
                         cause.getMessage());
         }
@@ -66,7 +66,7 @@ public final class ReachabilityLog {
         Duration lasted = Duration.ofNanos(now - peer.since);
         if (peer.warned || lasted.compareTo(peer.grace) < 0) return;
         peer.warned = true;
-        log.warn("peer is unreachable door={} for_s={} cause=\"{}\"", address, lasted.toSeconds(), cause.getMessage());
+        log.warn("peer is unreachable peer={} for_s={} cause=\"{}\"", address, lasted.toSeconds(), cause.getMessage());
     }
 
     /// Records that the feed no longer polls this peer.

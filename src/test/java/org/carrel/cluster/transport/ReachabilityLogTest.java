@@ -104,7 +104,7 @@ class ReachabilityLogTest {
     private List<String> lines() {
         return List.copyOf(logged.list).stream()
                 .filter(event -> event.getFormattedMessage().contains(PEER.toString()))
-                .map(event -> event.getLevel() + " " + event.getMessage().replaceAll(" door=.*", ""))
+                .map(event -> event.getLevel() + " " + event.getMessage().replaceAll(" peer=.*", ""))
                 .toList();
     }
 }

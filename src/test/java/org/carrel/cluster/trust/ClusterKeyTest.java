@@ -101,8 +101,6 @@ class ClusterKeyTest {
         byte[] sound = Files.readAllBytes(file);
         byte[] garbage = new byte[500];
         new Random(7).nextBytes(garbage);
-        byte[] flipped = sound.clone();
-        flipped[sound.length / 2] ^= 1;
         for (byte[] content : new byte[][] {
             {}, Arrays.copyOf(sound, sound.length / 2), Arrays.copyOf(sound, 30), garbage, new byte[100_000]
         }) {
