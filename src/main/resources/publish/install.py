@@ -14,7 +14,6 @@ import re
 import shutil
 import subprocess
 import sys
-import venv
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
@@ -66,11 +65,18 @@ def keep_wheel_data(target: Path) -> None:
             shutil.move(str(ENVIRONMENT / name), target / name)
 
 
+def create_environment(has_pip: bool) -> None:
+    """Carrel starts Python through a link. An environment that is created through a link looks for Python's library
+    at the path that Python was compiled for, which is wrong if Python was unpacked or moved elsewhere."""
+    options = ["--system-site-packages", *(["--without-pip"] if has_pip else [])]
+    subprocess.run([os.path.realpath(sys.executable), "-I", "-m", "venv", *options, ENVIRONMENT], check=True)
+
+
 def main():
     has_pip = importlib.util.find_spec("pip") is not None
     if not has_pip and importlib.util.find_spec("ensurepip") is None:
         sys.exit("pip: not found")
-    venv.create(ENVIRONMENT, system_site_packages=True, symlinks=True, with_pip=not has_pip)
+    create_environment(has_pip)
     from_machine = {}
     requirements = os.environ["CARREL_REQUIREMENTS"]
     if requirements:

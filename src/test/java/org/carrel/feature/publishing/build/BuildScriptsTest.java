@@ -39,6 +39,21 @@ class BuildScriptsTest {
     }
 
     @Test
+    @Needs(Needs.Thing.PYTHON)
+    void a_relocated_python_builds_with_its_own_library() throws Exception {
+        // There is nothing to install, so pip only has to exist.
+        assertThat(run("""
+                mkdir -p relocated/bin relocated/lib tools
+                cp /usr/bin/python3 relocated/bin/
+                cp -rs "$(python3 -c 'import sysconfig; print(sysconfig.get_path("stdlib"))')" relocated/lib/
+                ln -s "$PWD/relocated/bin/python3" tools/
+                touch pip.py
+                PYTHONPATH=. CARREL_REQUIREMENTS= tools/python3 "$CARREL_SCRIPTS/install.py"
+                environment/bin/python -c 'import sys; print(sys.base_prefix)'
+                """)).isEqualTo(directory.toRealPath().resolve("relocated") + "\n");
+    }
+
+    @Test
     @Needs(Needs.Thing.R)
     void searches_bioconductor_on_the_mirror_configured_in_r() throws Exception {
         Path repository = Files.createDirectories(directory.resolve("packages/3.16/data/annotation/src/contrib"));
